@@ -24,7 +24,7 @@ PACKAGES := gcc make pkg-config libc6-dev libyaml-dev libgsl-dev libsqlite3-dev 
   libdqlite-dev libxxhash-dev libmd-dev zlib1g-dev help2man
 PACKAGES_CHECK := clang libclang-rt-14-dev clang-tidy shellcheck flake8 mypy git patch sqlite3 python3 python3-junitparser \
   python3-yaml libuv1-dev slurmctld slurmd slurm-client munge parallel \
-  redis-tools ruby nodejs
+  redis-tools ruby nodejs man-db
 
 # What there is to build with is asked when this file is read: `make deps all` has to install it before.
 ifneq ($(filter deps deb,$(MAKECMDGOALS)),)
