@@ -14,7 +14,7 @@ import subprocess
 
 EXEMPT = 'tests/tidy/exempt.txt'
 RULES = ['.clang-tidy', 'tests/tidy/lint.py']
-TOPS = ['.ci', 'analysis', 'models', 'reports', 'sim', 'tests']
+TOPS = ['.ci', 'analysis', 'docs', 'models', 'reports', 'sim', 'tests']
 SUFFIXES = {'.c': 'c', '.h': 'c', '.sh': 'shell', '.py': 'python'}
 # With this limit of nodes the analyzer is ten times as quick.
 C_FLAGS = ['-std=c17', '-xc', '-D_GNU_SOURCE=', '-DHAVE_RAFT', '-DRAFT_VERSION=""', '-DHAVE_DQLITE',
@@ -45,7 +45,7 @@ def commands(path: str, build: str) -> list[list[str]]:
     if kind == 'c':
         return [['clang-tidy', '--quiet', path, '--', *C_FLAGS]]
     if kind == 'shell':
-        return [['shellcheck', '--format=gcc', path]]
+        return [['shellcheck', '--external-sources', '--format=gcc', path]]
     return [['flake8', '--isolated', '--max-line-length=120', path],
             ['mypy', '--strict', '--ignore-missing-imports', '--disable-error-code=import', '--follow-imports=silent',
              '--no-error-summary', f'--cache-dir={build}/lint/mypy', path]]

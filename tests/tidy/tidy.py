@@ -136,7 +136,7 @@ def check_symbols(build):
 
 
 def check_top():
-    allowed = {'sim', 'models', 'scenarios', 'analysis', 'reports', 'tests', 'Makefile', 'README.md', 'LICENSE',
+    allowed = {'docs', 'sim', 'models', 'scenarios', 'analysis', 'reports', 'tests', 'Makefile', 'README.md', 'LICENSE',
                'ARCHITECTURE.md', 'RESULTS.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'BENCHMARKS.md',
                'TUTORIAL.md'}
     out = subprocess.run(['git', 'ls-files'], check=True, capture_output=True, text=True).stdout

@@ -1,0 +1,76 @@
+#!/bin/sh
+# `squall explain`, `squall list` and shell completion.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# ---------------------------------------------------------------------------------------------- explain, list
+in_terminal()
+{
+    script -qec "$*" /dev/null </dev/null | tr -d '\r'
+}
+expect 0 '^time.limit: duration' 'default: 1m' '!in version' -- squall explain time.limit
+expect 0 "in version 1: 'violations' is called 'failures'" -- squall explain thresholds
+expect 0 '^client.retry.budget.capacity: whole number' -- squall explain --all client.retry
+expect 0 '^client.retry: mapping' '^  budget +[a-z]' '!capacity' -- in_terminal squall explain client.retry
+expect 0 '^client.retry.budget.capacity: whole number' -- squall explain client.retry
+expect 0 'journal' 'default: wal' 'batch' '^    types of workloads: register, .*bank' -- squall explain model.sqlite-single
+expect 0 '^signal flush$' 'forgets the keys below the value, 0: all' -- squall explain model.cache
+expect 0 '^  thresholds +limits of metrics' '^  knownDefects metastability' -- in_terminal squall explain
+holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
+expect 0 '^squall: whole number \(required\)' 'thresholds' -- in_terminal squall explain --all
+expect 0 '^squall: whole number \(required\)' 'thresholds' -- squall explain
+expect 2 "unknown key 'retyr'; did you mean 'retry'" -- squall explain client.retyr
+expect 0 "^'latency' is taken for a name here; there is a key 'faults.delay'" -- squall explain faults.latency
+expect 0 '!taken for a name' '^faults.crash.at: duration' -- squall explain faults.crash.at
+expect 0 '!taken for a name' -- squall explain load.users
+expect 2 "'hello-raft' is a scenario, .*/start/hello-raft.yaml$" -- squall explain hello-raft
+expect 2 "unknown model" -- squall explain model.nothing
+expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain preset
+expect 0 'source: .*circuit_breaker.proto' '^    client.limits.maxRequests: 1024$' -- squall explain preset.envoy
+expect 0 '^filesystem.posix' '^filesystem.ext4' 'after 30 s: .*dirty_expire_centisecs' -- squall explain filesystem
+expect 0 'failed fsync: .*ATC 2020' '!ext4:' -- squall explain filesystem.btrfs
+expect 2 "unknown file system 'fat'" -- squall explain filesystem.fat
+expect 2 "unknown preset 'naiv'; did you mean 'naive'" -- squall explain preset.naiv
+expect 0 'any order .* 6! = 2\.9 × 10\^62$' -- squall explain runs
+expect 2 'loose no more than numbers' -- squall predict --law runs numbers=5 loose=6
+expect 0 '^sqlite-single ' '^primary-backup ' '^proxy ' '^cache ' -- squall list models
+expect 0 '^linearizable ' '^no-lost-acked-write ' '^recovers ' -- squall list checks
+expect 0 'raft.leader-changed' '^client.breaker-opened ' '^client.operation-dropped ' -- squall list probes
+expect 0 '^latency ' '^failures\{status:\.\.\.\} .*http_req_failed' '^ +\(avg, min, max, med or p\(N\)\)$' -- squall list metrics
+expect 0 '^timeout$' '^connection-refused$' '!ok' -- squall list errors
+expect 0 '^client.stale ' '^bolt.free-pages .*\(raft, raft-sqlite, raft-dqlite, bolt-log\)$' '!cache.hits' -- squall list gauges
+expect 0 '^raft.split-votes ' '^cache.hits .*\(cache, memcache\)$' -- squall list counters
+expect 0 '^raft.torn-tail ' '^cache.hit ' -- squall list probes
+expect 0 '^text ' '^json ' '^junit ' -- squall list formats
+expect 2 "cannot list 'model'; did you mean 'models'\?" -- squall list model
+expect 2 'squall list' -- squall list
+holds 'list scenarios' sh -c "cd '$root' && squall list scenarios | grep -q '^scenarios/start/hello-raft.yaml$'"
+if [ -w /dev/full ]; then
+    expect 5 'cannot write the output: No space left' -- sh -c 'squall list models >/dev/full'
+fi
+squall explain --markdown >LANGUAGE.md
+holds 'scenarios/LANGUAGE.md is the language; squall explain --markdown writes it' cmp LANGUAGE.md "$root/scenarios/LANGUAGE.md"
+
+# ---------------------------------------------------------------------------------------------- completion
+# completes PATTERN WORD...: one of the words that the last one may become.
+completes()
+{
+    pattern=$1
+    shift
+    expect 0 "$pattern" -- squall completion bash -- squall "$@"
+}
+completes '^replay$' rep
+completes '^hello-raft$' run hel
+completes '^--no-plugins$' run --no
+completes '^--format=junit$' run --format=j
+completes '^system.nodes=$' run tiny.yaml --set system.n
+completes '^client.retry.preset=naive$' run --set client.retry.preset=n
+completes '^system.model=raft-sqlite$' run --set system.model=raft
+completes '^client\.$' explain cl
+completes '^scenarios$' list ''
+for shell in bash zsh fish; do
+    expect 0 "completion $shell -- " -- squall completion $shell
+done
+expect 2 "no completion for 'tcsh'" -- squall completion tcsh
+
+finish

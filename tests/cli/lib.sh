@@ -1,0 +1,169 @@
+# shellcheck shell=sh
+# Shared setup for the command-line tests. Each topic script sources this file first and calls `finish` last.
+# A topic runs in an empty temporary directory, with `squall` in PATH and the scenarios at the end of this file.
+#   TOPIC.sh SQUALL MINE_SO
+set -u
+root=$(cd "$(dirname "$0")/../.." && pwd)
+squall_path=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
+mine=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
+work=$(mktemp -d)
+trap 'umount "$work/small" 2>/dev/null; rm -rf "$work"' EXIT
+log=$work/log
+passed=0
+failed=0
+export LC_ALL=C.UTF-8
+unset SQUALL_KEEP_ASLR GITHUB_ACTIONS
+mkdir "$work/bin"
+ln -s "$squall_path" "$work/bin/squall"
+PATH=$work/bin:$PATH
+cd "$work" || exit 2
+
+good()
+{
+    passed=$((passed + 1))
+}
+
+bad()
+{
+    failed=$((failed + 1))
+    echo "FAIL $*"
+    sed 's/^/     /' "$log" | tail -n 30
+}
+
+# expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
+# extended regular expressions; `!pattern` must not be there.
+expect()
+{
+    wanted=$1
+    shift
+    : >patterns
+    while [ "$1" != -- ]; do
+        printf '%s\n' "$1" >>patterns
+        shift
+    done
+    shift
+    "$@" >"$log" 2>&1
+    status=$?
+    if [ "$status" -ne "$wanted" ]; then
+        bad "$*: exit status $status, expected $wanted"
+        return
+    fi
+    while IFS= read -r pattern; do
+        case $pattern in
+        '!'*)
+            if grep -Eq -e "${pattern#!}" "$log"; then
+                bad "$*: '${pattern#!}' is there"
+                return
+            fi
+            ;;
+        *)
+            if ! grep -Eq -e "$pattern" "$log"; then
+                bad "$*: no '$pattern'"
+                return
+            fi
+            ;;
+        esac
+    done <patterns
+    good
+}
+
+# holds TEXT COMMAND...: the command succeeds.
+holds()
+{
+    text=$1
+    shift
+    if "$@" >"$log" 2>&1; then
+        good
+    else
+        bad "$text"
+    fi
+}
+
+# scenario FILE: stdin becomes a scenario; the head that all share comes first.
+scenario()
+{
+    printf 'squall: 1\nname: %s\n' "$(basename "$1" .yaml)" >"$1"
+    cat >>"$1"
+}
+
+plugin()
+{
+    ${CC:-cc} -std=c17 -O1 -fPIC -shared -I"$root/sim/include" "$@" || exit 2
+}
+
+digest_of()
+{
+    sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\) .*/\1/p' "$1"
+}
+
+rows()
+{
+    python3 -c 'import sqlite3, sys
+print(sqlite3.connect(sys.argv[1]).execute(sys.argv[2]).fetchone()[0])' "$1" "$2"
+}
+
+# finish: prints the counts. The status is 0 when a case ran and none failed.
+finish()
+{
+    echo "$passed passed, $failed failed"
+    [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+}
+
+# ---------------------------------------------------------------------------------------------- files for all that follows
+scenario tiny.yaml <<'END'
+time: {warmup: 0s, limit: 2s, window: 100ms}
+system: {model: sqlite-single, nodes: 1}
+load:
+  steady: {rate: 50/s, workload: {recordCount: 20}}
+client: {count: 4, deadline: 1s, timeout: 500ms}
+checks:
+  - always: {invariant: no-lost-acked-write}
+  - always: {consistency: linearizable}
+seeds: 1..4
+END
+cp "$mine" mine.so
+scenario echo.yaml <<'END'
+time: {warmup: 0s, limit: 3s, window: 100ms}
+system: {model: ./mine.so, nodes: 1}
+load:
+  steady: {rate: 50/s, workload: {recordCount: 20}}
+client: {count: 4, deadline: 1s, timeout: 500ms}
+faults:
+  - {name: kill, kind: NodeChaos, action: kill, mode: one, at: 1s, duration: 200ms}
+checks:
+  - always: {invariant: no-lost-acked-write}
+seeds: 1..4
+END
+scenario broken.yaml <<'END'
+time: {warmup: 0s, limit: 2s, cpuLimit: 1s, window: 100ms}
+system: {model: ./broken.so, nodes: 1, allowCalls: [pause], options: {how: segfault, key: 3}}
+load:
+  steady: {rate: 20/s, workload: {recordCount: 400, requestDistribution: uniform}}
+client: {count: 4, deadline: 1s, timeout: 500ms}
+checks:
+  - always: {consistency: linearizable}
+seeds: 1..10
+END
+sed 's/broken/leaky/; s/how: segfault, key: 3/what: nothing/' broken.yaml >leaky.yaml
+plugin -o broken.so "$root/tests/plugins/broken.c"
+sed 's/name: tiny/name: thresholds/' tiny.yaml >thresholds.yaml
+cat >>thresholds.yaml <<'END'
+thresholds:
+  latency: ["p(99) < 250ms", "p(50) < 1us"]
+  goodput: ["rate > 10/s"]
+sweep: {load.steady.rate: [40/s, 60/s]}
+END
+scenario lossy.yaml <<'END'
+time: {warmup: 1s, limit: 9s}
+system: {model: sqlite-single, nodes: 1, options: {journal: wal, synchronous: normal}}
+load:
+  writes: {rate: 100/s, workload: {updateProportion: 80%, recordCount: 50}}
+  reads: {rate: 10/s, workload: {updateProportion: 0%, recordCount: 50}}
+faults:
+  - {name: kill, kind: NodeChaos, action: kill, every: {mean: 1s}, duration: 100ms}
+  - {name: blackout, kind: NodeChaos, action: power-loss, at: 6s, duration: 1s}
+checks:
+  - always: {invariant: no-lost-acked-write}
+  - always: {invariant: sqlite.integrity}
+seeds: 1..8
+END

@@ -1,0 +1,46 @@
+#!/bin/sh
+# The templates of `squall new`.
+# shellcheck disable=SC2016
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# Each runs as it is written, and its answer is the one that its comments speak of.
+mkdir first
+cd first || exit 2
+expect 0 'squall new lost-writes +Does my store lose writes\?$' 'squall new gate ' -- squall new
+while read -r question code answer; do
+    expect 0 "^  squall run $question.yaml$" -- squall new "$question"
+    expect "$code" "$answer" '!warning' -- squall run "$question.yaml"
+done <<'EOF'
+lost-writes 1 ✗ always +no-lost-acked-write
+comes-back 1 ✗ always +metastable \.+ violated in 3
+replicas 99 ✓ downtime.*nodes=3$
+gate 0 ✓ eventually recovers
+EOF
+expect 0 '^PASS' -- squall run lost-writes.yaml --set system.options.synchronous=full --out full
+sed 's/^squall: 1/squall: 2/; s/^seeds: 1/seeds: 3/' lost-writes.yaml >later.yaml
+expect 0 'first seed; one that failed has --seed 0xb$' -- squall replay later.yaml
+# What led to a failure is found by making its run again: of one that takes long only where many others were made.
+python3 -c 'import sqlite3
+with sqlite3.connect("out/lost-writes/results.sqlite") as long:
+    long.execute("DELETE FROM story")
+    long.execute("UPDATE run SET events=events+5000000")'
+expect 1 -- squall run lost-writes.yaml --seed 1..5
+holds 'no story of a long run among few' [ "$(rows out/lost-writes/results.sqlite 'SELECT count(*) FROM story')" = 0 ]
+expect 1 -- squall run lost-writes.yaml
+holds 'a story of a long run among many' [ "$(rows out/lost-writes/results.sqlite 'SELECT count(*) FROM story')" != 0 ]
+expect 0 '^0x000000000000000b$' -- squall completion bash -- squall replay lost-writes --seed 0x
+expect 0 'stable metast' '^    - +3  ' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
+expect 3 'asks whether it comes back' 'FOUR ARMS' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
+echo mine >gate.yaml
+expect 2 "cannot write 'gate.yaml': File exists, and stays" -- squall new gate
+holds 'a file is never overwritten' grep -qx mine gate.yaml
+expect 0 "squall run 'My Store.yaml'" -- squall new 'does my store lose writes' 'My Store.yaml'
+holds 'a scenario has the name of its file' grep -qx 'name: my-store' 'My Store.yaml'
+expect 2 "did you mean 'replicas'" '  squall new replicas' -- squall new replica
+schema=$(sed -n '1s/^# yaml-language-server: $schema=//p' 'My Store.yaml')
+squall check --schema >schema.json
+holds 'the first line names the schema' cmp schema.json "$schema"
+cd "$work" || exit 2
+
+finish
