@@ -120,6 +120,13 @@ void judge_decompositions(struct judging *judging);
 void judge_faults(struct judging *judging);
 /* calls.c: loads that sent nothing, and groups that nobody asked anything. */
 void judge_calls(struct judging *judging);
+/* unmet.c: the unmet requests that the specs list. */
+void judge_unmet(struct judging *judging);
+/* Adds the claim for one unmet request of a cell: unknown, unless the scenario accepts it. Call it
+ * once per cell, kind and subject. Texts are copied. `seed`: of a run that shows it, as the results
+ * file has it; NULL: none. */
+void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
+                   const char *seed);
 /* changes.c: what got worse or better since the baseline, if there is one. */
 void judge_baseline(struct judging *judging);
 /* explored.c: how many runs there may be, how many were seen, and what may not have been. */

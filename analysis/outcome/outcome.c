@@ -17,7 +17,7 @@ const char *outcome_kind_name(enum outcome_kind kind)
 {
     static const char *const names[] = {"check",         "probe",       "threshold", "expectation",
                                         "decomposition", "fault",       "load",      "runs",
-                                        "seeds",         "determinism", "baseline"};
+                                        "seeds",         "determinism", "baseline",  "unmet"};
     static_assert(ARRAY_COUNT(names) == OUTCOME_KIND_COUNT, "one name for each");
     ASSERT(kind < OUTCOME_KIND_COUNT);
     return names[kind];
@@ -545,7 +545,8 @@ static void excuse_idle(struct judging *judging)
         if (!claim->is_idle || claim->status != EXIT_UNKNOWN) {
             continue;
         }
-        if (claim->kind == OUTCOME_FAULT || claim->kind == OUTCOME_LOAD) {
+        if (claim->kind == OUTCOME_FAULT || claim->kind == OUTCOME_LOAD ||
+            claim->kind == OUTCOME_UNMET) {
             excuse_thing(judging, claim);
         } else if (is_spared(judging->outcome, claim)) {
             claim->status = EXIT_HELD;
@@ -635,6 +636,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_decompositions(&judging);
     judge_faults(&judging);
     judge_calls(&judging);
+    judge_unmet(&judging);
     judge_baseline(&judging);
     judge_explored(&judging);
     claim_seeds(&judging);

@@ -37,6 +37,7 @@ enum outcome_kind {
     OUTCOME_SEEDS,       /* all that was asked for was run */
     OUTCOME_DETERMINISM, /* a seed that was run twice gave one digest */
     OUTCOME_BASELINE,    /* nothing got worse than in an earlier campaign (baseline.h) */
+    OUTCOME_UNMET,       /* something requested did not happen (sim/spec/unmet.h) */
     OUTCOME_KIND_COUNT
 };
 

@@ -13,6 +13,7 @@
 #include "reports/text/estimate.h"
 #include "reports/text/grid.h"
 #include "reports/text/same.h"
+#include "reports/text/unmet.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
@@ -797,6 +798,7 @@ bool text_write(struct results *results, const struct asked *asked, const struct
     print_thresholds(&page);
     print_effects(&page);
     print_faults(&page);
+    text_unmet(outcome, is_quiet, out);
     print_baseline(&page);
     print_failures(&page);
     if (!is_quiet) {

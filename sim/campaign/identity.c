@@ -60,6 +60,7 @@ static const struct {
                {"", "expect"},
                {"", "thresholds"},
                {"", "baseline"},
+               {"", "accept"},
                {"availability", "precision"},
                {"metastability", "gate"}};
 

@@ -185,6 +185,17 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_LIST,
      .object = &known_object,
      .description = "violations that are counted apart and do not fail the run"},
+    {.name = "accept",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .has_pairs = true,
+     .description = "requests that may go unmet without making the campaign unknown; the summary "
+                    "still lists them. An entry is KIND or 'KIND: SUBJECT', and a subject may "
+                    "contain '*'. Kinds and their subjects"
+#define UNMET(kind, word, description) "; " word ": " description
+#include "sim/spec/unmet.def"
+     ,
+     .example = "[refused-lookup, \"past-end: load.replay\"]"},
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
@@ -298,5 +309,6 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_checks(&build);
     build_judging(&build);
     build_baseline(&build);
+    build_accept(&build);
     return diag->count == 0;
 }

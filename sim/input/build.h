@@ -52,6 +52,7 @@ void build_faults(struct build *build);
 void build_checks(struct build *build);
 void build_judging(struct build *build);
 void build_baseline(struct build *build);
+void build_accept(struct build *build);
 void build_availability(struct build *build); /* this and the next by build_judging */
 void build_thresholds(struct build *build);
 

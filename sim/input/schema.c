@@ -444,6 +444,12 @@ static const struct yaml_node *complete_scalar(const struct completion *completi
                                                const struct schema_key *key,
                                                const struct yaml_node *node, const char *path)
 {
+    if (key->has_pairs && node->kind == YAML_MAPPING && node->count == 1 &&
+        node->items[0]->kind == YAML_SCALAR) {
+        node = yaml_scalar_new(
+            completion->arena, node->place,
+            arena_printf(completion->arena, "%s: %s", node->keys[0]->text, node->items[0]->text));
+    }
     if (node->kind != YAML_SCALAR || yaml_is_null(node)) {
         return wrong_shape(completion, key, node, path, "a single value");
     }

@@ -644,6 +644,8 @@ static void add_item_schema(struct text *out, const struct schema_key *key)
 {
     if (key->object != NULL) {
         text_printf(out, "{\"$ref\": \"#/$defs/%s\"}", key->object->name);
+    } else if (key->has_pairs) {
+        text_add(out, "{\"type\": [\"string\", \"object\"], \"maxProperties\": 1}");
     } else {
         add_scalar_schema(out, key);
     }

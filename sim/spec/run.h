@@ -13,6 +13,7 @@
 #include "sim/spec/fault.h"
 #include "sim/spec/fleet.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/unmet.h"
 #include "sim/spec/workload.h"
 #include "squall.h"
 
@@ -323,6 +324,10 @@ struct run_spec {
      * warm-up on; NULL: they do not. Scenarios cannot ask for it: it is how the run that checks a
      * decomposition is derived. */
     const struct spec_fleet *injected;
+    struct spec_unmet *unmet; /* those that are known without a run */
+    struct spec_accept *accepted;
+    uint32_t unmet_count;
+    uint32_t accepted_count;
 };
 
 /* Is the load one that begins and ends within the run, as a trigger does? One of no duration is

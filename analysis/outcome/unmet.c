@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Claims for unmet requests (sim/spec/unmet.h). This is the only place that compares them with the
+ * scenario's `accept` list. */
+#include "analysis/outcome/judging.h"
+
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+
+#include <string.h>
+
+static bool is_accepted(const struct run_spec *spec, const struct spec_unmet *unmet)
+{
+    for (uint32_t i = 0; i < spec->accepted_count; i++) {
+        const struct spec_accept *entry = &spec->accepted[i];
+        if (entry->kind == unmet->kind && text_glob(entry->subject, unmet->subject)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The entry of `accept` as YAML. */
+static const char *entry_of(struct judging *judging, const struct spec_unmet *unmet)
+{
+    static const char plain[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/-";
+    const char *subject = unmet->subject;
+    struct text entry;
+    text_init(&entry);
+    text_printf(&entry, "%s: ", spec_unmet_word(unmet->kind));
+    if (subject[0] != '-' && subject[strspn(subject, plain)] == '\0') {
+        text_add(&entry, subject);
+    } else {
+        text_add_json(&entry, subject);
+    }
+    const char *copy = judging_text(judging, text_of(&entry));
+    text_release(&entry);
+    return copy;
+}
+
+void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
+                   const char *seed)
+{
+    ASSERT(cell < judging->asked->cell_count);
+    ASSERT(unmet->kind < SPEC_UNMET_KIND_COUNT);
+    ASSERT(unmet->subject[0] != '\0');
+    const char *word = spec_unmet_word(unmet->kind);
+    const char *entry = entry_of(judging, unmet);
+    if (unmet->text == NULL) {
+        judging_take_effect(judging, word, entry);
+        return;
+    }
+    struct arena *arena = &judging->outcome->arena;
+    const bool is_excused = is_accepted(judging->asked->cells[cell].spec, unmet);
+    judging_claim(
+        judging,
+        (struct outcome_claim){
+            .kind = OUTCOME_UNMET,
+            .cell = cell,
+            .topic = word,
+            .name = entry,
+            .observed = arena_printf(arena, "%s%s", unmet->text, is_excused ? " (accepted)" : ""),
+            .status = is_excused ? EXIT_HELD : EXIT_UNKNOWN,
+            .is_expected = is_excused,
+            .is_open = is_excused,
+            .is_idle = true,
+            .line = unmet->place.line,
+            .message =
+                is_excused
+                    ? ""
+                    : arena_printf(arena, "If this is intended, add to the scenario: accept: [%s]",
+                                   entry),
+            .replay = judging_replay(judging, cell, seed),
+        });
+}
+
+void judge_unmet(struct judging *judging)
+{
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->unmet_count; i++) {
+            judging_unmet(judging, cell, &spec->unmet[i], NULL);
+        }
+    }
+}
