@@ -242,4 +242,5 @@ void chronicle_print(struct text *text, const struct chronicle *chronicle, uint3
         text_add(text, i > 0 ? ", " : "");
         chronicle_print_step(text, chronicle, chronicle_step_at(chronicle, operation, i));
     }
+    text_add(text, operation->is_refused ? " (rejected: value differs)" : "");
 }

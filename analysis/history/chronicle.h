@@ -45,6 +45,7 @@ struct chronicle_operation {
     uint32_t first_step;     /* in `steps` */
     uint32_t step_count;     /* >= 1 */
     enum sq_outcome outcome; /* OK; FAIL: it has certainly not happened; INFO: unknown */
+    bool is_refused;         /* FAIL, because the store found that a `compare` did not match */
 };
 
 /* What a key holds before anything is done with it. */

@@ -76,7 +76,9 @@ static bool is_refusal(const struct chronicle *chronicle,
 static bool is_relevant(struct judgement *judgement, const struct chronicle_operation *operation)
 {
     if (operation->outcome == SQ_OUTCOME_FAIL) {
-        return judgement->options->is_strict_fail && is_refusal(judgement->chronicle, operation);
+        const struct linearity_options *options = judgement->options;
+        return (operation->is_refused && options->order == SEARCH_BY_TIME) ||
+               (options->is_strict_fail && is_refusal(judgement->chronicle, operation));
     }
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
     bool is_relevant = false;

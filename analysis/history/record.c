@@ -77,12 +77,22 @@ static bool is_whole(const struct sq_operation *operation)
     return at == operation->word_count;
 }
 
+/* A rejected compare-and-set asserts that the key had another value. One that expects no value
+ * asserts nothing, because some protocols cannot express it (Maelstrom's cas needs the key). */
+static bool is_refused(const struct sq_operation *operation)
+{
+    return operation->outcome == SQ_OUTCOME_FAIL && operation->status == SQ_E_PRECONDITION &&
+           operation->step_count == 1 && operation->steps[0].kind == SQ_STEP_COMPARE &&
+           operation->steps[0].other != 0;
+}
+
 void record_on_complete(struct chronicle *chronicle, const struct sq_operation *operation)
 {
     struct chronicle_operation *made = chronicle_at(chronicle, (uint32_t)operation->id);
     made->outcome = operation->outcome;
     made->completed = operation->completed;
     made->answered_by = operation->replied_by;
+    made->is_refused = is_refused(operation);
     if (operation->outcome == SQ_OUTCOME_INFO) {
         return;
     }

@@ -19,6 +19,7 @@
 #define LINE_MAX_SIZE (1U << 24)
 #define BODY_SIZE     65536
 #define WORDS_MAX     65536
+#define SHOWN_MAX     180 /* bytes of a request or reply in a message */
 #define ECHO_TEXT     "Please echo %" PRIu64
 #define CONSOLE       0 /* the socket that stands for standard input and output */
 
@@ -210,6 +211,15 @@ static int write_step(enum workload workload, const struct sq_step *step, char *
     return 0;
 }
 
+/* The members of the request's body, without braces. 0: the workload has no such request. */
+static int write_request(const struct process *process, const struct asked *asked, char *body)
+{
+    if (workload_of(process) == TXN) {
+        return write_transaction(asked, body, BODY_SIZE - 2);
+    }
+    return asked->steps <= 1 ? write_step(workload_of(process), &asked->step[0], body) : 0;
+}
+
 /* Nobody else sends this. */
 static uint64_t payload_of(const struct sq_env *env, uint64_t id)
 {
@@ -250,11 +260,7 @@ void maelstrom_request(struct process *process, const struct sq_request *request
         if (workload_of(process) == ECHO) {
             asked->step[0].value = payload_of(env, asked->id);
         }
-        const int length = !console->is_ready            ? 0
-                           : workload_of(process) == TXN ? write_transaction(asked, body, BODY_SIZE)
-                           : steps <= 1 ? write_step(workload_of(process), &asked->step[0], body)
-                                        : 0;
-        if (length > 0) {
+        if (console->is_ready && write_request(process, asked, body) > 0) {
             console->first = asked;
             write_message(process, asked->id, body);
             return;
@@ -391,7 +397,7 @@ static void add_results(struct process *process, struct results *results, const 
 static enum sq_status status_of(uint64_t code)
 {
 #define ROW(status, number, name, definite)                                                        \
-    if ((int64_t)code == (number)) {                                                               \
+    if ((int64_t)code == (number) && (status) != SQ_OK) {                                          \
         return status;                                                                             \
     }
     SQ_STATUS_MAP(ROW)
@@ -399,20 +405,51 @@ static enum sq_status status_of(uint64_t code)
     return SQ_E_TIMEOUT; /* other errors are indefinite */
 }
 
+/* Only a cas has a condition. For any other request "no such key" and "precondition failed" are
+ * failures, except that a read may find no value. */
+static enum sq_status status_of_error(const struct asked *asked, const char *body)
+{
+    const enum sq_status status = status_of(json_number(json_find(body, "code")));
+    if (asked->steps == 1 && asked->step[0].kind == SQ_STEP_COMPARE) {
+        return status == SQ_E_KEY_NOT_FOUND ? SQ_E_PRECONDITION : status;
+    }
+    return status == SQ_E_PRECONDITION ? SQ_E_ABORT : status;
+}
+
+/* Checks the invariant process.replies. */
+static bool check_reply(struct process *process, const struct asked *asked, const char *body)
+{
+    static char request[BODY_SIZE];
+    struct sq_env *env = process->env;
+    char text[512] = "";
+    request[0] = '{';
+    const int length = 1 + write_request(process, asked, request + 1);
+    memcpy(request + length, "}", 2);
+    const char *mismatch = reply_mismatch(request, body);
+    if (mismatch != NULL) {
+        const size_t size = json_length(body);
+        snprintf(text, sizeof(text),
+                 "the reply of %s does not match the request: %s. Request: %.*s%s Reply: %.*s%s",
+                 env->name, mismatch, SHOWN_MAX, request, length >= SHOWN_MAX ? "..." : "",
+                 size < SHOWN_MAX ? (int)size : SHOWN_MAX, body, size > SHOWN_MAX ? "..." : "");
+    }
+    env->trace->always(env, mismatch == NULL, "process.replies", text);
+    return mismatch == NULL;
+}
+
 static void answer(struct process *process, const struct asked *asked, const char *body)
 {
     static struct results results;
     struct sq_env *env = process->env;
     const bool is_error = json_is(json_find(body, "type"), "error");
-    enum sq_status status = is_error ? status_of(json_number(json_find(body, "code"))) : SQ_OK;
-    const bool is_absent = status == SQ_E_KEY_NOT_FOUND;
-    const bool is_read = asked->step[0].kind == SQ_STEP_READ;
+    const bool is_read = asked->step[0].kind == SQ_STEP_READ && asked->steps <= 1;
+    enum sq_status status = is_error                            ? status_of_error(asked, body)
+                            : check_reply(process, asked, body) ? SQ_OK
+                                                                : SQ_E_CRASH; /* outcome unknown */
     results.count = 1;
-    if (is_absent && is_read) {
+    if (status == SQ_E_KEY_NOT_FOUND && is_read) {
         status = SQ_OK; /* no value */
         add(&results, 0);
-    } else if (is_absent) {
-        status = SQ_E_PRECONDITION;
     } else if (status == SQ_OK) {
         add_results(process, &results, body, asked);
     }

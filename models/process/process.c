@@ -61,6 +61,7 @@ static const struct sq_signal signals[] = {
 static const struct sq_name names[] = {
     {SQ_NAME_INVARIANT, "process.runs", "no program ends by itself, or stops to answer squall"},
     {SQ_NAME_INVARIANT, "process.echoes", "maelstrom: an echo is what was sent"},
+    {SQ_NAME_INVARIANT, "process.replies", "maelstrom: each reply matches its request"},
     {SQ_NAME_COUNTER, "process.calls", "calls of the system that squall has answered"},
     {SQ_NAME_COUNTER, "process.refused",
      "calls that would have left the simulation, and were refused"},

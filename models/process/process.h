@@ -157,6 +157,13 @@ void maelstrom_deliver(struct process *process, const void *data, size_t size);
 /* What the node has written. */
 void maelstrom_receive(struct process *process, const void *data, size_t size);
 
+/* --------------------------------------------------------------------------------------- reply.c
+ */
+
+/* Compares the bodies of a Maelstrom request and of a reply that is no error. Returns NULL if they
+ * match, else the difference. The text is valid until the next call. */
+const char *reply_mismatch(const char *request, const char *reply);
+
 /* ------------------------------------------------------------------------------------ services.c
  */
 
