@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A file is written beside its place, as FILE.part, and renamed: who reads FILE never sees half of
- * it. What is no regular file (a pipe, /dev/null) is written in place. */
+ * Files are written through sim/base/outfile.h. Only the step summary of GitHub is appended to. */
 #include "reports/outputs.h"
 
 #include "sim/base/base.h"
@@ -10,7 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #define SUMMARY_BYTES_MAX                                                                          \
     ((size_t)1024 * 1024) /* of a step; GitHub shows nothing of a larger one */
@@ -50,21 +48,6 @@ bool outputs_add(struct outputs *outputs, const char *argument, struct err *err)
     return true;
 }
 
-static bool open_file(struct output *output, struct err *err)
-{
-    struct stat status;
-    const bool is_there = lstat(output->path, &status) == 0;
-    if (!is_there || S_ISREG(status.st_mode)) {
-        struct text part;
-        text_init(&part);
-        text_printf(&part, "%s.part", output->path);
-        output->part = part.data;
-    }
-    output->file = fopen(output->part != NULL ? output->part : output->path, "we");
-    return output->file != NULL ||
-           err_set(err, ERR_SYSTEM, "cannot write '%s': %s", output->path, strerror(errno));
-}
-
 /* Text goes to the terminal, or nowhere when another format is printed. */
 static void add_text(struct outputs *outputs)
 {
@@ -84,13 +67,13 @@ bool outputs_open(struct outputs *outputs, struct err *err)
     add_text(outputs);
     for (uint32_t i = 0; i < outputs->count; i++) {
         struct output *output = &outputs->items[i];
-        if (output->path == NULL) {
-            output->file = stdout;
-        } else if (!open_file(output, err)) {
+        if (output->path != NULL &&
+            !outfile_open(&output->file, output->path, OUTFILE_OUTPUT, err)) {
             return false;
         }
+        output->stream = output->path != NULL ? output->file.stream : stdout;
         if (output->format->write == NULL) {
-            outputs->text = output->file;
+            outputs->text = output->stream;
         }
     }
     return true;
@@ -99,21 +82,14 @@ bool outputs_open(struct outputs *outputs, struct err *err)
 /* Writes what is in `text`, closes a file and gives it its name. */
 static bool finish(struct output *output, const struct text *text, struct err *err)
 {
-    FILE *file = output->file;
-    output->file = NULL;
-    bool is_fine = fwrite(text_of(text), 1, text->length, file) == text->length;
-    is_fine = fflush(file) == 0 && ferror(file) == 0 && is_fine;
-    is_fine = (file == stdout || fclose(file) == 0) && is_fine;
-    if (is_fine && output->part != NULL) {
-        is_fine = rename(output->part, output->path) == 0;
+    FILE *stream = output->stream;
+    output->stream = NULL;
+    (void)fwrite(text_of(text), 1, text->length, stream);
+    if (output->path != NULL) {
+        return outfile_commit(&output->file, err);
     }
-    if (!is_fine) {
-        return err_set(err, ERR_SYSTEM, "cannot write '%s': %s",
-                       output->path == NULL ? "standard output" : output->path, strerror(errno));
-    }
-    free(output->part);
-    output->part = NULL;
-    return true;
+    return (fflush(stream) == 0 && ferror(stream) == 0) ||
+           err_set(err, ERR_SYSTEM, "cannot write 'standard output': %s", strerror(errno));
 }
 
 /* The summary belongs to the step: other commands may have written to it. */
@@ -185,14 +161,7 @@ bool outputs_write(struct outputs *outputs, const struct outcome *outcomes, uint
 void outputs_release(struct outputs *outputs)
 {
     for (uint32_t i = 0; i < outputs->count; i++) {
-        struct output *output = &outputs->items[i];
-        if (output->file != NULL && output->file != stdout) {
-            fclose(output->file);
-        }
-        if (output->part != NULL) {
-            unlink(output->part);
-        }
-        free(output->part);
+        outfile_discard(&outputs->items[i].file);
     }
     *outputs = (struct outputs){0};
 }

@@ -11,6 +11,7 @@
 #define SQUALL_REPORTS_OUTPUTS_H
 
 #include "reports/formats.h"
+#include "sim/base/outfile.h"
 
 #include <stdio.h>
 
@@ -19,8 +20,8 @@
 struct output {
     const struct format *format;
     const char *path; /* NULL: standard output */
-    char *part;       /* the file's name until it is whole; NULL: it is written in place */
-    FILE *file;       /* NULL: not open */
+    struct outfile file;
+    FILE *stream; /* that of `file`, or standard output; NULL: not open */
 };
 
 struct outputs {
@@ -31,8 +32,8 @@ struct outputs {
 
 /* Takes the argument of one --format, which must outlive `outputs`. False: it is wrong. */
 bool outputs_add(struct outputs *outputs, const char *argument, struct err *err);
-/* Creates the files, so that a wrong path is found before anything runs. False: ERR_SYSTEM, and
- * outputs_release is still to be called. */
+/* Opens the files, so that a wrong path is found before anything runs. Call outputs_release also
+ * when it fails. */
 bool outputs_open(struct outputs *outputs, struct err *err);
 /* Writes all documents; a file gets its name when it is whole. False: ERR_SYSTEM for the first
  * that could not be written; the others are there. */

@@ -12,6 +12,7 @@
 #include "reports/plot/gnuplot.h"
 
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -225,50 +226,14 @@ bool figure_write_csv(const struct figure *figure, const char *suffix, const str
 
 /* ---------------------------------------------------------------------------------------- files */
 
-static bool write_all(int file, const char *data, size_t size)
-{
-    while (size > 0) {
-        ssize_t written = write(file, data, size);
-        if (written < 0 && errno == EINTR) {
-            continue;
-        }
-        if (written <= 0) {
-            return false;
-        }
-        data += written;
-        size -= (size_t)written;
-    }
-    return true;
-}
-
 bool report_file_write(const char *folder, const char *name, const void *data, size_t size,
                        struct err *err)
 {
     ASSERT(data != NULL || size == 0);
     struct text path;
-    struct text temporary;
     text_init(&path);
-    text_init(&temporary);
     text_printf(&path, "%s/%s", folder, name);
-    text_printf(&temporary, "%s/%s.new", folder, name);
-    int file = open(text_of(&temporary), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
-    bool is_fine = file >= 0 && write_all(file, data, size);
-    int error = errno;
-    if (file >= 0 && close(file) != 0 && is_fine) {
-        error = errno;
-        is_fine = false;
-    }
-    if (is_fine && rename(text_of(&temporary), text_of(&path)) != 0) {
-        error = errno;
-        is_fine = false;
-    }
-    if (!is_fine) {
-        err_set(err, ERR_SYSTEM, "writing '%.700s': %s", text_of(&path), strerror(error));
-        if (file >= 0) {
-            unlink(text_of(&temporary));
-        }
-    }
-    text_release(&temporary);
+    const bool is_fine = outfile_write(text_of(&path), OUTFILE_OUTPUT, data, size, err);
     text_release(&path);
     return is_fine;
 }

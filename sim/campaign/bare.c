@@ -4,6 +4,7 @@
  * empty. */
 #include "sim/campaign/bare.h"
 
+#include "sim/base/outfile.h"
 #include "sim/campaign/folder.h"
 
 #include <errno.h>
@@ -67,17 +68,17 @@ static bool is_inside(const char *name)
     return is_fine;
 }
 
-static bool copy_content(const struct disk *disk, const char *name, FILE *to)
+/* A failed write stays in the error flag of `to`. */
+static void copy_content(const struct disk *disk, const char *name, FILE *to)
 {
     uint8_t piece[PIECE_BYTES];
     struct disk_glance glance = {.data = piece, .size = sizeof(piece)};
     while (disk_glance(disk, name, &glance) && glance.got > 0) {
         if (fwrite(piece, glance.got, 1, to) != 1) {
-            return false;
+            return;
         }
         glance.offset += glance.got;
     }
-    return true;
 }
 
 static bool copy_file(const struct disk *disk, const char *name, const char *folder,
@@ -91,10 +92,12 @@ static bool copy_file(const struct disk *disk, const char *name, const char *fol
         return false;
     }
     *end = '/';
-    FILE *file = fopen(path, "wx");
-    const bool is_copied = file != NULL && copy_content(disk, name, file);
-    return (file != NULL && fclose(file) == 0 && is_copied) ||
-           err_set(err, ERR_SYSTEM, "cannot write '%s': %s", path, strerror(errno));
+    struct outfile file;
+    if (!outfile_open(&file, path, OUTFILE_NEW, err)) {
+        return false;
+    }
+    copy_content(disk, name, file.stream);
+    return outfile_commit(&file, err);
 }
 
 bool bare_copy(const struct disk *disk, const char *folder, struct err *err)

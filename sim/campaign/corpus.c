@@ -6,9 +6,9 @@
 
 #include "analysis/check/names.h"
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
-#include "sim/campaign/replace.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -183,6 +183,7 @@ bool corpus_open(struct corpus *corpus, const char *beside, struct err *err)
     text_init(&text);
     add_folder(&path, beside);
     text_add(&path, CORPUS_FILE);
+    outfile_protect(text_of(&path));
     FILE *file = fopen(text_of(&path), "r");
     bool is_fine = file != NULL || errno == ENOENT;
     for (size_t got = 1; file != NULL && got > 0;) {
@@ -247,7 +248,7 @@ bool corpus_write(const struct corpus *corpus, struct err *err)
     struct text text;
     text_init(&text);
     corpus_print(corpus, &text);
-    const bool is_written = replace_file(corpus->path, &text, err);
+    const bool is_written = outfile_write(corpus->path, OUTFILE_EDIT, text.data, text.length, err);
     text_release(&text);
     return is_written;
 }

@@ -14,6 +14,7 @@
 #include "sim/base/units.h"
 #include "sim/campaign/death.h"
 #include "sim/campaign/symbol.h"
+#include "sim/host/node.h"
 
 #include <execinfo.h>
 #include <signal.h>
@@ -27,6 +28,7 @@
 
 static char handler_stack[STACK_BYTES];
 static const struct runner *watched;
+static struct outfile *kept;
 static uint64_t last_event;
 
 /* Which function under test was running: of a loop without end that is all there is to know. */
@@ -64,6 +66,12 @@ static _Noreturn void tell(const char *what, int status)
     replay_line(stdout, runner->cell, runner->sets, runner->set_count, NULL, runner->seed);
     printf(" --trace text --until %llu\n", (unsigned long long)world_event(runner->world) - 1);
     fflush(stdout);
+    (void)node_step_aside(); /* file calls must reach the host, not the node's disk */
+    if (kept != NULL && status == EXIT_INTERRUPTED) {
+        outfile_discard(kept);
+    } else if (kept != NULL) {
+        outfile_commit(kept, NULL);
+    }
     _exit(status);
 }
 
@@ -121,8 +129,14 @@ void crash_watch(const struct runner *runner, int64_t cpu_limit_ns)
     death_watch(on_signal);
 }
 
+void crash_keep(struct outfile *file)
+{
+    kept = file;
+}
+
 void crash_unwatch(void)
 {
+    kept = NULL;
     setitimer(ITIMER_PROF, &(struct itimerval){0}, NULL);
     signal(SIGINT, SIG_DFL);
     watched = NULL;

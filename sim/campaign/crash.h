@@ -5,6 +5,7 @@
 #ifndef SQUALL_CLI_CRASH_H
 #define SQUALL_CLI_CRASH_H
 
+#include "sim/base/outfile.h"
 #include "sim/campaign/runner.h"
 
 /* From now on, whatever ends the process while `runner` has a run in progress is told on stdout as
@@ -13,6 +14,8 @@
  * `cpu_limit_ns` of processor time hangs. One runner a process; it must outlive the process or
  * crash_unwatch. */
 void crash_watch(const struct runner *runner, int64_t cpu_limit_ns);
+/* Until crash_unwatch, a crash or hang commits `file`. Ctrl-C discards it. */
+void crash_keep(struct outfile *file);
 void crash_unwatch(void);
 
 #endif

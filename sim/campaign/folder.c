@@ -178,7 +178,10 @@ bool folder_close(struct folder *folder, struct err *err)
 void folder_link_latest(const char *name)
 {
     ASSERT(name != NULL);
-    unlink("out/latest");
+    struct stat status;
+    if (lstat("out/latest", &status) == 0 && S_ISLNK(status.st_mode)) {
+        unlink("out/latest");
+    }
     if (symlink(name, "out/latest") != 0 && errno != EEXIST) {
         fprintf(stderr, "squall: cannot point out/latest at '%s': %s\n", name, strerror(errno));
     }

@@ -399,7 +399,7 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
     tree = fault_count(shrink) == 0 ? branch_drop(arena, tree, "faults") : tree;
     const unsigned long long seed = shrink->run.seed;
     tree = branch_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
-    text_printf(&found->scenario, "# What is left of '%s', seed 0x%llx, and still breaks %s:\n",
+    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, and still breaks %s:\n",
                 spec->name, (unsigned long long)options->seed, shrink->trials.check);
     add_comment(&found->scenario, shrink->run.violation.message);
     add_counts(&found->scenario, found);

@@ -7,6 +7,9 @@
 
 #include "sim/campaign/trials.h"
 
+/* The start of every scenario that shrinking writes. */
+#define SHRINK_HEADER "# What is left of"
+
 struct shrink_size {
     uint32_t faults; /* strikes */
     uint32_t nodes;

@@ -4,7 +4,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
-#include "sim/campaign/replace.h"
+#include "sim/base/outfile.h"
 #include "sim/input/schema.h"
 #include "sim/input/upgrade.h"
 #include "sim/input/version.h"
@@ -123,7 +123,7 @@ static int upgrade(const struct scenario *scenario, bool is_in_place)
     }
     const bool is_changed = is_fine && strcmp(text_of(&old), text_of(&new)) != 0;
     if (is_in_place && is_changed) {
-        is_fine = replace_file(file, &new, &err);
+        is_fine = outfile_write(file, OUTFILE_EDIT, new.data, new.length, &err);
     }
     if (is_fine && is_in_place) {
         printf("%s: %s version %d\n", file, is_changed ? "upgraded to" : "is in", VERSION_NEWEST);

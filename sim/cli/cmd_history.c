@@ -2,6 +2,7 @@
  *
  * squall history: the operations of a run as Jepsen writes them. A results file has no operations,
  * so the run is made again; it must be the stored one. */
+#include "sim/base/outfile.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 
@@ -109,19 +110,17 @@ static int write_history(const struct arguments *arguments, const struct runner 
         record_on_invoke(&chronicle, runner->world->spec, vec_at(operations, i));
         record_on_complete(&chronicle, vec_at(operations, i));
     }
-    bool is_fine = choose_words(arguments, &chronicle, &target, &err);
+    struct outfile file = {.stream = stdout};
+    const char *path = arguments->failure.output;
+    bool is_fine = choose_words(arguments, &chronicle, &target, &err) &&
+                   (path == NULL || outfile_open(&file, path, OUTFILE_OUTPUT, &err));
     if (is_fine) {
-        const bool is_file = arguments->failure.output != NULL;
-        target.out = is_file ? fopen(arguments->failure.output, "w") : stdout;
-        const uint64_t count = target.out == NULL ? 0 : jepsen_write(&chronicle, &target);
-        is_fine = target.out != NULL && !ferror(target.out);
-        is_fine = (!is_file || target.out == NULL || fclose(target.out) == 0) && is_fine;
+        target.out = file.stream;
+        const uint64_t count = jepsen_write(&chronicle, &target);
+        is_fine = path == NULL || outfile_commit(&file, &err);
         if (is_fine) {
             fprintf(stderr, "squall: %" PRIu64 " operations, for --model %s\n", count,
                     jepsen_model_name(target.model));
-        } else {
-            err_set(&err, ERR_SYSTEM, "cannot write '%s': %s",
-                    is_file ? arguments->failure.output : "standard output", strerror(errno));
         }
     }
     chronicle_release(&chronicle);

@@ -11,6 +11,7 @@
 #include "analysis/theory/hysteresis_text.h"
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/runner.h"
 #include "sim/campaign/staircase.h"
@@ -366,11 +367,8 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
     const struct plan *plan = &experiment->opened.plan;
     const char *path =
         arena_printf(&experiment->arena, "%s/staircase.yaml", experiment->folder.name);
-    FILE *file = fopen(path, "w");
-    bool is_fine = file != NULL && fputs(plan->canonical, file) >= 0;
-    is_fine = file != NULL && fclose(file) == 0 && is_fine;
-    if (!is_fine) {
-        return err_set(err, ERR_SYSTEM, "cannot write '%s': %s", path, strerror(errno));
+    if (!outfile_write(path, OUTFILE_SCENARIO, plan->canonical, strlen(plan->canonical), err)) {
+        return false;
     }
     struct cell cell = plan->cells[0];
     cell.spec.file = path;

@@ -5,11 +5,11 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 #include "sim/campaign/runner.h"
 #include "sim/input/schema.h"
 
 #include <argp.h>
-#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -114,21 +114,6 @@ static void fill(struct text *out, const char *template, const char *file)
     text_add(out, old + length);
 }
 
-static bool write_new(const char *file, const struct text *text, struct err *err)
-{
-    FILE *stream = fopen(file, "wx");
-    if (stream == NULL) {
-        const bool is_there = errno == EEXIST;
-        return err_set(err, ERR_INPUT, "cannot write '%.200s': %s%s", file, strerror(errno),
-                       is_there ? ", and stays as it is; another name goes behind the question"
-                                : "");
-    }
-    const bool is_written = fputs(text_of(text), stream) >= 0;
-    const bool is_closed = fclose(stream) == 0;
-    return (is_written && is_closed) ||
-           err_set(err, ERR_SYSTEM, "cannot write '%.200s': %s", file, strerror(errno));
-}
-
 int cmd_new(int argc, char **argv)
 {
     static const struct argp argp = {NULL, parse, "[QUESTION [FILE]]", doc, NULL, NULL, NULL};
@@ -150,7 +135,7 @@ int cmd_new(int argc, char **argv)
     const char *file = arguments.file != NULL ? arguments.file : usual;
     text_init(&text);
     fill(&text, questions[index].text, file);
-    const bool is_fine = write_new(file, &text, &err);
+    const bool is_fine = outfile_write(file, OUTFILE_NEW, text.data, text.length, &err);
     text_release(&text);
     if (!is_fine) {
         return fail(&err);

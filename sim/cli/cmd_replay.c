@@ -2,6 +2,7 @@
  *
  * squall replay: one seed again, exactly. Its digest is compared with the one that results.sqlite
  * remembers; it can be stopped at an instant or just before the failure, and traced. */
+#include "sim/base/outfile.h"
 #include "sim/cli/bisect.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
@@ -315,6 +316,7 @@ struct readers {
     struct trace_text trace;
     struct log_lines log;
     struct halt halt;
+    struct outfile record;
 };
 
 /* Lets the run be printed or recorded, as asked, and halted where gdb waits for it. */
@@ -334,12 +336,12 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
     trace->is_brief = true;
     trace->out = arguments->is_traced ? stdout : NULL;
     trace->from_ns = arguments->from_ns;
-    trace->records = arguments->record != NULL ? fopen(arguments->record, "wb") : NULL;
-    if (arguments->record != NULL && trace->records == NULL) {
-        return err_set(err, ERR_SYSTEM, "cannot write '%s': %s", arguments->record,
-                       strerror(errno));
-    }
-    if (trace->records != NULL) {
+    if (arguments->record != NULL) {
+        if (!outfile_open(&readers->record, arguments->record, OUTFILE_OUTPUT, err)) {
+            return false;
+        }
+        trace->records = readers->record.stream;
+        crash_keep(&readers->record);
         struct recording_head head = {.scenario = arguments->scenario,
                                       .label = arguments->label != NULL ? arguments->label : "",
                                       .seed = arguments->seed,
@@ -362,18 +364,15 @@ static void stop_trace(struct trace_text *trace, const struct replay_arguments *
 }
 
 /* The end of the world is traced as well, and nobody wants to know. */
-static int end_trace(struct trace_text *trace, const struct replay_arguments *arguments, int status)
+static int end_trace(struct readers *readers, int status)
 {
     struct err err = {0};
-    const bool is_written = trace->records == NULL || fclose(trace->records) == 0;
+    struct trace_text *trace = &readers->trace;
+    const bool is_written = trace->records == NULL || outfile_commit(&readers->record, &err);
     trace->records = NULL;
     trace->out = NULL;
     trace->keeps_last = false;
-    if (!is_written) {
-        err_set(&err, ERR_SYSTEM, "cannot write '%s': %s", arguments->record, strerror(errno));
-        return fail(&err);
-    }
-    return status;
+    return is_written ? status : fail(&err);
 }
 
 /* The spec of what is to be run, and its seed; false: the scenario has no such thing. */
@@ -549,7 +548,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     if (arguments->has_episode && is_whole) {
         tell_episode(spec, &episode, runner.world, &result);
     }
-    status = end_trace(&readers.trace, arguments, status);
+    status = end_trace(&readers, status);
     status = is_written ? status : err.code == ERR_NONE ? EXIT_INTERRUPTED : fail(&err);
     result_release(&result);
     runner_release(&runner);
@@ -562,10 +561,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
 static bool record_estimate(const char *path, const struct run_result *result, struct err *err)
 {
     const struct trace_record record = {.word = result->digest, .extra = result->events};
-    FILE *file = fopen(path, "wb");
-    bool is_fine = file != NULL && fwrite(&record, sizeof(record), 1, file) == 1;
-    is_fine = file != NULL && fclose(file) == 0 && is_fine;
-    return is_fine || err_set(err, ERR_SYSTEM, "cannot write '%s': %s", path, strerror(errno));
+    return outfile_write(path, OUTFILE_OUTPUT, &record, sizeof(record), err);
 }
 
 static int replay_estimate(const struct replay_arguments *arguments, struct opened *opened)

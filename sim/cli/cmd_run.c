@@ -554,7 +554,7 @@ static void open_one(struct entry *entry, const char *file, const struct argumen
                        has_label(&entry->opened, arguments->label);
 }
 
-/* Writes the documents of all formats, and closes the scenarios whose texts they have. */
+/* Writes the documents of all formats. */
 static int write_outcomes(const struct vec *entries, struct outputs *outputs, bool are_judged)
 {
     struct vec outcomes; /* struct outcome */
@@ -567,6 +567,12 @@ static int write_outcomes(const struct vec *entries, struct outputs *outputs, bo
         }
     }
     const bool is_fine = outputs_write(outputs, outcomes.items, outcomes.count, &err);
+    vec_release(&outcomes);
+    return is_fine ? EXIT_HELD : fail(&err);
+}
+
+static void close_entries(struct vec *entries)
+{
     for (uint32_t i = 0; i < entries->count; i++) {
         struct entry *entry = vec_at(entries, i);
         outcome_release(&entry->outcome);
@@ -577,8 +583,7 @@ static int write_outcomes(const struct vec *entries, struct outputs *outputs, bo
             close_plan(&entry->opened);
         }
     }
-    vec_release(&outcomes);
-    return is_fine ? EXIT_HELD : fail(&err);
+    vec_release(entries);
 }
 
 /* Reads the baseline of each scenario while none is written to. Where one cannot be read, nothing
@@ -643,20 +648,20 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
 static int run_all(struct arguments *arguments)
 {
     struct err err = {0};
-    if (!outputs_open(&arguments->outputs, &err)) {
-        outputs_release(&arguments->outputs);
-        return fail(&err);
-    }
     struct vec entries; /* struct entry */
     vec_init(&entries, sizeof(struct entry), UINT32_MAX);
     for (char **file = arguments->files; *file != NULL; file++) {
         open_one(vec_push(&entries), *file, arguments);
     }
-    int status = open_baselines(&entries, arguments);
-    status = status == EXIT_HELD ? run_entries(&entries, arguments) : status;
-    status = exit_worse(status,
-                        write_outcomes(&entries, &arguments->outputs, !arguments->is_record_only));
-    vec_release(&entries);
+    /* Outputs are validated after the inputs are known. */
+    int status = outputs_open(&arguments->outputs, &err) ? EXIT_HELD : fail(&err);
+    if (status == EXIT_HELD) {
+        status = open_baselines(&entries, arguments);
+        status = status == EXIT_HELD ? run_entries(&entries, arguments) : status;
+        status = exit_worse(
+            status, write_outcomes(&entries, &arguments->outputs, !arguments->is_record_only));
+    }
+    close_entries(&entries);
     outputs_release(&arguments->outputs);
     return status;
 }

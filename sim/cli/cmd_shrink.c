@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * squall shrink: the smallest scenario that still breaks the same check as a run. */
+#include "sim/base/file_type.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 
@@ -125,6 +126,10 @@ int cmd_shrink(int argc, char **argv)
     struct arguments arguments = {
         .jobs = jobs_usual(), .runs_max = RUNS_USUAL, .deadline_ns = INT64_MAX};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
+    const char *output = arguments.failure.output;
+    if (output != NULL && file_starts_with(output, SHRINK_HEADER)) {
+        arguments.failure.output_kind = OUTFILE_SCENARIO; /* an earlier result of this command */
+    }
     struct failure failure;
     int status = failure_open(&failure, &arguments.failure);
     if (status == EXIT_HELD) {

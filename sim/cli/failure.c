@@ -11,7 +11,6 @@
 #include "sim/campaign/folder.h"
 #include "sim/campaign/runner.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -226,6 +225,15 @@ static int take_cell(struct failure *failure, const struct failure_options *aske
     return EXIT_HELD;
 }
 
+/* The inputs are known now, and the long work has not started. */
+static int check_output(const struct failure_options *asked)
+{
+    struct err err = {0};
+    const bool is_allowed =
+        asked->output == NULL || outfile_check(asked->output, asked->output_kind, &err);
+    return is_allowed ? EXIT_HELD : fail(&err);
+}
+
 static void tell_choice(const struct failure *failure)
 {
     const bool is_sweep = failure->opened.plan.cell_count > 1;
@@ -257,6 +265,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         status = has_seed ? EXIT_HELD : choose_seed(asked, plan, &choice);
         failure->seed = choice.seed;
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
+        status = status == EXIT_HELD ? check_output(asked) : status;
         if (status != EXIT_HELD) {
             close_plan(&failure->opened);
         } else if (!asked->has_seed) {
@@ -304,14 +313,10 @@ int failure_is_none(const struct failure *failure, const struct failure_options 
 
 int failure_write(const struct failure_options *asked, const struct text *text)
 {
-    const bool is_file = asked->output != NULL;
     struct err err = {0};
-    FILE *out = is_file ? fopen(asked->output, "w") : stdout;
-    bool is_fine = out != NULL && fwrite(text_of(text), 1, text->length, out) == text->length;
-    is_fine = (!is_file || (out != NULL && fclose(out) == 0)) && is_fine;
-    if (!is_fine) {
-        err_set(&err, ERR_SYSTEM, "cannot write '%s': %s", is_file ? asked->output : "the output",
-                strerror(errno));
+    if (asked->output == NULL) {
+        (void)fwrite(text_of(text), 1, text->length, stdout); /* main reports a failure */
+    } else if (!outfile_write(asked->output, asked->output_kind, text->data, text->length, &err)) {
         return fail(&err);
     }
     return EXIT_HELD;

@@ -5,6 +5,7 @@
 #ifndef SQUALL_CLI_FAILURE_H
 #define SQUALL_CLI_FAILURE_H
 
+#include "sim/base/outfile.h"
 #include "sim/cli/cli.h"
 
 #include <argp.h>
@@ -23,6 +24,7 @@ struct failure_options {
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
     const char *check;    /* NULL: the first that the run breaks */
     const char *output;   /* file to write to; NULL: standard output */
+    enum outfile_kind output_kind;
 };
 
 /* The options that say which run, --no-plugins, and the name itself; the input is struct

@@ -6,6 +6,7 @@
 #include "sim/cli/git_import.h"
 
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 
 #include <errno.h>
@@ -25,9 +26,7 @@ static bool write_file(const char *folder, const char *name, const char *text)
 {
     char path[PATH_MAX];
     (void)snprintf(path, sizeof(path), "%s/%s", folder, name);
-    FILE *file = fopen(path, "wx");
-    const bool is_written = file != NULL && fputs(text, file) >= 0;
-    return file != NULL && fclose(file) == 0 && is_written;
+    return outfile_write(path, OUTFILE_NEW, text, strlen(text), NULL);
 }
 
 static bool make_empty(const char *folder)

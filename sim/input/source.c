@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/character.h"
 #include "sim/base/lookalike.h"
+#include "sim/base/outfile.h"
 #include "sim/base/text.h"
 
 #include <errno.h>
@@ -159,6 +160,7 @@ bool source_load(const char *file, size_t limit, struct text *content, struct di
 {
     ASSERT(content->length == 0);
     const struct spec_place place = {file, 0, 0};
+    outfile_protect(file);
     FILE *in = fopen(file, "rb");
     if (in == NULL) {
         return diag_error(diag, place, 1, "cannot open the file: %s", strerror(errno));

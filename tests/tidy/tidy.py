@@ -68,6 +68,22 @@ BANNED = re.compile(
 # Where a program is that a node will run is a question to the system, before anything runs.
 ASKED = {('models/process/find.o', 'getenv')}
 SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'models/']
+# Calls that create, change or replace a file of the host. Commands use sim/base/outfile.h instead.
+WRITES = re.compile(
+    r'\b(?:fopen|freopen)\((?![^;]*?,\s*"r[be]*"\s*[,)])|\b(?:O_WRONLY|O_RDWR|O_CREAT|O_TRUNC|O_APPEND)\b|'
+    r'(?<![\w>.])(?:creat|truncate|rename|renameat2?)\(')
+# The engine and the models use these names for simulated disks.
+WRITES_LAYERS = ('sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/campaign/', 'sim/cli/', 'analysis/', 'reports/')
+# Exceptions: the file, the calls that it may use, and why.
+WRITERS = {
+    'sim/base/outfile.c': r'.*',  # the implementation
+    'sim/campaign/folder.c': r'O_RDWR|O_CREAT',  # the empty lock file
+    'sim/cli/cmd_doctor.c': r'O_WRONLY|O_CREAT|O_TRUNC',  # its own temporary directory
+    'sim/cli/disk_history.c': r'rename\(',  # a finished directory, which replaces at most an empty one
+    'analysis/results/freeze.c': r'O_WRONLY|O_CREAT',  # a private copy of a results file
+    'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
+    'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote
+}
 WORDS = re.compile(r'\b(TODO|FIXME|XXX)\b')
 
 
@@ -119,6 +135,17 @@ def check_sizes(name, text):
             if number - start - 1 > FUNCTION_LENGTH:
                 yield f'{name}:{start}: a function of {number - start - 1} lines'
             start = 0
+
+
+def check_writes(name, text):
+    if not name.startswith(WRITES_LAYERS):
+        return
+    code = re.sub(r'/\*.*?\*/', lambda comment: '\n' * comment.group().count('\n'), text, flags=re.S)
+    lines = code.split('\n')
+    for match in WRITES.finditer(code):
+        number = code.count('\n', 0, match.start()) + 1
+        if '"/dev/null"' not in lines[number - 1] and not re.fullmatch(WRITERS.get(name, ''), match.group()):
+            yield f'{name}:{number}: {match.group().rstrip("(")} writes a file: use sim/base/outfile.h'
 
 
 def check_symbols(build):
@@ -175,6 +202,7 @@ def main():
     checks = {
         'layers': lambda: [found for name in names for found in check_includes(name, texts[name])],
         'sizes': lambda: [found for name in names for found in check_sizes(name, texts[name])],
+        'writes': lambda: [found for name in names for found in check_writes(name, texts[name])],
         'symbols': lambda: list(check_symbols(build)),
         'top': lambda: list(check_top()),
         'names': lambda: list(check_names(texts)),

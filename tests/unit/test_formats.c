@@ -390,22 +390,20 @@ TEST(formats, files_are_whole_or_as_they_were)
     char folder[] = "/tmp/squall-formats-XXXXXX";
     REQUIRE(mkdtemp(folder) != NULL);
     char argument[96];
-    char part[96];
     struct stat status;
     struct outputs outputs = {0};
     struct err err = {0};
     struct made made;
     make(&made, EXIT_HELD);
     snprintf(argument, sizeof(argument), "json=%s/a", folder);
-    snprintf(part, sizeof(part), "%s/a.part", folder);
     CHECK(outputs_add(&outputs, argument, &err) && outputs_open(&outputs, &err));
-    CHECK(stat(part, &status) == 0);
+    CHECK(stat(argument + 5, &status) != 0);
     outputs_release(&outputs);
-    CHECK(stat(part, &status) != 0 && stat(argument + 5, &status) != 0);
+    CHECK(stat(argument + 5, &status) != 0);
     CHECK(outputs_add(&outputs, argument, &err) && outputs_open(&outputs, &err));
     CHECK(outputs_write(&outputs, &made.outcome, 1, &err));
     outputs_release(&outputs);
-    CHECK(stat(part, &status) != 0 && stat(argument + 5, &status) == 0);
+    CHECK(stat(argument + 5, &status) == 0);
     CHECK_EQUAL(unlink(argument + 5) + rmdir(folder), 0);
 }
 
