@@ -4,6 +4,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
+files_store
 expect 5 'git is not installed' -- env PATH="$work/bin" squall replay tiny.yaml --git without-git
 holds 'nothing is left without git' [ -z "$(ls -d without-git* 2>/dev/null)" ]
 mkdir theirs && echo 'do not lose' >theirs/notes

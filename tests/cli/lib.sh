@@ -102,6 +102,23 @@ rows()
 print(sqlite3.connect(sys.argv[1]).execute(sys.argv[2]).fetchone()[0])' "$1" "$2"
 }
 
+# files_store: builds files.so, a store that uses libc file calls, and writes files.yaml for it.
+files_store()
+{
+    plugin -o files.so -D_GNU_SOURCE "$root/tests/plugins/files.c"
+    scenario files.yaml <<'END'
+time: {warmup: 0s, limit: 4s}
+system: {model: ./files.so, nodes: 1}
+load:
+  steady: {rate: 50/s, workload: {recordCount: 100}}
+faults:
+  - {name: power, kind: NodeChaos, action: power-loss, at: 2s, duration: 200ms}
+checks:
+  - always: {invariant: no-lost-acked-write}
+seeds: 1..10
+END
+}
+
 # finish: prints the counts. The status is 0 when a case ran and none failed.
 finish()
 {

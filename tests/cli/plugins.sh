@@ -92,18 +92,7 @@ expect 0 'sound' -- squall check mark.yaml
 holds 'check opens a plug-in' [ -e marked ]
 
 # ---------------------------------------------------------------------------------------------- ordinary calls of a plug-in
-plugin -o files.so -D_GNU_SOURCE "$root/tests/plugins/files.c"
-scenario files.yaml <<'END'
-time: {warmup: 0s, limit: 4s}
-system: {model: ./files.so, nodes: 1}
-load:
-  steady: {rate: 50/s, workload: {recordCount: 100}}
-faults:
-  - {name: power, kind: NodeChaos, action: power-loss, at: 2s, duration: 200ms}
-checks:
-  - always: {invariant: no-lost-acked-write}
-seeds: 1..10
-END
+files_store
 for with in descriptor stream; do
     expect 0 'no-lost-acked-write \.+ 10 of 10' '^PASS' -- \
         squall run files.yaml --set system.options.with=$with --out files-$with
