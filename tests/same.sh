@@ -1,9 +1,11 @@
 #!/bin/sh
-# Do two programs say the same? Runs both over the scenarios of the tier `pr`, three seeds each, and compares the rows of
-# the results, what the terminal shows, data and scripts of the reports, every --help and the schema of the language.
+# Do two programs say the same? Runs both over the scenarios of the tier `pr` and all that run real programs, three seeds each, and
+# compares the rows of the results, what the terminal shows, data and scripts of the reports, every --help and the schema.
 # Left out are identities, digests of results files and costs: they hold the program's own hash, or the clock.
 #   same.sh OLD NEW [PATTERN]     OLD and NEW: a program, or a folder that `same.sh record` has written
 #   same.sh record SQUALL FOLDER [PATTERN]
+# A scenario that is refused (exit 2) fails the comparison. The digests of runs of real programs are left out, because they cover
+# addresses that change with the size of squall-node.so.
 # PATTERN picks scenarios by a part of their path. Prints each difference; exit status 1 when there is one.
 set -eu
 cd "$(dirname "$0")/.."
@@ -13,7 +15,7 @@ root=$PWD
 columns_of()
 {
     sqlite3 "$1" "SELECT group_concat(iif(type = 'REAL', 'printf(''%.12g'', t.\"' || name || '\")', 't.\"' || name || '\"')) \
-        FROM pragma_table_info('$2') WHERE name NOT LIKE '%\_id' ESCAPE '\\'"
+        FROM pragma_table_info('$2') WHERE name NOT LIKE '%\_id' ESCAPE '\\' AND name NOT IN ($ignored)"
 }
 
 # rows FILE FOLDER: each table as text, with cell and seed in the place of identities.
@@ -43,8 +45,10 @@ one()
     work=$(mktemp -d)
     mkdir -p "$kept"
     status=0
-    (cd "$work" && ln -s "$root/scenarios" scenarios &&
-        "$1" run "$3" --seed 1..3 --jobs 1 --out results) >"$work/text" 2>"$work/errors" || status=$?
+    ignored="''"
+    ! grep -q 'model: process' "$3" || ignored="'trace_hash'"
+    (cd "$work" && ln -s "$root/scenarios" "$root/tests" . &&
+        "$1" run "$3" --allow-processes --seed 1..3 --jobs 1 --out results) >"$work/text" 2>"$work/errors" || status=$?
     grep -v ' seeds/s ' "$work/errors" >>"$work/text" || true
     echo "exit $status" >>"$work/text"
     sed -E 's/digest [0-9a-f]{16}/digest -/; s/\(build [0-9a-f]+\)/(build -)/' "$work/text" >"$kept/text"
@@ -55,11 +59,15 @@ one()
         (cd "$work/results/report" && find . \( -name '*.csv' -o -name '*.gp' \) -exec cp --parents '{}' "$kept/report" ';')
     fi
     rm -rf "$work"
+    if [ "$status" -eq 2 ]; then
+        cat "$kept/text" >&2
+        return 1
+    fi
 }
 
 scenarios()
 {
-    grep -l '^labels:.*tier: pr' scenarios/*/*.yaml | grep -e "$1"
+    { grep -l -e '^labels:.*tier: pr' -e 'model: process' scenarios/*/*.yaml && ls tests/process/*.yaml; } | grep -e "$1"
 }
 
 # record SQUALL FOLDER PATTERN
@@ -69,7 +77,7 @@ record()
     mkdir -p "$2"
     folder=$(realpath "$2")
     "$squall" --help >"$folder/help" 2>&1 || true
-    for command in $("$squall" --help | sed -nE 's/^  ([a-z]+) +.*/\1/p'); do
+    for command in $("$squall" --help | sed -nE 's/^  ([a-z][a-z-]*) +.*/\1/p'); do
         { "$squall" "$command" --help || true; } >>"$folder/help" 2>&1
     done
     "$squall" check --schema >"$folder/schema" 2>&1 || true
@@ -77,8 +85,8 @@ record()
 }
 
 case $1 in
-one) one "$2" "$3" "$4" && exit 0 ;;
-record) record "$2" "$3" "${4-.}" && exit 0 ;;
+one) one "$2" "$3" "$4"; exit ;;
+record) record "$2" "$3" "${4-.}"; exit ;;
 esac
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
