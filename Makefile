@@ -22,9 +22,10 @@ comma := ,
 
 PACKAGES := gcc make pkg-config libc6-dev libyaml-dev libgsl-dev libsqlite3-dev gnuplot-nox libcunit1-dev libraft-dev \
   libdqlite-dev libxxhash-dev libmd-dev zlib1g-dev help2man
-PACKAGES_CHECK := clang libclang-rt-14-dev clang-tidy shellcheck flake8 mypy git patch sqlite3 python3 python3-junitparser \
-  python3-yaml libuv1-dev slurmctld slurmd slurm-client munge parallel \
-  redis-tools ruby nodejs man-db
+# None of these packages has a daemon.
+PACKAGES_CHECK := git patch procps sqlite3 python3 python3-junitparser python3-yaml redis-tools ruby nodejs
+PACKAGES_EXTRA := clang libclang-rt-14-dev clang-tidy shellcheck flake8 mypy libuv1-dev man-db slurmctld slurmd slurm-client \
+  munge parallel
 
 # What there is to build with is asked when this file is read: `make deps all` has to install it before.
 ifneq ($(filter deps deb,$(MAKECMDGOALS)),)
@@ -88,8 +89,8 @@ MAIN := $(call OBJECTS,$(CLI_SOURCES)) $(TEXTS_CLI:%=$(OUT)/%.o)
 
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: help deps deps-check all demo check unit tidy golden bugs planted bench bench-bare bench-base bench-peers calibrate replay format fuzz \
-  soak install uninstall deb clean
+.PHONY: help deps deps-check deps-extra all demo quick check check-extra check-all check-fresh \
+  unit tidy golden bugs planted bench bench-bare bench-base bench-peers calibrate replay format fuzz soak install uninstall deb clean
 
 all: $(SQUALL) $(OUT)/mine.so $(OUT)/squall-node.so $(SCHEMA) ## build the release binary (MODE=debug: with sanitizers)
 
@@ -101,6 +102,9 @@ deps: ## install the Debian packages that building and running need
 
 deps-check: deps
 	$(Q)tests/deps.sh $(PACKAGES_CHECK)
+
+deps-extra: deps-check
+	$(Q)tests/deps.sh $(PACKAGES_EXTRA)
 
 $(OUT)/models/%.o: models/%.c
 	@mkdir -p $(@D)
@@ -199,8 +203,21 @@ demo: deps ## install what is missing, build, run the flagship scenarios, write 
 	$(Q)$(MAKE) --no-print-directory -j2 all
 	$(Q)tests/demo.sh $(SQUALL)
 
-check: deps-check ## install what is missing, build and run every test
-	$(Q)tests/check.sh
+quick: ## unit tests, golden digests, layers and sizes; installs nothing
+	$(Q)tests/check.sh quick
+
+check: deps-check ## install what is missing, build, and test every feature
+	$(Q)tests/check.sh main
+
+check-extra: deps-extra ## the tests that check-all adds to check
+	$(Q)tests/check.sh extra
+
+check-all: deps-extra ## check, plus other compilers, sanitizers, lints, packaging, Slurm and Kubernetes
+	$(Q)tests/check.sh main extra
+
+check-fresh: ## make demo and make check on the last commit in a minimal Debian 12 root; needs root
+	$(Q)tests/deps.sh debootstrap
+	$(Q)tests/fresh_root.sh
 
 unit: $(OUT)/unit ## run the unit tests (T=module or T=module.name)
 	$(Q)$(OUT)/unit $(T)

@@ -1,7 +1,10 @@
 #!/bin/sh
-# Every test of squall: builds with both compilers and with sanitizers, unit tests, tidiness, golden digests in every
-# build, planted bugs, scenarios with their expectations, the command line with good and bad input. The last line is
-# `N passed, N failed`; the exit status is 0 only when something ran and nothing failed.
+# Runs one or more test suites. The last line is `N passed, N failed`; the exit status is 0 only when something ran and nothing
+# failed. CONTRIBUTING.md lists the make targets and their times.
+#   check.sh SUITE...
+#     quick   unit tests, golden digests, layers and sizes
+#     main    those, and every feature through the command line, with one release build
+#     extra   other compilers, sanitizers, lints, statistical tests, packaging, job schedulers
 set -u
 cd "$(dirname "$0")/.."
 make_quiet='make --no-print-directory'
@@ -62,35 +65,85 @@ counted()
     fi
 }
 
-# What goes through its tests one by one, and would leave processors idle.
-one_by_one()
+# in_parallel FIRST SECOND: runs two functions of this script side by side, as many tests use only one core.
+in_parallel()
 {
-    log=$out/log.beside
-    counted 'command line' tests/cli.sh build/release/squall build/release/mine.so
-    counted 'files of other tools become scenarios' tests/import/import.py build/release/squall
-    counted 'installed, packed and removed' tests/package.sh build/release/squall
-    counted 'the tutorial says what happens' tests/tutorial.py build/release/squall
-    counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py build/release/squall light
-    counted 'equal builds compare as equal' python3 tests/theory/baseline.py build/release/squall light
-    counted 'as long away after a cut as real nodes' python3 tests/calibration/check.py build/release/squall
-    counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh build/release/squall
-    step 'parser under mutation' build/debug/fuzz 1500 1 scenarios
-    touch "$out/beside.whole"
+    rm -f "$out/second.done"
+    (
+        log=$out/log.second
+        "$2"
+        touch "$out/second.done"
+    ) >"$out/second" 2>&1 &
+    "$1"
+    wait
+    cat "$out/second"
+    [ -e "$out/second.done" ] || step "$2 ran to its end" false
 }
 
-step 'release build, gcc -O2, no warnings' $make_quiet -j"$jobs" WERROR=1 all planted build/release/unit build/release/bench
-step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 all build/debug/unit build/debug/fuzz
-step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 build/clang/release/squall
-step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 build/plain/squall
-one_by_one >"$out/beside" 2>&1 &
-counted 'unit tests' tests/units.sh build/release/unit
-counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
-counted 'tidiness' tests/tidy/tidy.sh build/release
-counted 'golden digests in every build' tests/golden/golden.sh check \
-    build/release/squall build/clang/release/squall build/plain/squall build/debug/squall
-counted 'planted bugs are found' tests/bugs/bugs.sh build/release/squall
-counted 'scenarios meet their expectations' tests/scenarios.sh build/release/squall
-wait
-cat "$out/beside"
-[ -e "$out/beside.whole" ] || step 'tests one by one end' false
+build_release()
+{
+    step 'release build, gcc -O2, no warnings' $make_quiet -j"$jobs" WERROR=1 all "$@"
+}
+
+quick_tests()
+{
+    counted 'unit tests' tests/units.sh build/release/unit
+    counted 'golden digests' tests/golden/golden.sh check $squall
+    counted 'layers and sizes' tests/tidy/tidy.sh build/release layers sizes symbols top names
+}
+
+main_first()
+{
+    quick_tests
+    counted 'planted bugs are found' tests/bugs/bugs.sh $squall
+    counted 'scenarios meet their expectations' tests/scenarios.sh $squall
+}
+
+main_second()
+{
+    counted 'command line' tests/cli.sh $squall build/release/mine.so
+    counted 'files of other tools become scenarios' tests/import/import.py $squall
+    counted 'the tutorial says what happens' tests/tutorial.py $squall
+}
+
+extra_first()
+{
+    counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
+    counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
+    counted 'golden digests in the other builds' tests/golden/golden.sh check \
+        build/clang/release/squall build/plain/squall build/debug/squall
+}
+
+extra_second()
+{
+    counted 'installed, packed and removed' tests/package.sh $squall
+    counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
+    counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light
+    counted 'as long away after a cut as real nodes' python3 tests/calibration/check.py $squall
+    counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh $squall
+    step 'parser under mutation' build/debug/fuzz 1500 1 scenarios
+}
+
+squall=build/release/squall
+: >"$out/tally"
+for suite in "$@"; do
+    case $suite in
+    quick)
+        build_release build/release/unit
+        quick_tests
+        ;;
+    main)
+        build_release planted build/release/unit
+        in_parallel main_first main_second
+        ;;
+    extra)
+        build_release build/release/bench
+        step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 all build/debug/unit build/debug/fuzz
+        step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 build/clang/release/squall
+        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 build/plain/squall
+        in_parallel extra_first extra_second
+        ;;
+    *) step "unknown suite '$suite'" false ;;
+    esac
+done
 awk '{ passed += $1; failed += $2 } END { print passed + 0 " passed, " failed + 0 " failed"; exit failed > 0 || passed == 0 }' "$out/tally"

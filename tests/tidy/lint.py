@@ -56,7 +56,7 @@ def complaints(command: list[str]) -> list[str]:
     try:
         done = subprocess.run(command, capture_output=True, text=True)
     except FileNotFoundError:
-        return [f'{command[0]} is not installed: make deps-check']
+        return [f'{command[0]} is not installed: make deps-extra']
     if done.returncode == 0:
         return []
     found = [line.replace(os.getcwd() + '/', '') for line in done.stdout.split('\n') if COMPLAINT.match(line)]

@@ -1,0 +1,28 @@
+#!/bin/sh
+# Runs the README's two commands on a clone of the last commit, in a new minimal Debian 12 root that has only git and make added.
+# This finds packages that the Makefile forgets to install. It needs root. MIRROR selects another Debian mirror.
+set -eu
+cd "$(dirname "$0")/.."
+if [ "$(id -u)" -ne 0 ]; then
+    echo 'debootstrap and chroot need root: run this with sudo' >&2
+    exit 2
+fi
+root=$(mktemp -d)
+trap 'rm -rf --one-file-system "$root"' EXIT
+chmod 755 "$root"
+
+# in_root COMMAND: runs a line of shell in the root. Its mounts and processes end with it.
+in_root()
+{
+    # shellcheck disable=SC2016
+    unshare --mount --pid --fork sh -c 'mount -t proc proc "$1/proc" && mount --rbind /dev "$1/dev" &&
+        exec chroot "$1" env -i HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
+        PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"' in "$root" "$1"
+}
+
+debootstrap --variant=minbase bookworm "$root" ${MIRROR:+"$MIRROR"} >/dev/null
+cp /etc/hosts "$root/etc/hosts"
+in_root 'apt-get update -qq && apt-get install -y -qq --no-install-recommends git make >/dev/null'
+git clone -q "file://$PWD" "$root/squall"
+in_root 'cd /squall && make demo'
+in_root 'cd /squall && make clean && make check'
