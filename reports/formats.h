@@ -34,7 +34,7 @@ void format_claim_name(struct text *out, const struct outcome *outcome,
  * decides nothing. */
 static inline bool format_holds(const struct outcome_claim *claim)
 {
-    return claim->status == EXIT_HELD && !claim->is_open;
+    return claim->status == EXIT_HELD && !claim->is_open && !claim->is_idle;
 }
 /* The scenario was left out, or not begun: its status 0 is no pass. */
 static inline bool format_is_skipped(const struct outcome *outcome)

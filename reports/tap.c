@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * TAP 14 (testanything.org): a subtest for each scenario, in it a test point for each claim, and
- * for those that say something a block of YAML, whose strings are written as JSON ones. */
+ * for those that say something a block of YAML, whose strings are written as JSON ones.
+ * TAP 13 has no subtests, so its claims form one list and are named after their scenarios. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"
@@ -10,34 +11,54 @@
 static const struct text_escape escapes[] = {
     {'\\', "\\\\"}, {'#', "\\#"}, {'\n', " "}, {'\t', " "}, {0, NULL}};
 
-static void add_member(struct text *out, const char *name, const char *value)
+static void add_member(struct text *out, const char *indent, const char *name, const char *value)
 {
     if (value[0] != '\0') {
-        text_printf(out, "      %s: ", name);
+        text_printf(out, "%s  %s: ", indent, name);
         text_add_json(out, value);
         text_add(out, "\n");
     }
 }
 
-static void add_point(struct text *out, const struct outcome *outcome, uint32_t index)
+static void add_point(struct text *out, const struct outcome *outcome,
+                      const struct outcome_claim *claim, uint64_t number, bool is_subtest)
 {
-    const struct outcome_claim *claim = &outcome->claims[index];
+    const char *indent = is_subtest ? "    " : "";
     struct text name;
     text_init(&name);
+    if (!is_subtest) {
+        text_printf(&name, "%s: ", outcome->scenario);
+    }
     format_claim_name(&name, outcome, claim);
-    text_printf(out, "    %sok %u - ", claim->status == EXIT_HELD ? "" : "not ", index + 1);
+    text_printf(out, "%s%sok %llu - ", indent, claim->status == EXIT_HELD ? "" : "not ",
+                (unsigned long long)number);
     text_add_escaped(out, text_of(&name), escapes);
     if (claim->status == EXIT_HELD && !format_holds(claim)) {
         text_add(out, " # SKIP ");
         text_add_escaped(out, claim->observed, escapes);
     }
-    text_add(out, "\n      ---\n");
-    add_member(out, "result", exit_word(claim->status));
-    add_member(out, "observed", claim->observed);
-    add_member(out, "message", claim->message);
-    add_member(out, "replay", claim->replay);
-    text_add(out, "      ...\n");
+    text_printf(out, "\n%s  ---\n", indent);
+    add_member(out, indent, "result", exit_word(claim->status));
+    add_member(out, indent, "observed", claim->observed);
+    add_member(out, indent, "message", claim->message);
+    add_member(out, indent, "replay", claim->replay);
+    text_printf(out, "%s  ...\n", indent);
     text_release(&name);
+}
+
+void tap13_write(struct text *out, const struct outcome *outcomes, uint32_t count)
+{
+    uint64_t total = 0;
+    uint64_t number = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        total += outcomes[i].claim_count;
+    }
+    text_printf(out, "TAP version 13\n1..%llu\n", (unsigned long long)total);
+    for (uint32_t i = 0; i < count; i++) {
+        for (uint32_t c = 0; c < outcomes[i].claim_count; c++) {
+            add_point(out, &outcomes[i], &outcomes[i].claims[c], ++number, false);
+        }
+    }
 }
 
 void tap_write(struct text *out, const struct outcome *outcomes, uint32_t count)
@@ -49,7 +70,7 @@ void tap_write(struct text *out, const struct outcome *outcomes, uint32_t count)
         text_add_escaped(out, outcome->scenario, escapes);
         text_printf(out, "\n    1..%u\n", outcome->claim_count);
         for (uint32_t c = 0; c < outcome->claim_count; c++) {
-            add_point(out, outcome, c);
+            add_point(out, outcome, &outcome->claims[c], c + 1, true);
         }
         text_printf(out, "%sok %u - ", outcome->status == EXIT_HELD ? "" : "not ", i + 1);
         text_add_escaped(out, outcome->scenario, escapes);

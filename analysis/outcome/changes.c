@@ -193,6 +193,13 @@ static bool is_worse(const struct compared *compared)
     return compared->quantity != NULL && compared->quantity->is_more_better ? !is_more : is_more;
 }
 
+/* The values differ, and with so few seeds no difference can be significant. */
+static bool is_too_few(const struct changes *changes, const struct compared *compared)
+{
+    const uint64_t seeds = changes->pairs.seeds.count + changes->pairs.alike;
+    return compared->now != compared->before && (seeds < SEEDS_MIN || compared->pairs < SEEDS_MIN);
+}
+
 static struct change change_of(const struct changes *changes, uint32_t place)
 {
     const struct compared *compared = vec_at(&changes->pairs.compared, place);
@@ -204,6 +211,9 @@ static struct change change_of(const struct changes *changes, uint32_t place)
         change.chance = changes->chance_more;
     } else if (answer->together <= RISK_MEASURED) {
         change.word = is_worse(compared) ? WORD_WORSE : WORD_BETTER;
+    } else if (is_too_few(changes, compared)) {
+        change.word = WORD_UNCLEAR;
+        change.needed = SEEDS_MIN;
     } else if (compared->quantity != NULL && answer->alone <= HINT && is_worse(compared)) {
         const double rare = isfinite(changes->critical) ? changes->critical : SCORE_RARE;
         const double factor = fmax(rare + SCORE_LOST, answer->score) / answer->score;

@@ -138,7 +138,7 @@ TEST(formats, are_found_by_name)
     CHECK_TEXT(err.text, "unknown format 'junitt'; did you mean 'junit'?");
     CHECK(format_find("sarif", &err) == NULL);
     CHECK_TEXT(err.text,
-               "unknown format 'sarif'; there are text, json, junit, tap, github, markdown");
+               "unknown format 'sarif'; there are text, json, junit, tap, tap13, github, markdown");
 }
 
 TEST(formats, every_exit_status_is_shown_by_every_format)
@@ -196,6 +196,42 @@ TEST(formats, a_status_that_no_claim_has_is_shown_all_the_same)
     CHECK(has(&junit, "ERROR (exit 5)"));
     text_release(&junit);
     CHECK_EQUAL(made.outcome.claim_count, 2);
+}
+
+/* The only claim of the outcome is reported as skipped or as not passed. */
+static void check_not_passed(const struct outcome *outcome)
+{
+    const bool is_skipped = outcome->status == EXIT_HELD;
+    struct text junit = document("junit", outcome, 1);
+    struct text tap = document("tap", outcome, 1);
+    struct text tap13 = document("tap13", outcome, 1);
+    CHECK_EQUAL(count_of(&junit, "<testcase"), 1);
+    CHECK_EQUAL(count_of(&junit, is_skipped ? "<skipped" : "<error"), 1);
+    CHECK(has(&tap, is_skipped ? " # SKIP " : "    not ok 1"));
+    CHECK(has(&tap13, is_skipped ? " # SKIP " : "\nnot ok 1"));
+    text_release(&junit);
+    text_release(&tap);
+    text_release(&tap13);
+}
+
+TEST(formats, an_undecided_claim_of_any_kind_is_never_a_passed_test)
+{
+    enum { OPEN = 1, IDLE = 2, UNKNOWN = 4, EXPECTED = 8, WAYS = 16 };
+    for (uint32_t kind = 0; kind < OUTCOME_KIND_COUNT; kind++) {
+        for (uint32_t way = 0; way < WAYS; way++) {
+            struct made made;
+            make(&made, (way & UNKNOWN) != 0 ? EXIT_UNKNOWN : EXIT_HELD);
+            made.outcome.claims = &made.claims[1];
+            made.outcome.claim_count = 1;
+            made.claims[1].kind = (enum outcome_kind)kind;
+            made.claims[1].is_open = (way & OPEN) != 0;
+            made.claims[1].is_idle = (way & IDLE) != 0;
+            made.claims[1].is_expected = (way & EXPECTED) != 0;
+            if ((way & (OPEN | IDLE | UNKNOWN)) != 0) {
+                check_not_passed(&made.outcome);
+            }
+        }
+    }
 }
 
 TEST(formats, what_was_not_judged_is_no_pass)
