@@ -24,12 +24,13 @@
 #include <math.h>
 #include <string.h>
 
-#define MILLION INT64_C(1000000)
+#define MILLION      INT64_C(1000000)
+#define PROBE_FACTOR 4 /* each extension multiplies the length of the probe by this */
 
 typedef unsigned __int128 wide;
 
-const char *const metastability_checks[] = {"metastable", "permanent", "degraded",
-                                            "unstable",   "verdict",   NULL};
+const char *const metastability_checks[] = {
+    "metastable", "permanent", "degraded", "unstable", METASTABILITY_NO_RECOVERY, "verdict", NULL};
 
 const char *metastability_description(const char *name)
 {
@@ -38,6 +39,7 @@ const char *metastability_description(const char *name)
         "the run does not come back after its trigger, nor once relieved",
         "the run comes back only in part after its trigger",
         "the load is not served even without the trigger",
+        "the run does not recover, and no probe tells whether it is metastable or permanent",
         "the run has another verdict than 'expect: {verdicts: ...}' says of its cell",
     };
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
@@ -291,6 +293,17 @@ static struct trigger trigger_of(const struct run_spec *spec, const struct run_r
     return trigger;
 }
 
+/* The control arm over the same time as the windows of `series` from `from` on. A probe arm can
+ * outlast the control arm. It is then compared with an equally long span at the control's end. */
+static struct sum sum_of_control(const struct series *control, const struct series *series,
+                                 int64_t from)
+{
+    const int64_t until = windows_of(control, series->count * series->window_ns);
+    const int64_t excess = until > control->count ? until - control->count : 0;
+    const int64_t first = windows_of(control, from * series->window_ns) - excess;
+    return sum_of(control, first > 0 ? first : 0, until - excess);
+}
+
 static bool is_stuck(const struct spec_metastability *asked, const struct series *series,
                      const struct series *control, int64_t since_ns)
 {
@@ -299,7 +312,7 @@ static bool is_stuck(const struct spec_metastability *asked, const struct series
     int64_t first = windows_of(series, since_ns);
     from = from > first ? from : first;
     struct sum own = sum_of(series, from, series->count);
-    struct sum other = sum_of(control, from, series->count);
+    struct sum other = sum_of_control(control, series, from);
     return own.judged > 0 && (wide)own.good * 2 * other.judged < (wide)other.good * own.judged;
 }
 
@@ -307,7 +320,7 @@ static void count(struct result_arm *arm, const struct series *series, const str
 {
     int64_t from = windows_of(series, arm->since_ns);
     struct sum sum = sum_of(series, from, series->count);
-    struct sum other = sum_of(control, from, series->count);
+    struct sum other = sum_of_control(control, series, from);
     arm->offered = sum.judged;
     arm->good = sum.good;
     arm->attempts = sum.attempts;
@@ -397,6 +410,7 @@ void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
     made->events = run->events;
     made->sim_ns = run->sim_ns;
     made->after_ns = RESULT_RECOVERY_NEVER;
+    made->since_ns = arm == ARM_PROBE ? probe_end(spec) : 0; /* also of an arm that was cut */
     for (uint32_t i = 0; i < run->windows.count; i++) {
         struct result_arm_window *window = vec_push(&result->arm_windows);
         window->arm = arm;
@@ -450,6 +464,36 @@ bool metastability_next(const struct run_result *result, enum run_arm *arm)
         is_open = false;
     }
     return is_open;
+}
+
+void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
+                                struct run_result *result)
+{
+    struct spec_metastability *asked = &current->metastability;
+    const enum arm_outcome probe = outcome_of(result, ARM_PROBE);
+    if ((probe != ARM_DRAINING && probe != ARM_DEGRADED) || asked->probe == SPEC_PROBE_RESTART ||
+        asked->probe_ns >= spec->metastability.probe_ns * METASTABILITY_PROBE_FACTOR_MAX) {
+        return;
+    }
+    ASSERT(result_arm_find(result, ARM_PROBE) == vec_at(&result->arms, result->arms.count - 1));
+    result->arm_windows.count -= series_of_arm(result, ARM_PROBE).count;
+    result->arms.count--;
+    asked->probe_ns *= PROBE_FACTOR;
+}
+
+int64_t metastability_probe_ns(const struct run_spec *spec, const struct run_result *result)
+{
+    const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
+    return probe == NULL ? 0 : probe->since_ns - spec->limit_ns;
+}
+
+enum metastability_match metastability_match_unlabelled(uint32_t allowed)
+{
+    const uint32_t possible = 1u << SPEC_VERDICT_METASTABLE | 1u << SPEC_VERDICT_PERMANENT;
+    if ((allowed & possible) == possible) {
+        return METASTABILITY_MATCHES;
+    }
+    return (allowed & possible) == 0 ? METASTABILITY_DIFFERS : METASTABILITY_MAY_MATCH;
 }
 
 static enum metastability verdict_of(const struct run_result *result)
@@ -529,83 +573,104 @@ static enum spec_verdict verdict_bit(enum metastability verdict)
     UNREACHABLE();
 }
 
-static const char *relief_text(const struct spec_metastability *asked)
+/* The run did not recover, and no probe tells whether it is metastable or permanent. */
+static bool is_unlabelled(const struct run_result *result)
 {
-    switch (asked->probe) {
-    case SPEC_PROBE_RETRIES_OFF:
-        return "a while without retries";
-    case SPEC_PROBE_SHED:
-        return "a while with less load";
-    case SPEC_PROBE_RESTART:
-        return "a restart of all nodes";
-    case SPEC_PROBE_NONE:
-        break; /* no verdict that says so */
-    }
-    UNREACHABLE();
+    return result->metastability == METASTABILITY_UNDECIDED &&
+           outcome_of(result, ARM_DOUBLED) == ARM_STUCK;
 }
 
-static void explain(const struct run_spec *spec, const struct run_result *result, char *message,
-                    size_t size)
+/* "16m of load shedding (extended from 1m)" */
+static void add_mitigation(struct text *out, const struct run_spec *spec,
+                           const struct run_result *result)
 {
-    char looked[32];
+    const struct spec_metastability *asked = &spec->metastability;
+    const int64_t used_ns = metastability_probe_ns(spec, result);
+    char length[32];
+    ASSERT(asked->probe != SPEC_PROBE_NONE);
+    if (asked->probe == SPEC_PROBE_RESTART) {
+        text_add(out, "a restart of all nodes");
+        return;
+    }
+    text_printf(out, "%s %s", units_format_duration(used_ns, length, sizeof(length)),
+                asked->probe == SPEC_PROBE_SHED ? "of load shedding" : "without retries");
+    if (used_ns > asked->probe_ns) {
+        text_printf(out, " (extended from %s)",
+                    units_format_duration(asked->probe_ns, length, sizeof(length)));
+    }
+}
+
+/* The result of the probe of a run that did not recover. */
+static void add_probe(struct text *out, const struct run_spec *spec,
+                      const struct run_result *result)
+{
+    const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
     char after[32];
+    if (probe == NULL) {
+        text_add(out, "set metastability.probe to tell metastable from permanent");
+        return;
+    }
+    if (probe->outcome == ARM_RECOVERED) {
+        text_printf(out, "it recovers %s after ",
+                    units_format_duration(probe->after_ns, after, sizeof(after)));
+    } else if (probe->outcome == ARM_STUCK) {
+        text_add(out, "it does not recover after ");
+    } else if (probe->outcome == ARM_DRAINING) {
+        text_add(out, "a backlog remains after ");
+    } else if (probe->outcome == ARM_DEGRADED) {
+        text_add(out, "it recovers only partly or briefly after ");
+    } else {
+        text_add(out, "a CPU or event limit ended the probe, ");
+    }
+    add_mitigation(out, spec, result);
+    if (probe->outcome == ARM_DRAINING || probe->outcome == ARM_DEGRADED) {
+        text_add(out, ": try a stronger metastability.probe");
+    }
+}
+
+static void explain(struct text *out, const struct run_spec *spec, const struct run_result *result)
+{
+    char time[32];
     if (result->metastability == METASTABILITY_UNSTABLE) {
         const struct result_arm *control = result_arm_find(result, ARM_CONTROL);
-        snprintf(message, size,
-                 "without the trigger only %.1f%% of the operations are answered in time, %.1f "
-                 "sends each: this load collapses by itself",
-                 100 * metastability_goodput(control), metastability_amplification(control));
+        text_printf(out,
+                    "without the trigger only %.1f%% of the operations are answered in time, %.1f "
+                    "sends each: this load collapses by itself",
+                    100 * metastability_goodput(control), metastability_amplification(control));
         return;
     }
     const struct result_arm *arm = metastability_outcome(result);
     if (result->metastability == METASTABILITY_STABLE) {
-        snprintf(message, size, "goodput is back %s after the trigger",
-                 units_format_duration(arm->after_ns, after, sizeof(after)));
+        text_printf(out, "goodput is back %s after the trigger",
+                    units_format_duration(arm->after_ns, time, sizeof(time)));
         return;
     }
-    const int used =
-        snprintf(message, size,
-                 "for %s after the trigger goodput is %.1f%% of that without it, with %.1f sends "
-                 "for each operation",
-                 units_format_duration(arm->looked_ns, looked, sizeof(looked)),
-                 100 * metastability_ratio(arm), metastability_amplification(arm));
-    ASSERT(used > 0 && (size_t)used < size);
-    if (result->metastability == METASTABILITY_DEGRADED) {
-        return;
+    text_printf(out,
+                "for %s after the trigger goodput is %.1f%% of that without it, with %.1f sends "
+                "for each operation",
+                units_format_duration(arm->looked_ns, time, sizeof(time)),
+                100 * metastability_ratio(arm), metastability_amplification(arm));
+    if (result->metastability != METASTABILITY_DEGRADED) {
+        text_add(out, "; ");
+        add_probe(out, spec, result);
     }
-    const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
-    ASSERT(probe != NULL);
-    bool is_back = result->metastability == METASTABILITY_METASTABLE;
-    snprintf(message + used, size - (size_t)used, "; %s %s%s", relief_text(&spec->metastability),
-             is_back ? "brings it back for good, after " : "does not bring it back",
-             is_back ? units_format_duration(probe->after_ns, after, sizeof(after)) : "");
 }
 
-/* Why the arms do not tell. */
-static const char *doubt(const struct run_spec *spec, const struct run_result *result)
+/* Why the arms give no verdict. */
+static void add_doubt(struct text *out, const struct run_spec *spec,
+                      const struct run_result *result)
 {
-    const enum arm_outcome probe = outcome_of(result, ARM_PROBE);
-    if (result->is_cut) {
-        return "a limit cut the run short";
+    if (is_unlabelled(result)) {
+        text_add(out, "it did not recover, but the expected verdict is not confirmed: ");
+        add_probe(out, spec, result);
+    } else if (result->is_cut) {
+        text_add(out, "a limit cut the run short");
+    } else if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
+        text_add(out, "a limit cut the run without the trigger short");
+    } else {
+        text_add(out, "the trigger never struck, or was still there at the end, or a limit cut the "
+                      "run for twice as long short");
     }
-    if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
-        return "a limit cut the run without the trigger short";
-    }
-    if (outcome_of(result, ARM_DOUBLED) != ARM_STUCK) {
-        return "the trigger never struck, or was still there at the end, or a limit cut the run "
-               "for twice as long short";
-    }
-    if (spec->metastability.probe == SPEC_PROBE_NONE) {
-        return "it does not come back, and nothing relieved it: metastability.probe is none";
-    }
-    if (probe == ARM_DRAINING) {
-        return "it does not come back, and when the relief ended it still worked for clients that "
-               "had gone: make metastability.probe.for longer";
-    }
-    return probe == ARM_DEGRADED ? "it does not come back, and the relief helped only in part or "
-                                   "for a moment: make metastability.probe.for longer"
-                                 : "it does not come back, and a limit cut the run with the "
-                                   "relief short";
 }
 
 /* "stable or metastable": what is expected of the cell. */
@@ -626,9 +691,7 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
     if (result->violations.count < RESULT_VIOLATIONS_MAX) {
         struct result_violation *violation = vec_push(&result->violations);
         const struct result_arm *arm = metastability_outcome(result);
-        char why[sizeof(violation->message)];
         char expected[64];
-        explain(spec, result, why, sizeof(why));
         name_expected(spec->verdicts_expected, expected, sizeof(expected));
         result_copy_text(violation->check, sizeof(violation->check), name);
         violation->time_ns = arm->since_ns;
@@ -637,11 +700,12 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
         struct text message;
         text_init(&message);
         if (spec->verdicts_expected != 0) {
-            text_printf(&message,
-                        "%s, and %s was expected: ", metastability_name(result->metastability),
+            text_printf(&message, "%s, and %s was expected: ",
+                        is_unlabelled(result) ? "did not recover"
+                                              : metastability_name(result->metastability),
                         expected);
         }
-        text_add(&message, why);
+        explain(&message, spec, result);
         result_copy_text(violation->message, sizeof(violation->message), text_of(&message));
         text_release(&message);
     }
@@ -651,30 +715,50 @@ static void violate(const struct run_spec *spec, const char *name, struct run_re
     }
 }
 
+/* Is the verdict one that the scenario allows? Without an expectation only `stable` is. */
+static enum metastability_match match(const struct run_spec *spec, const struct run_result *result)
+{
+    const uint32_t allowed =
+        spec->verdicts_expected != 0 ? spec->verdicts_expected : 1u << SPEC_VERDICT_STABLE;
+    if (is_unlabelled(result)) {
+        return metastability_match_unlabelled(allowed);
+    }
+    if (result->metastability == METASTABILITY_UNDECIDED) {
+        return METASTABILITY_MAY_MATCH;
+    }
+    return (allowed & 1u << verdict_bit(result->metastability)) != 0 ? METASTABILITY_MATCHES
+                                                                     : METASTABILITY_DIFFERS;
+}
+
 void metastability_decide(const struct run_spec *spec, struct run_result *result)
 {
     ASSERT(result->metastability == METASTABILITY_NONE);
     result->metastability = verdict_of(result);
     result->is_metastable = result->metastability == METASTABILITY_METASTABLE;
-    bool is_open = result->metastability == METASTABILITY_UNDECIDED;
-    bool is_asked = spec->verdicts_expected != 0;
-    uint32_t allowed = is_asked ? spec->verdicts_expected : 1u << SPEC_VERDICT_STABLE;
-    bool is_fine = !is_open && (allowed & 1u << verdict_bit(result->metastability)) != 0;
-    const char *name = is_asked             ? "verdict"
-                       : is_fine || is_open ? "metastable"
-                                            : metastability_name(result->metastability);
+    const bool is_open = match(spec, result) == METASTABILITY_MAY_MATCH;
+    const bool is_violated = match(spec, result) == METASTABILITY_DIFFERS;
+    const char *name = spec->verdicts_expected != 0 ? "verdict"
+                       : !is_violated               ? "metastable"
+                       : is_unlabelled(result)      ? METASTABILITY_NO_RECOVERY
+                                                    : metastability_name(result->metastability);
     if (result->checks.count < RESULT_CHECKS_MAX) {
         struct result_check *row = vec_push(&result->checks);
+        struct text why;
+        text_init(&why);
+        if (is_open) {
+            add_doubt(&why, spec, result);
+        }
         result_copy_text(row->name, sizeof(row->name), name);
         row->comparisons = is_open ? 0 : 1;
-        row->is_violated = !is_fine && !is_open;
+        row->is_violated = is_violated;
         row->is_unknown = is_open;
-        result_copy_text(row->why, sizeof(row->why), is_open ? doubt(spec, result) : "");
+        result_copy_text(row->why, sizeof(row->why), text_of(&why));
+        text_release(&why);
     }
     if (is_open && result->verdict == VERDICT_PASS) {
         result->verdict = VERDICT_UNKNOWN;
         result_copy_text(result->reason, sizeof(result->reason), "undecided");
-    } else if (!is_fine && !is_open) {
+    } else if (is_violated) {
         violate(spec, name, result);
     }
 }

@@ -16,6 +16,7 @@
  *   trigger or doubled recovered          stable
  *   doubled stuck, probe recovered        metastable
  *   doubled stuck, probe stuck            permanent
+ *   doubled stuck, probe inconclusive     undecided, and the run fails as "did-not-recover"
  *   doubled degraded                      degraded
  *   all else                              undecided
  *
@@ -29,6 +30,7 @@
  * last `within`, is at least `ratio`. A probe that does not bring it back makes it permanent only
  * when the relief was enough: not when answers that nobody waits for still came as it ended
  * (DRAINING), and not when a single window since its begin was well (DEGRADED): it fell back.
+ * Such an inconclusive probe is rerun 4 and then 16 times as long. Only the last one is kept.
  *
  * Bronson et al., "Metastable Failures in Distributed Systems", HotOS 2021; Huang et al.,
  * "Metastable Failures in the Wild", OSDI 2022. Neither has a control arm. */
@@ -39,8 +41,13 @@
 #include "sim/base/arena.h"
 #include "sim/spec/run.h"
 
+/* An inconclusive probe is extended up to this multiple of `metastability.probe.for`. */
+#define METASTABILITY_PROBE_FACTOR_MAX 16
+/* The check that a run violates when it does not recover and no probe tells why. */
+#define METASTABILITY_NO_RECOVERY "did-not-recover"
+
 /* Checks that a verdict violates, NULL-terminated: "metastable", "permanent", "degraded",
- * "unstable" where no verdict is expected, "verdict" where another is. */
+ * "unstable" or "did-not-recover" where no verdict is expected, "verdict" where another is. */
 extern const char *const metastability_checks[];
 /* One line about one of them; NULL when there is no such name. */
 const char *metastability_description(const char *name);
@@ -60,8 +67,20 @@ bool metastability_shares_past(const struct run_spec *spec, const struct run_spe
 void metastability_add_arm(const struct run_spec *spec, enum run_arm arm,
                            const struct run_result *run, struct run_result *result);
 /* Which arm must be run next; false: `result` has all that the verdict needs. A scenario whose
- * probe is none does without ARM_PROBE: what is stuck is undecided then. */
+ * probe is none does without ARM_PROBE. */
 bool metastability_next(const struct run_result *result, enum run_arm *arm);
+/* If the probe arm of `result` is inconclusive and below the limit, removes it from `result` and
+ * lengthens the probe of `current`. metastability_next then asks for the arm again. `current`
+ * starts as a copy of `spec`, and is the spec that the probe arm is derived from and added with. */
+void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
+                                struct run_result *result);
+/* How long the mitigation of the probe arm lasted; 0: there is no such arm, or it is a restart. */
+int64_t metastability_probe_ns(const struct run_spec *spec, const struct run_result *result);
+
+enum metastability_match { METASTABILITY_MATCHES, METASTABILITY_DIFFERS, METASTABILITY_MAY_MATCH };
+/* A run that did not recover and has no label is metastable or permanent. Compares it with a set of
+ * allowed verdicts (bits of enum spec_verdict). */
+enum metastability_match metastability_match_unlabelled(uint32_t allowed);
 /* Sets the verdict, is_metastable, the check row, and the violation when it is neither what is
  * expected of the cell nor, where nothing is expected, stable. */
 void metastability_decide(const struct run_spec *spec, struct run_result *result);

@@ -94,6 +94,8 @@ static void add_arms(struct text *out, const struct outcome_arms *arms)
     add_number(out, "useless", arms->useless);
     add_number(out, "recovery_s", arms->recovery_s);
     add_number(out, "censored_s", arms->censored_s);
+    add_number(out, "probe_s", (double)arms->probe_ns / 1e9);
+    add_number(out, "probes_extended", (double)arms->extended);
     add_string(out, "gate", arms->gate == NULL ? "" : arms->gate);
     text_add(out, "}");
 }

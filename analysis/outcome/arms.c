@@ -5,11 +5,22 @@
  * a matter of `metastability.gate`. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/metastability.h"
 #include "analysis/tally.h"
 #include "sim/base/base.h"
 
 #include <math.h>
 #include <string.h>
+
+/* Compares a verdict with those that are expected of the cell. */
+static enum metastability_match match(uint32_t expected, uint32_t verdict, const char *doubled)
+{
+    if (verdict != OUTCOME_UNDECIDED) {
+        return (expected & 1u << verdict) != 0 ? METASTABILITY_MATCHES : METASTABILITY_DIFFERS;
+    }
+    return strcmp(doubled, "stuck") == 0 ? metastability_match_unlabelled(expected)
+                                         : METASTABILITY_MAY_MATCH;
+}
 
 static void take_verdict(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -25,11 +36,12 @@ static void take_verdict(struct judging *judging, uint32_t cell, const struct re
         }
         const int64_t runs = values[2].integer;
         arms->verdicts[i] += runs;
-        if (i < SPEC_VERDICT_COUNT &&
-            (judging->asked->cells[cell].spec->verdicts_expected & 1u << i) != 0) {
+        const enum metastability_match matched =
+            match(judging->asked->cells[cell].spec->verdicts_expected, i, values[4].text);
+        if (matched == METASTABILITY_MATCHES) {
             expectation->right += runs;
             expectation->vague += values[3].integer;
-        } else if (i != OUTCOME_UNDECIDED) {
+        } else if (matched == METASTABILITY_DIFFERS) {
             expectation->wrong += runs;
         }
     }
@@ -44,6 +56,16 @@ static void take_means(struct judging *judging, uint32_t cell, const struct resu
     arms->useless = values[3].real;
     arms->recovery_s = values[4].real;
     arms->censored_s = values[5].real;
+}
+
+/* cell, the time at which the mitigation ended, runs; the longest probe comes last */
+static void take_probes(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct outcome_arms *arms = &judging->outcome->cells[cell].arms;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const int64_t probe_ns = row->values[1].integer - spec->limit_ns;
+    arms->probe_ns = probe_ns > 0 ? probe_ns : 0;
+    arms->extended += probe_ns > spec->metastability.probe_ns ? row->values[2].integer : 0;
 }
 
 static void judge_share(struct outcome_cell *cell)
@@ -114,6 +136,10 @@ void judge_arms(struct judging *judging)
                 "LEFT JOIN metric u ON u.run_id=r.run_id AND u.name='metastability.useless_share' "
                 "GROUP BY r.cell_id",
                 take_means);
+    judging_ask(judging,
+                "SELECT r.cell_id, p.since_ns, count(*) FROM arm p JOIN run r USING(run_id) WHERE "
+                "p.arm='probe' GROUP BY 1, 2 ORDER BY 1, 2",
+                take_probes);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         judge_share(&judging->outcome->cells[i]);
         judge_gate(judging, i);

@@ -4,6 +4,7 @@
  * of the four arms in enough of its runs. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/metastability.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
@@ -23,7 +24,7 @@ bool expects_violations(const struct asked_cell *cell)
     return false;
 }
 
-bool expects_violation(const struct run_spec *spec, const char *check)
+static bool is_named(const struct run_spec *spec, const char *check)
 {
     for (uint32_t i = 0; i < spec->expect_check_count; i++) {
         if (strcmp(spec->expect_checks[i], check) == 0) {
@@ -31,6 +32,21 @@ bool expects_violation(const struct run_spec *spec, const char *check)
         }
     }
     return false;
+}
+
+/* A run that did not recover and has no label is metastable or permanent, so it does not contradict
+ * a scenario that expects either. */
+bool expects_violation(const struct run_spec *spec, const char *check)
+{
+    return is_named(spec, check) || (strcmp(check, METASTABILITY_NO_RECOVERY) == 0 &&
+                                     (is_named(spec, "metastable") || is_named(spec, "permanent")));
+}
+
+/* Does a violation of this check prove that the expected one happened? */
+static bool confirms(const struct run_spec *spec, const char *check)
+{
+    return is_named(spec, check) || (strcmp(check, METASTABILITY_NO_RECOVERY) == 0 &&
+                                     is_named(spec, "metastable") && is_named(spec, "permanent"));
 }
 
 /* ------------------------------------------------------------------------ a certain verdict */
@@ -115,7 +131,7 @@ static void take_violation(struct judging *judging, uint32_t cell, const struct 
     const bool is_counted_apart = spec->verdicts_expected != 0 && strcmp(check, "verdict") == 0;
     if (!is_expected && !is_counted_apart) {
         expectation->unexpected++;
-    } else if (is_expected && expectation->run_id != run_id) {
+    } else if (confirms(spec, check) && expectation->run_id != run_id) {
         expectation->expected++;
         expectation->run_id = run_id;
     }

@@ -91,6 +91,8 @@ struct outcome_arms {
     double useless;                          /* share of the answers that nobody waited for */
     double recovery_s;
     double censored_s; /* where nothing recovered: for how long it was looked for */
+    int64_t probe_ns;  /* length of the longest probe; 0: none was run, or it is a restart */
+    int64_t extended;  /* runs whose probe was longer than the scenario specifies */
     const char *gate;  /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
 };
 

@@ -88,8 +88,9 @@ bool section_metastability(struct page *page, struct err *err)
         "part by then is <b>degraded</b>. <em>Probe</em>: "
         "what is still stuck is relieved for a while; when it then stays well it was held "
         "down by nothing but itself, <b>metastable</b>; when no more is answered in time than "
-        "before, the damage is <b>permanent</b>, or the relief was shorter than the backlog: try "
-        "a longer <code>probe.for</code>. Anything else is <b>undecided</b>. Goodput is compared "
+        "before, the damage is <b>permanent</b>. An inconclusive probe is extended up to 16 times "
+        "its length. Anything else is <b>undecided</b>, and an undecided run that does not recover "
+        "fails as <code>did-not-recover</code>. Goodput is compared "
         "with that of the control arm.</p></details>\n");
     page_figures(page, PLOT_OF_VERDICTS);
     return true;

@@ -16,6 +16,7 @@
 #include "reports/text/unmet.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/base/units.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -319,6 +320,24 @@ static void explain_gate(const struct page *page)
     fputc('\n', page->out);
 }
 
+static void print_extended_probes(const struct page *page)
+{
+    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &page->outcome->cells[i];
+        char from[32];
+        char to[32];
+        if (cell->arms.extended == 0) {
+            continue;
+        }
+        units_format_duration(page->asked->cells[i].spec->metastability.probe_ns, from,
+                              sizeof(from));
+        fprintf(page->out, "  probe: extended from %s to at most %s in %lld of %lld runs%s%s\n",
+                from, units_format_duration(cell->arms.probe_ns, to, sizeof(to)),
+                (long long)cell->arms.extended, (long long)cell->runs,
+                cell->label[0] != '\0' ? " of " : "", cell->label);
+    }
+}
+
 /* After the trigger. */
 static void print_return(const struct page *page, const struct outcome_arms *arms)
 {
@@ -384,6 +403,7 @@ static void print_metastability(const struct page *page)
     for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
         print_verdicts(page, &page->outcome->cells[i], width);
     }
+    print_extended_probes(page);
     explain_gate(page);
 }
 

@@ -95,14 +95,16 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
     }
     arena_reset(&arms->arena);
     metastability_add_arm(spec, ARM_TRIGGER, result, result);
+    struct run_spec current = *spec; /* with the probe's current length */
     enum run_arm arm;
     bool has_probe = spec->metastability.probe != SPEC_PROBE_NONE;
     while (metastability_next(result, &arm) && (arm != ARM_PROBE || has_probe)) {
         const bool is_known = arm == ARM_CONTROL && arms->control != NULL;
         if (!is_known) {
-            run_derived(arms, spec, arm, run, context);
+            run_derived(arms, &current, arm, run, context);
         }
-        metastability_add_arm(spec, arm, is_known ? arms->control : &arms->result, result);
+        metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
+        metastability_extend_probe(spec, &current, result);
     }
     arms->control = NULL;
     metastability_decide(spec, result);

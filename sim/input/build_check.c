@@ -187,7 +187,7 @@ static const struct schema_key probe_keys[] = {
      .initial = "retries-off",
      .description = "retries-off: every operation is sent once; shed: only a share of the "
                     "operations is started; restart: every node is killed and started again; none: "
-                    "what is stuck is not relieved, and stays undecided",
+                    "no probe, so a run that does not recover fails as did-not-recover",
      .example = "shed"},
     {.name = "to",
      .type = SCHEMA_PERCENT,
@@ -200,7 +200,8 @@ static const struct schema_key probe_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "how long the relief lasts; a restart is a moment",
+     .description = "how long the mitigation lasts; an inconclusive probe is rerun 4 and then 16 "
+                    "times as long; a restart has no duration",
      .example = "30s"},
 };
 static const struct schema_object probe_object = OBJECT_SHORT("probe", probe_keys, "kind");
@@ -392,8 +393,8 @@ void build_checks(struct build *build)
 /* ------------------------------------------------------------------------------- expectations */
 
 /* What the verdict of the four arms violates. */
-static const char *const verdict_names[] = {"metastable", "permanent", "degraded", "unstable",
-                                            "verdict"};
+static const char *const verdict_names[] = {"metastable", "permanent",       "degraded",
+                                            "unstable",   "did-not-recover", "verdict"};
 /* The name of an `eventually` that is given none; as in the schema. */
 #define USUAL_RECOVERY "recovers"
 

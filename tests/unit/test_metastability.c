@@ -170,7 +170,7 @@ TEST(metastability, stuck_in_spite_of_relief_is_permanent)
     result_release(&result);
 }
 
-TEST(metastability, what_falls_back_after_the_relief_is_undecided)
+TEST(metastability, a_relapse_after_the_probe_fails_without_a_label)
 {
     static const struct step relapse[] = {{10, 100}, {65, 0}, {80, 100}, {1000, 0}};
     struct run_result result;
@@ -179,9 +179,85 @@ TEST(metastability, what_falls_back_after_the_relief_is_undecided)
     judge((const struct step *const[]){never_back, always_well, never_back, relapse}, &result);
     CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
     CHECK_EQUAL(result_arm_find(&result, ARM_PROBE)->outcome, ARM_DEGRADED);
-    CHECK_EQUAL(result.verdict, VERDICT_UNKNOWN);
-    const struct result_check *row = vec_at(&result.checks, 0);
-    CHECK(strstr(row->why, "the relief helped only in part or for a moment") != NULL);
+    CHECK_EQUAL(result.verdict, VERDICT_FAIL);
+    CHECK_TEXT(result.reason, "did-not-recover");
+    REQUIRE(result.violations.count == 1);
+    const struct result_violation *violation = vec_at(&result.violations, 0);
+    CHECK(strstr(violation->message, "only partly or briefly after 20s without retries") != NULL);
+    result_release(&result);
+}
+
+TEST(metastability, a_run_without_a_label_is_compared_with_every_set_of_expected_verdicts)
+{
+    static const struct step relapse[] = {{10, 100}, {65, 0}, {80, 100}, {1000, 0}};
+    struct run_result result;
+    result_init(&result);
+    for (uint32_t expected = 1; expected < 1u << SPEC_VERDICT_COUNT; expected++) {
+        static const enum verdict by_count[] = {VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_PASS};
+        set_up();
+        spec.verdicts_expected = expected;
+        judge((const struct step *const[]){never_back, always_well, never_back, relapse}, &result);
+        const uint32_t count =
+            (expected >> SPEC_VERDICT_METASTABLE & 1) + (expected >> SPEC_VERDICT_PERMANENT & 1);
+        CHECK_EQUAL(result.verdict, by_count[count]);
+    }
+    result_release(&result);
+}
+
+/* Judges a run that is stuck and has a backlog until `backlog_s`. Afterwards its goodput is
+ * `percent`. Returns the number of probe arms that were run. */
+static uint32_t judge_backlog(int64_t backlog_s, uint32_t percent, struct run_result *result)
+{
+    const struct step probed[] = {{10, 100}, {backlog_s, 0}, {100000, percent}};
+    struct run_spec current = spec;
+    struct run_result run;
+    enum run_arm arm;
+    uint32_t probes = 0;
+    result_init(&run);
+    make_run(result, never_back, LIMIT_S);
+    metastability_add_arm(&spec, ARM_TRIGGER, result, result);
+    while (metastability_next(result, &arm)) {
+        if (arm == ARM_PROBE) {
+            make_run(&run, probed, LIMIT_S + current.metastability.probe_ns / NS_PER_S + 30);
+            probes++;
+        } else {
+            make_run(&run, arm == ARM_CONTROL ? always_well : never_back, 2 * LIMIT_S);
+        }
+        for (uint32_t s = TRIGGER_END_S; arm == ARM_PROBE && s < run.windows.count; s++) {
+            ((struct result_window *)vec_at(&run.windows, s))->unwanted = s < backlog_s ? 100 : 0;
+        }
+        metastability_add_arm(&current, arm, &run, result);
+        metastability_extend_probe(&spec, &current, result);
+    }
+    metastability_decide(&spec, result);
+    CHECK_EQUAL(result->arms.count, ARM_COUNT);
+    CHECK_EQUAL(result->arm_windows.count, 5 * LIMIT_S + run.windows.count);
+    result_release(&run);
+    return probes;
+}
+
+TEST(metastability, the_probe_is_extended_until_it_gives_a_label_or_reaches_the_limit)
+{
+    static const struct {
+        int64_t backlog_s;
+        uint32_t percent;
+        uint32_t probes;
+        int64_t probe_s;
+        const char *reason;
+    } rows[] = {
+        {65, 100, 1, 20, "metastable"},         {120, 100, 2, 80, "metastable"},
+        {300, 100, 3, 320, "metastable"},       {300, 0, 3, 320, "permanent"},
+        {9000, 100, 3, 320, "did-not-recover"},
+    };
+    struct run_result result;
+    result_init(&result);
+    set_up();
+    for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        CHECK_EQUAL(judge_backlog(rows[i].backlog_s, rows[i].percent, &result), rows[i].probes);
+        CHECK_EQUAL(metastability_probe_ns(&spec, &result), rows[i].probe_s * NS_PER_S);
+        CHECK_EQUAL(result.verdict, VERDICT_FAIL);
+        CHECK_TEXT(result.reason, rows[i].reason);
+    }
     result_release(&result);
 }
 
@@ -303,7 +379,7 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     result_release(&result);
 }
 
-TEST(metastability, what_nothing_relieves_is_undecided_and_says_so)
+TEST(metastability, without_a_probe_a_stuck_run_fails_as_did_not_recover)
 {
     struct run_result result;
     result_init(&result);
@@ -319,8 +395,8 @@ TEST(metastability, what_nothing_relieves_is_undecided_and_says_so)
     metastability_add_arm(&spec, ARM_DOUBLED, &run, &result);
     metastability_decide(&spec, &result);
     CHECK_EQUAL(result.metastability, METASTABILITY_UNDECIDED);
-    const struct result_check *row = vec_at(&result.checks, 0);
-    CHECK(strstr(row->why, "metastability.probe is none") != NULL);
+    CHECK_EQUAL(result.verdict, VERDICT_FAIL);
+    CHECK_TEXT(result.reason, "did-not-recover");
     result_release(&run);
     result_release(&result);
 }
