@@ -22,6 +22,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/input/json.h"
+#include "sim/input/plan_text.h"
 #include "sim/input/preset.h"
 
 #include <inttypes.h>
@@ -364,6 +365,11 @@ static void describe_cell(struct plan *plan, const struct grid *grid, struct cel
     text_add(&params, "{");
     for (uint32_t index = 0; index < grid->axis_count; index++) {
         const struct scenario_setting *setting = &grid->settings[index];
+        sets[index] = arena_printf(&plan->arena, "%s=%s", setting->path,
+                                   text_of_value(&plan->arena, setting->value, true));
+        if (scenario_is_override(&grid->axes[index])) {
+            continue;
+        }
         const char *value = text_of_value(&plan->arena, setting->value, false);
         const char *shown =
             is_spoken_for(plan, grid, index) ? NULL : label_of(&plan->arena, grid, index);
@@ -375,8 +381,6 @@ static void describe_cell(struct plan *plan, const struct grid *grid, struct cel
         text_add_json(&params, setting->path);
         text_add(&params, ": ");
         json_add_scalar(&params, value);
-        sets[index] = arena_printf(&plan->arena, "%s=%s", setting->path,
-                                   text_of_value(&plan->arena, setting->value, true));
     }
     text_add(&params, "}");
     cell->label = arena_strdup(&plan->arena, text_of(&label));
@@ -825,16 +829,7 @@ static bool read_seeds(struct plan *plan, const struct plan_options *options, st
 
 static bool make_canonical(struct plan *plan, const struct plan_options *options, struct diag *diag)
 {
-    struct scenario_setting *settings =
-        arena_alloc_array(&plan->arena, options->set_count + 1, sizeof(*settings));
-    for (uint32_t index = 0; index < options->set_count; index++) {
-        if (!scenario_setting_parse(plan->scenario, options->sets[index], &plan->arena,
-                                    &settings[index], diag)) {
-            return false;
-        }
-    }
-    plan->canonical =
-        scenario_canonical(plan->scenario, settings, options->set_count, &plan->arena, diag);
+    plan->canonical = options->skips_text ? "" : plan_text(plan, options, diag);
     return plan->canonical != NULL;
 }
 

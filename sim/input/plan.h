@@ -34,7 +34,7 @@ struct plan {
     struct arena arena;
     const struct scenario *scenario; /* borrowed; must outlive the plan */
     const char *name;
-    const char *canonical; /* normalised YAML: overrides applied, sweep shown, seeds not */
+    const char *canonical; /* plan_text.h: overrides applied, sweep shown, seeds not */
     struct sha256 id;      /* of `canonical`: the same work, whatever seeds are added */
     struct cell *cells;
     uint32_t cell_count;
@@ -62,6 +62,7 @@ struct plan_options {
     bool is_quick;     /* only the first PLAN_QUICK_SEEDS seeds */
     const struct plan_axis *axes;
     uint32_t axis_count;
+    bool skips_text; /* only the cells are needed: `canonical` stays empty */
 };
 
 /* False: `diag` says why, and there is nothing to release. */

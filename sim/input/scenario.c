@@ -27,6 +27,7 @@
 #define AXES_MAX        16
 #define AXIS_VALUES_MAX 1000
 #define SEEDS_DEFAULT   "1..100"
+#define OVERRIDE_WORDS  "--set" /* of an axis that stands for an override */
 
 struct scenario {
     struct arena arena;
@@ -454,13 +455,66 @@ static const struct yaml_node *with_values(struct arena *arena, const struct yam
                      yaml_sequence_new(arena, key->place, values, axis->value_count));
 }
 
-const char *scenario_canonical(const struct scenario *scenario,
-                               const struct scenario_setting *settings, uint32_t count,
-                               struct arena *arena, struct diag *diag)
+/* The tree without the path of a removed axis in its zips. */
+static const struct yaml_node *without_zipped(struct arena *arena, const struct yaml_node *tree,
+                                              const char *path)
+{
+    const struct yaml_node *zips = yaml_find(tree, "zip");
+    if (zips == NULL) {
+        return tree;
+    }
+    const struct yaml_node *kept = zips;
+    for (uint32_t i = 0; i < zips->count; i++) {
+        const struct yaml_node *paths = zips->items[i];
+        const struct yaml_node **left =
+            arena_alloc_array(arena, paths->count + 1, sizeof(const struct yaml_node *));
+        uint32_t count = 0;
+        for (uint32_t k = 0; k < paths->count; k++) {
+            left[count] = paths->items[k];
+            count += strcmp(paths->items[k]->text, path) != 0 ? 1 : 0;
+        }
+        kept = yaml_with(arena, kept, zips->keys[i],
+                         count > 1 ? yaml_sequence_new(arena, paths->place, left, count) : NULL);
+    }
+    return yaml_with(arena, tree, yaml_find_key(tree, "zip"), kept->count > 0 ? kept : NULL);
+}
+
+/* Appends an axis of one value for each override that shares a top-level key with an axis. */
+static const struct yaml_node *with_overrides(struct arena *arena, const struct yaml_node *sweep,
+                                              const struct scenario_setting *settings,
+                                              uint32_t count)
+{
+    const struct yaml_node *longer = sweep;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct scenario_setting *setting = &settings[i];
+        const size_t length = strcspn(setting->path, ".[");
+        bool is_near = false;
+        for (uint32_t k = 0; k < sweep->count; k++) {
+            is_near |=
+                strncmp(version_path_of_axis(sweep->keys[k]->text), setting->path, length) == 0;
+        }
+        if (is_near) {
+            const char *key = arena_printf(arena, OVERRIDE_WORDS "=%s", setting->path);
+            longer = yaml_with(arena, longer, yaml_scalar_new(arena, setting->place, key),
+                               yaml_sequence_new(arena, setting->place, &setting->value, 1));
+        }
+    }
+    return longer;
+}
+
+bool scenario_is_override(const struct scenario_axis *axis)
+{
+    return strcmp(axis->words, OVERRIDE_WORDS) == 0;
+}
+
+/* The first cell as written, with the sweep that the settings leave. NULL after a report. */
+static const struct yaml_node *with_sweep(const struct scenario *scenario,
+                                          const struct scenario_setting *settings, uint32_t count,
+                                          bool repeats_overrides, struct arena *arena,
+                                          struct diag *diag)
 {
     ASSERT(scenario != NULL);
     ASSERT(settings != NULL || count == 0);
-    uint32_t before = diag->count;
     struct scenario_axis axes[AXES_MAX];
     struct scenario_setting firsts[AXES_MAX];
     bool is_gone[AXES_MAX] = {false};
@@ -484,16 +538,17 @@ const char *scenario_canonical(const struct scenario *scenario,
     }
     const struct yaml_node *own = yaml_find(scenario->tree, "sweep"); /* a key for each axis */
     const struct yaml_node *sweep = own;
+    const struct yaml_node *tree = without(arena, scenario->tree, "seeds");
     for (uint32_t axis = 0; axis < scenario->axis_count; axis++) {
         firsts[axis] =
             (struct scenario_setting){axes[axis].path, axes[axis].place, axes[axis].values[0]};
         if (is_gone[axis]) {
             sweep = yaml_with(arena, sweep, own->keys[axis], NULL);
+            tree = without_zipped(arena, tree, axes[axis].path);
         } else if (axes[axis].values != scenario->axes[axis].values) {
             sweep = with_values(arena, sweep, own->keys[axis], &axes[axis]);
         }
     }
-    const struct yaml_node *tree = without(arena, scenario->tree, "seeds");
     tree = apply(scenario, tree, firsts, scenario->axis_count, arena, diag);
     if (tree != NULL) {
         tree = apply(scenario, tree, others, other_count, arena, diag);
@@ -502,9 +557,35 @@ const char *scenario_canonical(const struct scenario *scenario,
         return NULL;
     }
     if (sweep != NULL) {
+        sweep = repeats_overrides ? with_overrides(arena, sweep, others, other_count) : sweep;
         sweep = version_fill_sweep(&scenario->version, sweep, arena);
         tree =
             yaml_with(arena, tree, yaml_find_key(tree, "sweep"), sweep->count > 0 ? sweep : NULL);
+    }
+    return tree;
+}
+
+const char *scenario_as_written(const struct scenario *scenario,
+                                const struct scenario_setting *settings, uint32_t count,
+                                bool repeats_overrides, struct arena *arena)
+{
+    struct diag diag;
+    diag_init(&diag);
+    const struct yaml_node *tree =
+        with_sweep(scenario, settings, count, repeats_overrides, arena, &diag);
+    diag_release(&diag);
+    ASSERT(tree != NULL);
+    return print_tree(version_fill(&scenario->version, tree, arena), arena);
+}
+
+const char *scenario_canonical(const struct scenario *scenario,
+                               const struct scenario_setting *settings, uint32_t count,
+                               struct arena *arena, struct diag *diag)
+{
+    const uint32_t before = diag->count;
+    const struct yaml_node *tree = with_sweep(scenario, settings, count, false, arena, diag);
+    if (tree == NULL) {
+        return NULL;
     }
     tree = fill(scenario, tree, EXPAND_WRITTEN, arena, diag);
     const struct yaml_node *whole =
@@ -629,6 +710,11 @@ void scenario_free(struct scenario *scenario)
 const char *scenario_file(const struct scenario *scenario)
 {
     return scenario->file;
+}
+
+const struct catalog *scenario_catalog(const struct scenario *scenario)
+{
+    return scenario->catalog;
 }
 
 const char *scenario_label(const struct scenario *scenario, const char *key)

@@ -10,8 +10,8 @@
  * no key can be read that the schema does not describe.
  *
  * run_spec.canonical is the tree with all defaults, but without what parts inherit from each other:
- * it loads again to the same spec and the same text, and a sweep or an override of it does what it
- * does to the file. */
+ * it loads again to the same spec and the same text. A sweep of it can differ from a sweep of the
+ * file, because some defaults depend on other keys (plan_text.h). */
 #ifndef SQUALL_INPUT_SCENARIO_H
 #define SQUALL_INPUT_SCENARIO_H
 
@@ -49,6 +49,7 @@ struct scenario *scenario_parse(const char *file, const char *text, size_t size,
 void scenario_free(struct scenario *scenario); /* NULL: nothing */
 
 const char *scenario_file(const struct scenario *scenario);
+const struct catalog *scenario_catalog(const struct scenario *scenario);
 /* Value of a label, or NULL. */
 const char *scenario_label(const struct scenario *scenario, const char *key);
 /* `seeds` of the file in the syntax of seeds_parse; "1..100" when the file has none. `place` may be
@@ -71,6 +72,14 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
 const char *scenario_canonical(const struct scenario *scenario,
                                const struct scenario_setting *settings, uint32_t count,
                                struct arena *arena, struct diag *diag);
+/* The same without defaults, for settings that scenario_canonical has accepted. Overrides apply
+ * after the axes. With `repeats_overrides` the text keeps that order: it ends its sweep with axes
+ * of one value, "--set=PATH". */
+const char *scenario_as_written(const struct scenario *scenario,
+                                const struct scenario_setting *settings, uint32_t count,
+                                bool repeats_overrides, struct arena *arena);
+/* Does the axis stand for an override? Labels and parameters of cells omit it. */
+bool scenario_is_override(const struct scenario_axis *axis);
 /* Splits "PATH=VALUE" as --set takes it, in the language of the scenario, VALUE being YAML ("5",
  * "[timeout, crash]"); "null" takes the key away. False: `diag` says why. */
 bool scenario_setting_parse(const struct scenario *scenario, const char *text, struct arena *arena,
