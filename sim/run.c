@@ -28,7 +28,6 @@
 #include <string.h>
 
 #define FIBER_STACK_BYTES ((size_t)8 << 20) /* as a thread of Linux has */
-#define AUDIT_NS          (60 * NS_PER_S)
 #define CPU_WATCH_MASK    0xfff
 #define STEPS_MAX         10000000
 
@@ -325,17 +324,19 @@ enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_e
         world->end = WORLD_STOPPED; /* a boot did */
     }
     while (world->end == WORLD_RUNNING && world_event(world) < until_event && until_ns >= 0) {
-        int64_t limit_ns = world->spec->limit_ns + (world->is_auditing ? AUDIT_NS : 0);
+        int64_t limit_ns =
+            world->audit != NULL ? audit_end_ns(world->audit) : world->spec->limit_ns;
         int64_t bound_ns = until_ns < limit_ns ? until_ns : limit_ns;
         if (!fire_events(world, bound_ns, last_event) && !let_look(world, bound_ns)) {
             if (bound_ns < limit_ns) {
                 return WORLD_RUNNING;
             }
-            if (world->is_auditing) {
+            if (!world->is_auditing) {
+                begin_audit(world);
+            } else if (world->audit == NULL || !audit_extend(world->audit)) {
                 world->end = WORLD_TIME_LIMIT;
                 return world->end;
             }
-            begin_audit(world);
         }
         world->end = look_for_end(world, started_ns);
     }

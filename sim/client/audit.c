@@ -3,8 +3,9 @@
  * First the loads come to rest: what they had started may still be acknowledged, and whatever was
  * acknowledged is to be read back. A load that does not come to rest is waited for DRAIN_NS. Then
  * each load's keys are read in ascending order, a few at a time, through stubs of its own with the
- * load's routing, patient time-outs and no end to its retries; the world ends the audit after a
- * fixed virtual time.
+ * load's routing, patient time-outs and no end to its retries. The audit has AUDIT_NS, and
+ * as much again whenever it was still making progress at the end: many keys, a long queue or a slow
+ * link do not leave keys unread.
  *
  * A key is read as the load's own reads do it. So queues are emptied, one element after the other,
  * and a bank's accounts are read all at once.
@@ -24,6 +25,8 @@
 #include <string.h>
 
 #define AUDIT_WIDTH  32 /* reads at once, of each load */
+#define AUDIT_NS     (60 * NS_PER_S)
+#define PROGRESS_NS  (10 * NS_PER_S) /* without a successful read, the audit has stalled */
 #define DRAIN_NS     (10 * NS_PER_S)
 #define SETTLE_NS    (10 * NS_PER_S)
 #define ORDINAL_BITS 40 /* as in workload.c */
@@ -47,6 +50,9 @@ struct audit {
     bool is_unsettled; /* replicas may still become the same */
     bool is_waiting;   /* for that, to begin with reading */
     sched_handle patience;
+    int64_t end_ns;
+    int64_t progress_ns; /* of the last read that brought the end nearer */
+    uint64_t takes_left; /* that count as progress: a broken queue may never run empty */
     unsigned char payload[sizeof(struct sq_kv_request) + SQ_STEPS_MAX * sizeof(struct sq_step)];
 };
 
@@ -148,6 +154,11 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
     const bool has_taken = operation->step_count > 0 && operation->steps->kind == SQ_STEP_TAKE &&
                            operation->word_count > 0 && operation->words[0] > 0;
+    struct audit *audit = load->audit;
+    if (operation->outcome == SQ_OUTCOME_OK && (!has_taken || audit->takes_left > 0)) {
+        audit->takes_left -= has_taken ? 1 : 0;
+        audit->progress_ns = world_now(world);
+    }
     load->running--;
     if (has_taken) {
         read_key(load, operation->key);
@@ -209,6 +220,7 @@ static void read_more(struct audit_load *load)
 static void read_all(struct audit *audit)
 {
     collect_keys(audit);
+    audit->takes_left = audit->world->history.count;
     for (uint32_t i = 0; i < audit->load_count; i++) {
         read_more(&audit->loads[i]);
     }
@@ -323,6 +335,7 @@ struct audit *audit_start(struct world *world)
     struct audit *audit = calloc(1, sizeof(*audit));
     ASSERT(audit != NULL);
     audit->world = world;
+    audit->end_ns = spec->limit_ns + AUDIT_NS;
     audit->load_count = world->load_count;
     audit->loads = calloc(audit->load_count, sizeof(*audit->loads));
     ASSERT(audit->loads != NULL || audit->load_count == 0);
@@ -348,6 +361,18 @@ bool audit_advance(struct audit *audit)
         }
     }
     return audit->is_reading && !audit->is_unsettled;
+}
+
+int64_t audit_end_ns(const struct audit *audit)
+{
+    return audit->end_ns;
+}
+
+bool audit_extend(struct audit *audit)
+{
+    const bool is_progressing = audit->progress_ns > audit->end_ns - PROGRESS_NS;
+    audit->end_ns += is_progressing ? AUDIT_NS : 0;
+    return is_progressing;
 }
 
 void audit_free(struct audit *audit)

@@ -18,6 +18,10 @@ struct audit *audit_start(struct world *world);
  * read. */
 bool audit_advance(struct audit *audit);
 /* NULL is fine. */
+/* The time at which the audit gives up, unless it is extended. */
+int64_t audit_end_ns(const struct audit *audit);
+/* Call at that time. True: reads still succeed, and the end has moved. */
+bool audit_extend(struct audit *audit);
 void audit_free(struct audit *audit);
 struct stub *audit_stub(struct audit *audit, uint32_t load, uint32_t group);
 
