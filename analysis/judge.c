@@ -11,11 +11,8 @@
  * of a run it is told how much was compared. One that was cut short, or in which another check was
  * violated, had no chance to compare, and says nothing of a check that compared nothing.
  *
- * KNOWN DEFECTS (spec->known). A violation is known when an entry names its check and the version
- * of the code under test contains the entry's text; the code is that of the violation's node, or of
- * any group when no single node did it. One defect may be seen by several checks in turn, so after
- * a first known violation those of all checks on the list are known. A check that is not on the
- * list fails the run in any case.
+ * EVIDENCE. A check without a violation is undecided if the run lacks the evidence that the check
+ * declares (analysis/check/evidence.h). Only `add_row` applies this rule.
  *
  * The model's own invariants are always judged: a model that says it is broken is believed without
  * being asked. */
@@ -23,19 +20,22 @@
 
 #include "analysis/check/check.h"
 #include "analysis/check/check_plugin.h"
+#include "analysis/check/known.h"
 #include "analysis/check/probes.h"
 #include "analysis/history/record.h"
 #include "analysis/measure/comeback.h"
+#include "analysis/measure/freshness.h"
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define ATTEMPTS_MAX (UINT32_C(1) << 28)
-#define ACTIVE_MAX   (CHECK_COUNT + SPEC_OWN_CHECKS_MAX)
+#define ROWS_MAX     (RESULT_CHECKS_MAX / 2) /* checks of a spec that get a row in the result */
+#define OWN_MAX      (SPEC_OWN_CHECKS_MAX + ROWS_MAX)
+#define ACTIVE_MAX   (CHECK_COUNT + OWN_MAX)
 
 struct group_leader {
     uint64_t term;
@@ -48,8 +48,9 @@ struct judge {
     enum judge_windows keep;
     void (*on_violation)(void *context, const struct result_violation *violation);
     void *on_violation_context;
-    struct check checks[CHECK_COUNT];      /* instances, in the order of check_table */
-    struct check own[SPEC_OWN_CHECKS_MAX]; /* of scenarios, in the order of a spec */
+    struct check checks[CHECK_COUNT]; /* instances, in the order of check_table */
+    struct check own[OWN_MAX];        /* of scenarios and models, in the order of a spec */
+    struct evidence evidence;
     struct check_run run;
     struct measures measures;
     struct sq_node_info nodes[NODE_SET_MAX];
@@ -76,36 +77,6 @@ struct judge {
 
 /* ----------------------------------------------------------------------------------- violations */
 
-static bool is_library(const struct spec_group *group, const struct spec_known *known)
-{
-    return known->library == NULL || (group->model != NULL && group->model->version != NULL &&
-                                      strstr(group->model->version, known->library) != NULL);
-}
-
-static bool is_known_defect(const struct judge *judge, const char *check, const char *alias,
-                            sq_node node)
-{
-    const struct run_spec *spec = judge->run.spec;
-    for (uint32_t i = 0; i < spec->known_count; i++) {
-        const struct spec_known *known = &spec->known[i];
-        if (strcmp(known->check, check) != 0 &&
-            (alias == NULL || strcmp(known->check, alias) != 0)) {
-            continue;
-        }
-        if (judge->was_known) {
-            return true;
-        }
-        for (uint32_t group = 0; group < spec->group_count; group++) {
-            bool is_concerned =
-                node >= judge->run.node_count || judge->run.nodes[node].group == group;
-            if (is_concerned && is_library(&spec->groups[group], known)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* `alias`: a second name under which the violation may be known, or NULL. */
 static void add_violation(struct judge *judge, const char *check, const char *alias,
                           const struct check_place *place, const char *message)
@@ -113,7 +84,8 @@ static void add_violation(struct judge *judge, const char *check, const char *al
     if (judge->violations.count == RESULT_VIOLATIONS_MAX) {
         return;
     }
-    bool is_known = is_known_defect(judge, check, alias, place->node);
+    bool is_known = known_covers(
+        &judge->run, &(struct known_violation){check, alias, place->node, judge->was_known});
     struct result_violation *violation = vec_push(&judge->violations);
     violation->time_ns = place->time;
     violation->event = place->event;
@@ -158,6 +130,7 @@ static void on_invoke(void *context, const struct sq_operation *operation)
     if (judge->needs_chronicle) {
         record_on_invoke(&judge->run.chronicle, judge->run.spec, operation);
     }
+    evidence_on_invoke(&judge->evidence, operation);
     measures_on_invoke(&judge->measures, operation);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_INVOKE,
                                                         .thing = operation,
@@ -203,6 +176,7 @@ static void on_complete(void *context, const struct sq_operation *operation)
     if (judge->needs_chronicle) {
         record_on_complete(&judge->run.chronicle, operation);
     }
+    evidence_on_complete(&judge->evidence, operation);
     measures_on_complete(&judge->measures, operation);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_COMPLETE,
                                                         .thing = operation,
@@ -247,6 +221,7 @@ static void on_seen(void *context, const struct sq_seen *seen)
     }
     if (seen->what == SQ_SEE_LEADER) {
         note_leader(judge, seen);
+        evidence_on_leader(&judge->evidence);
     }
 }
 
@@ -368,6 +343,30 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
                   text != NULL && text[0] != '\0' ? text : "the model's invariant does not hold");
 }
 
+static void on_held(void *context, sq_node node, sq_time time, const char *name)
+{
+    struct judge *judge = context;
+    plugins_tell(&judge->plugins,
+                 (struct plugin_event){PLUGIN_HELD, NULL, time, 0, node, 0, name, NULL});
+    for (uint32_t i = 0; i < judge->active_count; i++) {
+        if (judge->active[i]->ops->on_held != NULL) {
+            judge->active[i]->ops->on_held(judge->active[i], name);
+        }
+    }
+}
+
+static void on_role(void *context, sq_node node, sq_time time, enum sq_role role)
+{
+    struct judge *judge = context;
+    plugins_tell(&judge->plugins,
+                 (struct plugin_event){PLUGIN_ROLE, &role, time, 0, node, 0, NULL, NULL});
+    for (uint32_t i = 0; i < judge->active_count; i++) {
+        if (judge->active[i]->ops->on_role != NULL) {
+            judge->active[i]->ops->on_role(judge->active[i], node, time, role);
+        }
+    }
+}
+
 static void on_sometimes(void *context, sq_node node, sq_time time, const char *name)
 {
     struct judge *judge = context;
@@ -455,6 +454,7 @@ struct judge *judge_new(void)
         abort();
     }
     judge->keep = JUDGE_WINDOWS_FAILING;
+    evidence_init(&judge->evidence);
     measures_init(&judge->measures);
     raft_view_init(&judge->run.raft);
     kv_history_init(&judge->run.history);
@@ -466,9 +466,10 @@ struct judge *judge_new(void)
         struct check *check = &judge->checks[i];
         check->name = check_table[i].name;
         check->ops = check_table[i].ops;
+        check->evidence = check_table[i].evidence;
         init_check(judge, check);
     }
-    for (uint32_t i = 0; i < SPEC_OWN_CHECKS_MAX; i++) {
+    for (uint32_t i = 0; i < OWN_MAX; i++) {
         init_check(judge, &judge->own[i]);
     }
     return judge;
@@ -482,9 +483,10 @@ void judge_free(struct judge *judge)
     for (uint32_t i = 0; i < CHECK_COUNT; i++) {
         release_check(&judge->checks[i]);
     }
-    for (uint32_t i = 0; i < SPEC_OWN_CHECKS_MAX; i++) {
+    for (uint32_t i = 0; i < OWN_MAX; i++) {
         release_check(&judge->own[i]);
     }
+    evidence_release(&judge->evidence);
     measures_release(&judge->measures);
     raft_view_release(&judge->run.raft);
     kv_history_release(&judge->run.history);
@@ -563,36 +565,45 @@ static struct sq_observer observer_of_all(struct judge *judge)
         .on_dropped = on_dropped,
         .look_at = &judge->run.look_at,
         .on_look = on_look,
+        .on_held = on_held,
+        .on_role = on_role,
     };
 }
 
-static struct check *own_check(struct judge *judge, const char *name, const struct check_ops *ops)
+static struct check *own_check(struct judge *judge, struct check_row row)
 {
-    ASSERT(judge->own_count < SPEC_OWN_CHECKS_MAX);
+    ASSERT(judge->own_count < OWN_MAX);
     struct check *check = &judge->own[judge->own_count++];
-    if (check->ops != ops) {
+    if (check->ops != row.ops) {
         release_check(check);
     }
-    check->ops = ops;
-    check->name = name;
+    check->ops = row.ops;
+    check->name = row.name;
+    check->evidence = row.evidence;
     return check;
 }
 
-static struct check *named_check(struct judge *judge, const char *name)
+/* A name that squall does not know is that of a model's invariant. */
+static struct check *check_of(struct judge *judge, const struct spec_check *asked)
 {
-    uint32_t i = 0;
-    while (i < CHECK_COUNT && strcmp(check_table[i].name, name) != 0) {
-        i++;
+    const char *name = asked->name;
+    if (asked->sql != NULL) {
+        return own_check(judge, (struct check_row){name, &check_sql, EVIDENCE_OF_SQL});
     }
-    ASSERT(i < CHECK_COUNT);
-    return &judge->checks[i];
+    if (asked->checker != NULL) {
+        return own_check(judge, (struct check_row){name, &check_plugin, EVIDENCE_OF_PLUGIN});
+    }
+    for (uint32_t i = 0; i < CHECK_COUNT; i++) {
+        if (strcmp(check_table[i].name, name) == 0) {
+            return &judge->checks[i];
+        }
+    }
+    return own_check(judge, (struct check_row){name, &check_invariant, EVIDENCE_OF_INVARIANT});
 }
 
 static void activate(struct judge *judge, const struct spec_check *asked)
 {
-    struct check *check = asked->sql != NULL       ? own_check(judge, asked->name, &check_sql)
-                          : asked->checker != NULL ? own_check(judge, asked->name, &check_plugin)
-                                                   : named_check(judge, asked->name);
+    struct check *check = check_of(judge, asked);
     const struct check_ops *ops = check->ops;
     check->asked = asked;
     for (uint32_t i = 0; i < judge->active_count; i++) {
@@ -615,32 +626,19 @@ static void activate(struct judge *judge, const struct spec_check *asked)
     judge->needs_view = judge->needs_view || ops->needs_view;
 }
 
-/* Names are those that the engine gives: "n1", or "store-1" where there are several groups. */
-static void derive_nodes(struct judge *judge, const struct run_spec *spec)
+/* A threshold on lost writes is a durability check: unread keys would count as not lost. */
+static bool counts_lost_writes(const struct run_spec *spec)
 {
-    ASSERT(spec->node_count <= NODE_SET_MAX);
-    for (uint32_t group = 0; group < spec->group_count; group++) {
-        const struct spec_group *from = &spec->groups[group];
-        ASSERT(from->first + from->count <= spec->node_count);
-        for (uint32_t i = 0; i < from->count; i++) {
-            char *name = judge->node_names[from->first + i];
-            if (spec->group_count == 1) {
-                snprintf(name, RESULT_NAME_SIZE, "n%u", i + 1);
-            } else {
-                snprintf(name, RESULT_NAME_SIZE, "%s-%u", from->name, i + 1);
-            }
-            judge->nodes[from->first + i] = (struct sq_node_info){.name = name,
-                                                                  .group = group,
-                                                                  .group_first = from->first,
-                                                                  .group_size = from->count};
-        }
-    }
+    return measure_is_asked(spec, NULL, FRESHNESS_LOST);
 }
 
 static void begin_checks(struct judge *judge)
 {
+    uint32_t needs =
+        EVIDENCE_OF_RECOVERY | (counts_lost_writes(judge->run.spec) ? EVIDENCE_DURABILITY : 0);
     for (uint32_t i = 0; i < judge->active_count; i++) {
         struct check *check = judge->active[i];
+        needs |= check->evidence;
         check->comparisons = 0;
         check->is_violated = false;
         check->is_unknown = false;
@@ -653,6 +651,7 @@ static void begin_checks(struct judge *judge)
             check->ops->begin(check);
         }
     }
+    evidence_begin(&judge->evidence, judge->run.spec, needs);
 }
 
 void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed)
@@ -672,7 +671,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     vec_clear(&judge->violations);
     probes_begin(&judge->probes);
     vec_clear(&judge->last_attempt);
-    derive_nodes(judge, spec);
+    check_describe_nodes(spec, judge->nodes, judge->node_names);
     judge->run.spec = spec;
     judge->run.nodes = judge->nodes;
     judge->run.node_count = spec->node_count;
@@ -688,7 +687,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->needs_chronicle = false;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
-        if (check->word == SPEC_ALWAYS) {
+        if (check->word == SPEC_ALWAYS && (i < ROWS_MAX || judge->own_count < ROWS_MAX)) {
             activate(judge, check);
         } else if (check->word == SPEC_SOMETIMES) {
             probes_ask(&judge->probes, check->name);
@@ -701,20 +700,6 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 }
 
 /* --------------------------------------------------------------------------------------- finish */
-
-static void violate_at_end(struct judge *judge, const char *check, sq_time time, const char *format,
-                           ...) __attribute__((format(printf, 4, 5)));
-static void violate_at_end(struct judge *judge, const char *check, sq_time time, const char *format,
-                           ...)
-{
-    char message[RESULT_MESSAGE_SIZE];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(message, sizeof(message), format, arguments);
-    va_end(arguments);
-    struct check_place place = {.time = time, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
-    add_violation(judge, check, NULL, &place, message);
-}
 
 static void judge_recovery(struct judge *judge, const struct spec_check *asked,
                            const struct judge_end *end, struct result_check *row)
@@ -736,8 +721,10 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
     }
     if (!has_recovered && !row->is_unknown) {
         const int64_t due_ns = comeback.ends_ns + asked->within_ns;
-        violate_at_end(judge, asked->name, due_ns < end->sim_ns ? due_ns : end->sim_ns, "%s",
-                       text_of(&why));
+        const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
+                                          .event = RESULT_EVENT_NONE,
+                                          .node = SQ_NODE_NONE};
+        add_violation(judge, asked->name, NULL, &place, text_of(&why));
     }
     text_release(&why);
 }
@@ -755,6 +742,17 @@ static struct check *active_named(const struct judge *judge, const char *name)
         }
     }
     return NULL;
+}
+
+/* A violation, or the check's own doubt, outranks missing evidence. */
+static void add_row(const struct judge *judge, const struct check *check, struct run_result *result)
+{
+    struct result_check *row = result_check_row(result, check->name);
+    row->comparisons = check->comparisons;
+    result_copy_text(row->why, sizeof(row->why), check->why);
+    row->is_unknown = check->is_unknown ||
+                      (!check->is_violated && evidence_is_missing(&judge->evidence, check->evidence,
+                                                                  row->why, sizeof(row->why)));
 }
 
 /* One row for each always and eventually check, in the order of the spec. */
@@ -777,7 +775,7 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         on_look(judge, judge->run.last_look);
     }
     is_complete = is_complete && judge_first_violation(judge) == NULL;
-    for (uint32_t i = 0; i < spec->check_count && i < RESULT_CHECKS_MAX / 2; i++) {
+    for (uint32_t i = 0; i < spec->check_count && i < ROWS_MAX; i++) {
         const struct spec_check *asked = &spec->checks[i];
         if (asked->word == SPEC_SOMETIMES) {
             continue;
@@ -789,11 +787,12 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
         const struct check *check = active_named(judge, asked->name);
         ASSERT(check != NULL);
         if (check->comparisons > 0 || check->is_violated || check->is_unknown || is_complete) {
-            struct result_check *row = result_check_row(result, asked->name);
-            row->comparisons = check->comparisons;
-            row->is_unknown = check->is_unknown;
-            result_copy_text(row->why, sizeof(row->why), check->why);
+            add_row(judge, check, result);
         }
+    }
+    if (counts_lost_writes(spec)) {
+        add_row(judge, &(struct check){.name = FRESHNESS_LOST, .evidence = EVIDENCE_DURABILITY},
+                result);
     }
 }
 
@@ -816,9 +815,11 @@ static void decide(const struct judge *judge, const struct judge_end *end,
 {
     const struct result_violation *first = judge_first_violation(judge);
     const char *undecided = NULL;
+    bool lacks_evidence = false;
     for (uint32_t i = 0; i < result->checks.count && undecided == NULL; i++) {
         const struct result_check *row = vec_at(&result->checks, i);
-        undecided = row->is_unknown ? row->name : NULL;
+        lacks_evidence = lacks_evidence || row->is_unknown;
+        undecided = row->is_unknown && !evidence_is_message(row->why) ? row->name : NULL;
     }
     result->verdict = VERDICT_PASS;
     const char *reason = "";
@@ -828,9 +829,9 @@ static void decide(const struct judge *judge, const struct judge_end *end,
     } else if (has_limit(end)) {
         result->verdict = VERDICT_UNKNOWN;
         reason = end->limit;
-    } else if (undecided != NULL) {
+    } else if (undecided != NULL || lacks_evidence) {
         result->verdict = VERDICT_UNKNOWN;
-        reason = undecided;
+        reason = undecided != NULL ? undecided : EVIDENCE_REASON;
     }
     result_copy_text(result->reason, sizeof(result->reason), reason);
 }

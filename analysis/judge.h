@@ -45,9 +45,8 @@ void judge_on_violation(struct judge *judge,
                         void (*on_violation)(void *context,
                                              const struct result_violation *violation),
                         void *context);
-/* Starts a run; `spec` must stay until judge_finish. Nodes are derived from spec->groups. A check
- * of the spec that does not exist is an assertion: the input layer has refused it (checks_names).
- */
+/* Starts a run; `spec` must stay until judge_finish. Nodes are derived from spec->groups. An
+ * `always` check that is not in checks_names is an invariant of a model. */
 void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed);
 /* From now on, and until the end of this run, only its series is kept: operations and attempts by
  * window, and the faults. Of a run that others are compared with nobody asks more, and it costs

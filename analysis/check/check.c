@@ -9,10 +9,15 @@
 #include <stdio.h>
 
 const struct check_row check_table[CHECK_COUNT] = {
-#define CHECK(symbol, name, description) {name, &check_##symbol},
+#define CHECK(symbol, name, evidence, description) {name, &check_##symbol, evidence},
 #include "analysis/check/check.def"
 #undef CHECK
 };
+
+#define CHECK(symbol, name, evidence, description)                                                 \
+    _Static_assert(((evidence)&EVIDENCE_COMPARISON) != 0, name " must declare its evidence");
+#include "analysis/check/check.def"
+#undef CHECK
 
 void check_violate(struct check *check, const struct check_place *place, const char *format, ...)
 {
@@ -101,6 +106,28 @@ void check_look_at(struct check *check, sq_time time)
 {
     sq_time *look_at = &check->run->look_at;
     *look_at = time < *look_at ? time : *look_at;
+}
+
+void check_describe_nodes(const struct run_spec *spec, struct sq_node_info *nodes,
+                          char (*names)[RESULT_NAME_SIZE])
+{
+    ASSERT(spec->node_count <= NODE_SET_MAX);
+    for (uint32_t group = 0; group < spec->group_count; group++) {
+        const struct spec_group *from = &spec->groups[group];
+        ASSERT(from->first + from->count <= spec->node_count);
+        for (uint32_t i = 0; i < from->count; i++) {
+            char *name = names[from->first + i];
+            if (spec->group_count == 1) {
+                snprintf(name, RESULT_NAME_SIZE, "n%u", i + 1);
+            } else {
+                snprintf(name, RESULT_NAME_SIZE, "%s-%u", from->name, i + 1);
+            }
+            nodes[from->first + i] = (struct sq_node_info){.name = name,
+                                                           .group = group,
+                                                           .group_first = from->first,
+                                                           .group_size = from->count};
+        }
+    }
 }
 
 const char *check_node_name(const struct check *check, sq_node node)

@@ -2,14 +2,15 @@
  *
  * Checker: one property of a run, as a table of functions over the events that an observer sees. A
  * checker is online where it can be, reports its first violation and is quiet afterwards, and
- * counts what it compared: the judge turns zero comparisons into a violation, so that a property
- * that was never put to the test cannot look as if it held.
+ * counts what it compared. It also declares its evidence (evidence.h), so that a property that was
+ * never tested cannot pass.
  *
  * Inside the analysis only. The judge makes one instance of each checker it needs and reuses it run
  * after run. */
 #ifndef SQUALL_ANALYSIS_CHECK_H
 #define SQUALL_ANALYSIS_CHECK_H
 
+#include "analysis/check/evidence.h"
 #include "analysis/check/raft_view.h"
 #include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
@@ -79,6 +80,8 @@ struct check_ops {
     void (*begin)(struct check *check);   /* a new run: forget the one before */
     void (*on_seen)(struct check *check, const struct sq_seen *seen);
     void (*on_life)(struct check *check, const struct sq_life_event *life);
+    void (*on_role)(struct check *check, sq_node node, sq_time time, enum sq_role role);
+    void (*on_held)(struct check *check, const char *invariant); /* a model evaluated it */
     void (*on_fault)(struct check *check); /* one begins or ends before the end of the load */
     void (*on_invoke)(struct check *check, const struct sq_operation *operation);
     void (*on_complete)(struct check *check, const struct sq_operation *operation);
@@ -90,6 +93,7 @@ struct check_ops {
 struct check {
     const char *name;
     const struct check_ops *ops;
+    uint32_t evidence; /* set of enum evidence_kind */
     struct check_run *run;
     const struct spec_check *asked; /* by the scenario; NULL outside of a run */
     void *state;
@@ -115,6 +119,10 @@ void check_finish_weaker(struct check *check);
 bool check_has_steps(const struct run_spec *spec);
 /* Asks for on_look when all that happens until then has happened. */
 void check_look_at(struct check *check, sq_time time);
+/* Fills one entry for each node. Names are those of the engine: "n1", or "store-1" where there are
+ * several groups. */
+void check_describe_nodes(const struct run_spec *spec, struct sq_node_info *nodes,
+                          char (*names)[RESULT_NAME_SIZE]);
 /* Name of a node for messages; "?" for a number that is none. */
 const char *check_node_name(const struct check *check, sq_node node);
 static inline struct check_place check_place_of(const struct sq_seen *seen)
@@ -122,17 +130,19 @@ static inline struct check_place check_place_of(const struct sq_seen *seen)
     return (struct check_place){.time = seen->time, .event = seen->event, .node = seen->node};
 }
 
-#define CHECK(symbol, name, description) extern const struct check_ops check_##symbol;
+#define CHECK(symbol, name, evidence, description) extern const struct check_ops check_##symbol;
 #include "analysis/check/check.def"
 #undef CHECK
 
 /* `always: {sql: ...}` and `always: {plugin: ...}` */
 extern const struct check_ops check_sql;
 extern const struct check_ops check_plugin;
+/* One invariant of a model, by name. */
+extern const struct check_ops check_invariant;
 
 /* Places in the table: CHECK_linearizable, ... */
 enum check_index {
-#define CHECK(symbol, name, description) CHECK_##symbol,
+#define CHECK(symbol, name, evidence, description) CHECK_##symbol,
 #include "analysis/check/check.def"
 #undef CHECK
     CHECK_COUNT
@@ -141,6 +151,7 @@ enum check_index {
 struct check_row {
     const char *name;
     const struct check_ops *ops;
+    uint32_t evidence; /* set of enum evidence_kind */
 };
 /* In order of name. */
 extern const struct check_row check_table[CHECK_COUNT];

@@ -7,8 +7,8 @@
  *
  * The time-out is the option `electionTimeout` of the model, or `leaseTimeout`, or else a second.
  *
- * Not here: a leader that steps down and has no successor by the end. Nodes report who becomes
- * leader and not who ceases to be; clients see that one (`recovers`). */
+ * A node stops leading when it goes down or reports another role. A leader that is paused at the
+ * end does not lead. A group that had candidates but never a leader is checked too. */
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"
@@ -25,6 +25,8 @@ struct reign {
     sq_time since;
     uint32_t elections; /* since the last fault began or ended */
     bool was_led;
+    bool had_candidate;
+    bool is_paused; /* the leader */
 };
 
 struct leader_stays {
@@ -59,7 +61,21 @@ static void on_life(struct check *check, const struct sq_life_event *life)
     struct reign *reign = &state->groups[check->run->nodes[life->node].group];
     const bool is_gone =
         life->what != SQ_LIFE_READY && life->what != SQ_LIFE_PAUSE && life->what != SQ_LIFE_RESUME;
-    if (is_gone && life->time < check->run->spec->limit_ns && reign->leader == life->node) {
+    if (life->time < check->run->spec->limit_ns && reign->leader == life->node) {
+        reign->leader = is_gone ? SQ_NODE_NONE : reign->leader;
+        reign->is_paused = life->what == SQ_LIFE_PAUSE;
+    }
+}
+
+static void on_role(struct check *check, sq_node node, sq_time time, enum sq_role role)
+{
+    struct leader_stays *state = check->state;
+    struct reign *reign = &state->groups[check->run->nodes[node].group];
+    if (time >= check->run->spec->limit_ns) {
+        return;
+    }
+    reign->had_candidate = reign->had_candidate || role == SQ_ROLE_CANDIDATE;
+    if (reign->leader == node && role != SQ_ROLE_LEADER) {
         reign->leader = SQ_NODE_NONE;
     }
 }
@@ -97,7 +113,8 @@ static void judge_group(struct check *check, const struct reign *reign, int64_t 
     units_format_duration(needed_ns, needed, sizeof(needed));
     units_format_duration((run->end - reign->since) / NS_PER_MS * NS_PER_MS, led, sizeof(led));
     check->comparisons++;
-    if (reign->leader != SQ_NODE_NONE && run->end - reign->since >= needed_ns) {
+    const bool is_led = reign->leader != SQ_NODE_NONE && !reign->is_paused;
+    if (is_led && run->end - reign->since >= needed_ns) {
         return;
     }
     if (run->faults.open > 0 || run->end - run->faults.last_end < 2 * needed_ns) {
@@ -105,7 +122,7 @@ static void judge_group(struct check *check, const struct reign *reign, int64_t 
                     "the load ended too soon after the last fault: ten election time-outs (%s) to "
                     "find a leader, and as many in which it stays",
                     needed);
-    } else if (reign->leader == SQ_NODE_NONE) {
+    } else if (!is_led) {
         check_violate(check, &place, "nobody leads at the end");
     } else {
         check_violate(check, &place,
@@ -120,7 +137,7 @@ static void finish(struct check *check)
     const struct leader_stays *state = check->state;
     const struct run_spec *spec = check->run->spec;
     for (uint32_t i = 0; i < spec->group_count && check->run->end >= 0; i++) {
-        if (state->groups[i].was_led) {
+        if (state->groups[i].was_led || state->groups[i].had_candidate) {
             judge_group(check, &state->groups[i], timeout_of(&spec->groups[i]));
         }
     }
@@ -133,6 +150,7 @@ const struct check_ops check_leader_stays = {
     .begin = begin,
     .on_seen = on_seen,
     .on_life = on_life,
+    .on_role = on_role,
     .on_fault = on_fault,
     .finish = finish,
 };

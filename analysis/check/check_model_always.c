@@ -2,16 +2,34 @@
  *
  * The model's own invariants (env->trace->always). A broken one fails the run under the name that
  * the model gave it, whether or not the scenario asks for this check; the judge does that, because
- * only it may name a violation after something else than a checker. Naming `model.always` in a
- * scenario puts it on the list of what was watched. Models tell of an invariant only when it is
- * broken, so what is counted is the incarnations that were watched. */
+ * only it may name a violation after something else than a checker. Each evaluation counts as one
+ * comparison: of the invariant of that name, and of `model.always`.
+ *
+ * Before version 16 of squall.h a model could report an invariant only when it was broken. Each
+ * start of such a model counts as a comparison too. */
 #include "analysis/check/check.h"
+
+#include <string.h>
+
+#define ABI_REPORTS_HELD 16
 
 static void on_life(struct check *check, const struct sq_life_event *life)
 {
-    check->comparisons += life->what == SQ_LIFE_BOOT;
+    const struct check_run *run = check->run;
+    const struct sq_model *model = run->spec->groups[run->nodes[life->node].group].model;
+    check->comparisons += life->what == SQ_LIFE_BOOT && model->abi_version < ABI_REPORTS_HELD;
 }
 
-const struct check_ops check_model_always = {
-    .on_life = on_life,
-};
+static void count_any(struct check *check, const char *invariant)
+{
+    (void)invariant;
+    check->comparisons++;
+}
+
+static void count_named(struct check *check, const char *invariant)
+{
+    check->comparisons += strcmp(check->name, invariant) == 0;
+}
+
+const struct check_ops check_model_always = {.on_life = on_life, .on_held = count_any};
+const struct check_ops check_invariant = {.on_life = on_life, .on_held = count_named};

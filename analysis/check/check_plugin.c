@@ -75,6 +75,11 @@ static void tell(void *argument)
                             event->text);
     } else if (event->kind == PLUGIN_SOMETIMES && observer->on_sometimes != NULL) {
         observer->on_sometimes(observer->context, event->node, event->time, event->name);
+    } else if (event->kind == PLUGIN_HELD && observer->on_held != NULL) {
+        observer->on_held(observer->context, event->node, event->time, event->name);
+    } else if (event->kind == PLUGIN_ROLE && observer->on_role != NULL) {
+        const enum sq_role *role = event->thing;
+        observer->on_role(observer->context, event->node, event->time, *role);
     } else if (event->kind == PLUGIN_TIMEOUT && observer->on_timeout != NULL) {
         observer->on_timeout(observer->context, event->load, event->time);
     } else if (event->kind == PLUGIN_UNWANTED && observer->on_unwanted != NULL) {

@@ -21,6 +21,8 @@ struct plugin_event {
         PLUGIN_TIMEOUT,
         PLUGIN_UNWANTED,
         PLUGIN_DROPPED,
+        PLUGIN_HELD,
+        PLUGIN_ROLE, /* `thing` is the enum sq_role */
     } kind;
     const void *thing; /* struct sq_operation, sq_seen, ... */
     sq_time time;

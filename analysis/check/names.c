@@ -4,6 +4,7 @@
  * depend on the order in which files are linked. */
 #include "analysis/check/names.h"
 
+#include "analysis/check/evidence.h"
 #include "analysis/measure/agreement.h"
 #include "analysis/measure/elections.h"
 #include "analysis/measure/freshness.h"
@@ -14,7 +15,7 @@
 #include <string.h>
 
 const char *const checks_names[] = {
-#define CHECK(symbol, name, description) name,
+#define CHECK(symbol, name, evidence, description) name,
 #include "analysis/check/check.def"
 #undef CHECK
     NULL,
@@ -45,25 +46,43 @@ const struct sq_name checks_shown[] = {
     {SQ_NAME_GAUGE, NULL, NULL},
 };
 
-const char *checks_description(const char *name)
+struct row {
+    const char *name;
+    uint32_t evidence;
+    const char *description;
+};
+
+static const struct row *row_named(const char *name)
 {
-    static const struct {
-        const char *name;
-        const char *description;
-    } rows[] = {
-#define CHECK(symbol, name, description) {name, description},
+    static const struct row rows[] = {
+#define CHECK(symbol, name, evidence, description) {name, evidence, description},
 #include "analysis/check/check.def"
 #undef CHECK
-        {"recovers", "goodput is back at its level before the first fault, soon after the last "
-                     "fault has ended, and stays there until the end"},
-        {"plugin", "what a checker of your own says; squall_check.h tells how one is written"},
-        {"sql", "what a statement returns from the databases of nodes is as the scenario demands"},
+        {"recovers", EVIDENCE_OF_RECOVERY,
+         "goodput is back at its level before the first fault, soon after the last "
+         "fault has ended, and stays there until the end"},
+        {"plugin", EVIDENCE_OF_PLUGIN,
+         "what a checker of your own says; squall_check.h tells how one is written"},
+        {"sql", EVIDENCE_OF_SQL,
+         "what a statement returns from the databases of nodes is as the scenario demands"},
     };
     ASSERT(name != NULL);
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         if (strcmp(rows[i].name, name) == 0) {
-            return rows[i].description;
+            return &rows[i];
         }
     }
     return NULL;
+}
+
+const char *checks_description(const char *name)
+{
+    const struct row *row = row_named(name);
+    return row != NULL ? row->description : NULL;
+}
+
+uint32_t checks_evidence(const char *name)
+{
+    const struct row *row = row_named(name);
+    return row != NULL ? row->evidence : 0;
 }

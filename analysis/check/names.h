@@ -10,6 +10,8 @@
 extern const char *const checks_names[];
 /* One line about an `always` check or "recovers"; NULL when there is no such name. */
 const char *checks_description(const char *name);
+/* The evidence that such a check declares (evidence.h); 0 when there is no such name. */
+uint32_t checks_evidence(const char *name);
 /* Probes, gauges and counters of squall itself (struct catalog.shown); models add their own. */
 extern const struct sq_name checks_shown[];
 

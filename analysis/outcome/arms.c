@@ -5,6 +5,7 @@
  * a matter of `metastability.gate`. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/check/evidence.h"
 #include "analysis/metastability.h"
 #include "analysis/tally.h"
 #include "sim/base/base.h"
@@ -21,6 +22,9 @@ static enum metastability_match match(uint32_t expected, uint32_t verdict, const
     return strcmp(doubled, "stuck") == 0 ? metastability_match_unlabelled(expected)
                                          : METASTABILITY_MAY_MATCH;
 }
+/* In SQL: is the run unknown for a reason that its verdict does not explain? A system that has not
+ * recovered may well fail the final reads. A stable one must answer them. */
+#define IS_VAGUE "r.verdict='unknown' AND (r.reason<>'" EVIDENCE_REASON "' OR m.verdict='stable')"
 
 static void take_verdict(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -123,7 +127,7 @@ void judge_arms(struct judging *judging)
         return;
     }
     judging_ask(judging,
-                "SELECT r.cell_id, m.verdict, count(*), sum(r.verdict='unknown'), d.outcome FROM "
+                "SELECT r.cell_id, m.verdict, count(*), sum(" IS_VAGUE "), d.outcome FROM "
                 "metastability m JOIN run r USING(run_id) LEFT JOIN arm d ON d.run_id=r.run_id AND "
                 "d.arm='doubled' GROUP BY r.cell_id, m.verdict, d.outcome",
                 take_verdict);

@@ -12,6 +12,8 @@
  * consequence: if that death was not expected, it fails the cell by itself. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/check/evidence.h"
+#include "analysis/check/names.h"
 #include "sim/base/base.h"
 
 #include <stdlib.h>
@@ -84,6 +86,52 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
     }
 }
 
+/* Results of earlier releases count all invariants of models in one row, `model.always`. Returns
+ * that row if it stands for this check. */
+static const struct check_row *pooled_row(const struct judging *judging, uint32_t cell,
+                                          const struct spec_check *check)
+{
+    static const char pool[] = "model.always";
+    const bool is_invariant = check->word == SPEC_ALWAYS && check->sql == NULL &&
+                              check->checker == NULL && checks_evidence(check->name) == 0;
+    const bool is_old = asked_named(judging->asked->cells[cell].spec, pool) == NULL ||
+                        judging->outcome->cells[cell].pass > 0;
+    return is_invariant && is_old && find_row(judging, cell, check->name) == NULL
+               ? find_row(judging, cell, pool)
+               : NULL;
+}
+
+static void add_pooled_rows(struct judging *judging)
+{
+    struct vec copies;
+    vec_init(&copies, sizeof(struct check_row), UINT32_MAX);
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->check_count; i++) {
+            const struct check_row *pooled = pooled_row(judging, cell, &spec->checks[i]);
+            if (pooled != NULL) {
+                struct check_row copy = *pooled;
+                copy.name = spec->checks[i].name;
+                vec_append(&copies, &copy);
+            }
+        }
+    }
+    for (uint32_t i = 0; i < copies.count; i++) {
+        vec_append(&judging->rows, vec_at(&copies, i));
+    }
+    vec_release(&copies);
+    vec_sort(&judging->rows, compare_rows);
+}
+
+/* The message of a run in which the check lacked its evidence; NULL: there was none, or the check
+ * has a violation to show. */
+static const char *missing_evidence(const struct check_row *row)
+{
+    const bool is_missing =
+        row->violated == 0 && row->message != NULL && evidence_is_message(row->message);
+    return is_missing ? row->message + strlen(EVIDENCE_PREFIX) : NULL;
+}
+
 /* --------------------------------------------------------------------------------------- claims */
 
 static const char *word_of(const struct spec_check *check)
@@ -110,7 +158,9 @@ static const char *describe(struct judging *judging, const struct check_row *row
         return "judged in no run";
     }
     if (row->unknown > 0) {
-        return arena_printf(arena, "undecided in %lld of %lld runs", (long long)row->unknown, runs);
+        return arena_printf(arena, "%s in %lld of %lld runs",
+                            missing_evidence(row) != NULL ? "not evaluated" : "undecided",
+                            (long long)row->unknown, runs);
     }
     if (row->is_idle) {
         return arena_printf(arena, "compared nothing in %lld %s", runs, runs == 1 ? "run" : "runs");
@@ -128,25 +178,27 @@ static void claim_check(struct judging *judging, const struct check_row *row,
     const bool is_consequence = row->is_late && expects_violations(cell);
     const bool is_expected =
         row->violated > 0 && (is_consequence || judging_is_meant(cell, row->name));
+    const char *missing = missing_evidence(row);
     const bool is_open = row->violated == 0 && (row->unknown > 0 || row->runs == 0);
-    judging_claim(
-        judging,
-        (struct outcome_claim){
-            .kind = OUTCOME_CHECK,
-            .cell = row->cell,
-            .topic = word_of(check),
-            .name = row->name,
-            .observed = describe(judging, row),
-            .status = row->violated > 0 && !is_expected       ? EXIT_CHECK_FAILED
-                      : row->is_idle || (is_open && is_plain) ? EXIT_UNKNOWN
-                                                              : EXIT_HELD,
-            .is_expected = is_expected,
-            .is_open = is_open || row->is_idle,
-            .is_idle = row->is_idle,
-            .line = check != NULL ? check->place.line : 0,
-            .message = row->is_idle ? "nothing in any run put the check to the test" : row->message,
-            .replay = judging_replay(judging, row->cell, row->seed),
-        });
+    judging_claim(judging,
+                  (struct outcome_claim){
+                      .kind = OUTCOME_CHECK,
+                      .cell = row->cell,
+                      .topic = word_of(check),
+                      .name = row->name,
+                      .observed = describe(judging, row),
+                      .status = row->violated > 0 && !is_expected       ? EXIT_CHECK_FAILED
+                                : row->is_idle || (is_open && is_plain) ? EXIT_UNKNOWN
+                                                                        : EXIT_HELD,
+                      .is_expected = is_expected,
+                      .is_open = is_open || row->is_idle,
+                      .is_idle = row->is_idle,
+                      .line = check != NULL ? check->place.line : 0,
+                      .message = row->is_idle      ? "nothing in any run put the check to the test"
+                                 : missing != NULL ? missing
+                                                   : row->message,
+                      .replay = judging_replay(judging, row->cell, row->seed),
+                  });
 }
 
 static void claim_cell(struct judging *judging, uint32_t cell)
@@ -162,12 +214,13 @@ static void claim_cell(struct judging *judging, uint32_t cell)
     }
 }
 
-/* An invariant of the model itself, or an obligation of every scenario, that did not hold. */
+/* An invariant of the model itself, or an obligation of every scenario, that did not hold or lacked
+ * its evidence. */
 static void claim_others(struct judging *judging)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         const struct check_row *row = vec_at(&judging->rows, i);
-        if (row->violated > 0 &&
+        if ((row->violated > 0 || missing_evidence(row) != NULL) &&
             asked_named(judging->asked->cells[row->cell].spec, row->name) == NULL) {
             claim_check(judging, row, NULL);
         }
@@ -190,7 +243,7 @@ static void add_others(struct judging *judging, struct vec *names)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         const struct check_row *row = vec_at(&judging->rows, i);
-        bool is_there = row->violated == 0;
+        bool is_there = row->violated == 0 && missing_evidence(row) == NULL;
         for (uint32_t k = 0; k < names->count && !is_there; k++) {
             is_there = strcmp(((struct outcome_check *)vec_at(names, k))->name, row->name) == 0;
         }
@@ -237,6 +290,7 @@ static void sum_checks(struct judging *judging)
             total->unknown += row->unknown;
             total->comparisons += row->comparisons;
             total->idle += row->is_idle ? 1 : 0;
+            total->missing = total->missing != NULL ? total->missing : missing_evidence(row);
         }
     }
 }
@@ -284,6 +338,7 @@ void judge_checks(struct judging *judging)
         "SELECT cell_id, name, runs, violated, known, unknown, comparisons FROM check_count",
         take_counts);
     vec_sort(&judging->rows, compare_rows);
+    add_pooled_rows(judging);
     judging_ask(judging,
                 "SELECT r.cell_id, d.invariant, r.seed, d.message, "
                 "min(printf('%020d%s', r.events, r.seed)) FROM doubt d CROSS JOIN run r "

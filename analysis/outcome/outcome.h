@@ -166,6 +166,7 @@ struct outcome_check {
     int64_t unknown;
     int64_t comparisons;
     int64_t idle; /* cells in which it compared nothing, in any run */
+    const char *missing; /* the evidence that one of the unknown runs lacked; NULL: none did */
 };
 
 /* What a fault of the scenario did, over all cells. */

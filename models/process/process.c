@@ -79,6 +79,8 @@ static enum sq_status boot(struct sq_env *env)
     if (speaks(process, PROTOCOL_MAELSTROM)) {
         maelstrom_begin(process);
     }
+    /* The program has started. program.c reports any later failure under the same name. */
+    env->trace->always(env, true, "process.runs", NULL);
     program_run(process);
     return SQ_OK;
 }

@@ -577,10 +577,9 @@ static int io_append(struct raft_io *raft_io, struct raft_io_append *request,
         io->next_kept++;
     }
     assert(job != NULL);
-    if (raft_last_index(io->raft) != io->next_kept - 1 && !io->is_broken) {
-        env->trace->always(env, false, "raft.append-follows-log",
-                           "libraft appended entries to the disk at another index than in memory");
-    }
+    env->trace->always(env, raft_last_index(io->raft) == io->next_kept - 1 || io->is_broken,
+                       "raft.append-follows-log",
+                       "libraft appended entries to the disk at another index than in memory");
     if (job->append_count == job->append_capacity) {
         job->append_capacity = job->append_capacity == 0 ? 16 : job->append_capacity * 2;
         job->appends =

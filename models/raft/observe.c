@@ -46,7 +46,8 @@ void observe_change(struct sq_env *env, const struct raft *raft, struct observer
         observer->uncommitted_index = raft->configuration_uncommitted_index;
         see_configuration(env, &raft->configuration);
     }
-    if (raft->state != observer->state) {
+    const bool is_new_state = raft->state != observer->state;
+    if (is_new_state) {
         env->trace->role(env, role_of(raft->state));
     }
     observer->state = raft->state;
@@ -61,8 +62,8 @@ void observe_change(struct sq_env *env, const struct raft *raft, struct observer
                             raft->state == RAFT_LEADER, NULL);
         }
     }
-    if (gave_up) {
-        env->trace->always(env, observer->disk_errors > 0, "raft.stays-available",
+    if (is_new_state) {
+        env->trace->always(env, !gave_up || observer->disk_errors > 0, "raft.stays-available",
                            "libraft became unavailable although no disk operation had failed");
     }
 }

@@ -310,10 +310,12 @@ uint64_t replica_applying(struct replica *replica, const struct raft_buffer *buf
     observe(env, raft, &replica->io.observer);
     uint64_t index = raft->last_applied + 1;
     const struct raft_entry *entry = observe_entry(raft, index);
-    if (entry == NULL || entry->buf.base != buffer->base || entry->type != RAFT_COMMAND) {
-        env->trace->always(
-            env, false, "raft.applies-its-log",
-            "libraft applied something else than the log entry after the last one applied");
+    const bool is_next =
+        entry != NULL && entry->buf.base == buffer->base && entry->type == RAFT_COMMAND;
+    env->trace->always(
+        env, is_next, "raft.applies-its-log",
+        "libraft applied something else than the log entry after the last one applied");
+    if (!is_next) {
         *hash = checksum_entry(0, RAFT_COMMAND, buffer->base, buffer->len);
     } else {
         *hash = checksum_entry(entry->term, entry->type, buffer->base, buffer->len);

@@ -28,6 +28,10 @@ static const char *runs_text(struct page *page, const struct outcome_check *chec
         text = arena_printf(arena, "%s, %s by a known defect", text,
                             number_grouped(arena, check->known));
     }
+    if (check->missing != NULL) {
+        return arena_printf(arena, "%s, %s not evaluated: %s", text,
+                            number_grouped(arena, check->unknown), check->missing);
+    }
     return check->unknown == 0 ? text
                                : arena_printf(arena, "%s, %s undecided", text,
                                               number_grouped(arena, check->unknown));

@@ -93,6 +93,12 @@ static void print_check(const struct page *page, const struct outcome_check *che
     }
     fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
     dotted(page, check->topic, check->name);
+    if (check->missing != NULL && !is_bad) {
+        fprintf(page->out, "not evaluated in %lld of %lld %s\n      %s\n",
+                (long long)check->unknown, (long long)check->runs,
+                check->runs == 1 ? "run" : "runs", check->missing);
+        return;
+    }
     if (check->idle > 0 && check->comparisons == 0) {
         fprintf(page->out, "compared nothing in %lld %s\n", (long long)check->runs,
                 check->runs == 1 ? "run" : "runs");

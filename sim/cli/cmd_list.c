@@ -3,6 +3,7 @@
  * squall list: what there is to choose from. */
 #include "sim/cli/cli.h"
 
+#include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/threshold.h"
 #include "analysis/metastability.h"
@@ -138,14 +139,21 @@ static void list_folder(const char *folder, struct arena *arena, uint32_t depth)
     vec_release(&names);
 }
 
+static void list_check(const char *name, const char *suffix)
+{
+    char evidence[64];
+    evidence_describe(checks_evidence(name), evidence, sizeof(evidence));
+    printf("%-34s %s [evidence: %s]%s\n", name, checks_description(name), evidence, suffix);
+}
+
 static void list_checks(void)
 {
     for (uint32_t i = 0; checks_names[i] != NULL; i++) {
-        printf("%-34s %s\n", checks_names[i], checks_description(checks_names[i]));
+        list_check(checks_names[i], "");
     }
-    printf("%-34s %s\n", "recovers", checks_description("recovers"));
-    printf("%-34s %s\n", "sql", checks_description("sql"));
-    printf("%-34s %s (plug-in)\n", "plugin", checks_description("plugin"));
+    list_check("recovers", "");
+    list_check("sql", "");
+    list_check("plugin", " (plug-in)");
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         printf("%-34s %s ('metastability')\n", metastability_checks[i],
                metastability_description(metastability_checks[i]));

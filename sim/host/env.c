@@ -768,7 +768,11 @@ static void trace_role(struct sq_env *env, enum sq_role role)
 {
     struct node *node = node_of(env);
     const bool is_new = node->role != role;
+    const struct sq_observer *observer = node->world->observer;
     node->role = role;
+    if (is_new && observer->on_role != NULL) {
+        observer->on_role(observer->context, node->index, world_now(node->world), role);
+    }
     if (is_new) {
         happen(node, SPEC_EVENT_ROLE, role, NULL);
     }
@@ -787,6 +791,9 @@ static void trace_always(struct sq_env *env, bool holds, const char *name, const
     struct node *node = node_of(env);
     const struct sq_observer *observer = node->world->observer;
     if (holds) {
+        if (observer->on_held != NULL && name != NULL) {
+            observer->on_held(observer->context, node->index, world_now(node->world), name);
+        }
         return;
     }
     if (node->world->trace.sinks != NULL) {

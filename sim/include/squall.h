@@ -33,6 +33,7 @@ extern "C" {
 
 /* Raised with whatever is added below: a plug-in runs in the squall that it was built with the
  * header of and in later ones, and an older one, which lacks what the plug-in may use, refuses it.
+ *     16: sq_observer.on_held and .on_role; calls of sq_trace_ops.always that hold are counted
  *     15: sq_fiber_ops.rest
  *     14: SQ_OPTION_LIST, SQ_OPTION_MAP; sq_model.end, .broken, .refuse and .code,
  *         sq_fiber_ops.fail
@@ -50,7 +51,7 @@ extern "C" {
  *        returns
  *     3: sq_call_ops.reply_with, sq_request.previous_attempts, SQ_SEE_STORED, _READ and _VISITED
  *     2: sq_model.signal, sq_call_ops.call_with and .group_size, SQ_SEE_GAUGE and _COUNTER */
-#define SQ_ABI_VERSION 15
+#define SQ_ABI_VERSION 16
 
 typedef int64_t sq_time;  /* ns of virtual time */
 typedef uint32_t sq_node; /* index of a node in the whole system, from 0 */
@@ -410,7 +411,8 @@ struct sq_trace_ops {
                 const char *text);
     /* Lets selectors such as `role: leader` find this node. Reset at a crash. */
     void (*role)(struct sq_env *env, enum sq_role role);
-    /* An invariant of the model itself. When `holds` is false the run fails under this name. */
+    /* An invariant of the model itself. When `holds` is false the run fails under this name.
+     * Call it when the invariant holds too: a check that was never evaluated does not pass. */
     void (*always)(struct sq_env *env, bool holds, const char *name, const char *text);
     /* A branch that some seed of a campaign must reach (Antithesis: sometimes). */
     void (*sometimes)(struct sq_env *env, const char *name);

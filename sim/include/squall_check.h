@@ -162,6 +162,10 @@ struct sq_observer {
     void (*on_look)(void *context, const struct sq_look *look);
     /* Is on_seen called for SQ_SEE_UPDATED and SQ_SEE_HEARD? There are many in a large system. */
     bool wants_updates;
+    /* A model evaluated one of its invariants, and it held. Since version 16. */
+    void (*on_held)(void *context, sq_node node, sq_time time, const char *name);
+    /* A node reported a new role (sq_trace_ops.role). Since version 16. */
+    void (*on_role)(void *context, sq_node node, sq_time time, enum sq_role role);
 };
 
 /* ------------------------------------------------------------------------------------ plug-ins

@@ -148,8 +148,10 @@ uint32_t build_find_region(struct build *build, struct view view, const char *ke
 void build_check_shown(struct build *build, const struct yaml_node *node, enum sq_name_kind kind,
                        const char *name);
 /* Adds the checks that a pattern, "raft.*", or the name of an invariant means and the spec does not
- * have yet; false: there are none. What models state themselves `model.always` watches. */
+ * have yet; false: there are none. */
 bool build_take_checks(struct build *build, const struct spec_check *pattern);
+/* An upper bound of the invariants that the models of the scenario declare. */
+uint32_t build_count_invariants(const struct build *build);
 /* `view`: an `always`. */
 void build_always(struct build *build, struct view view, struct spec_check *check);
 /* Complains when two of `count` names are the same; `key` is the list they come from. */

@@ -374,8 +374,8 @@ void build_checks(struct build *build)
 {
     const uint32_t count = view_count(build->root, "checks");
     const uint32_t known = count_names(build->catalog->check_names);
-    build->spec->checks =
-        arena_alloc_array(build->arena, count + known + 1, sizeof(*build->spec->checks));
+    const uint32_t capacity = count + known + build_count_invariants(build) + 1;
+    build->spec->checks = arena_alloc_array(build->arena, capacity, sizeof(*build->spec->checks));
     build->spec->check_count = 0;
     for (uint32_t index = 0; index < count; index++) {
         struct view view = view_item(build->root, "checks", index);

@@ -106,6 +106,13 @@ static void take(struct run_spec *spec, const struct spec_check *pattern, const 
     }
 }
 
+uint32_t build_count_invariants(const struct build *build)
+{
+    struct names own;
+    collect(build, SQ_NAME_INVARIANT, &own);
+    return own.count;
+}
+
 bool build_take_checks(struct build *build, const struct spec_check *pattern)
 {
     const char *const *known = build->catalog->check_names;
@@ -120,7 +127,7 @@ bool build_take_checks(struct build *build, const struct spec_check *pattern)
     collect(build, SQ_NAME_INVARIANT, &own);
     for (uint32_t i = 0; i < own.count; i++) {
         if (is_meant(pattern->name, own.items[i])) {
-            take(build->spec, pattern, "model.always");
+            take(build->spec, pattern, own.items[i]);
             is_any = true;
         }
     }

@@ -115,7 +115,7 @@ expect 0 "warning: .*'p\(99\) > 0ms' cannot fail" -- squall check dead.yaml --se
 
 expect 2 "nothing here has a gauge 'raft.comit-us'; did you mean 'raft.commit-us'" -- \
     squall check dead2.yaml --set system.model=raft --set 'thresholds={"gauge{name:raft.comit-us}": ["max < 9"]}'
-expect 0 '✓ always +raft.vote-once ' '✓ always +raft.log-matching ' '✓ always +model.always ' '!linearizable' -- \
+expect 0 '✓ always +raft.vote-once ' '✓ always +raft.log-matching ' '✓ always +raft.stays-available ' '!linearizable' -- \
     squall run tiny.yaml --out all --set system='{model: raft, nodes: 3}' --set time.limit=6s --set 'checks=[{always: {invariant: raft.*}}]'
 
 # what was under way when the run ended is no failure; where that is most of it, nothing is known

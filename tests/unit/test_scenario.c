@@ -1150,7 +1150,7 @@ TEST(scenario, checks_expectations_and_thresholds)
 TEST(scenario, a_pattern_takes_all_checks_of_its_kind)
 {
     static const char *const names[] = {"raft.log-matching", "linearizable", "raft.election-safety",
-                                        "model.always"};
+                                        "raft.stays-available"};
     REQUIRE(compile_body("system: {model: raft}\n"
                          "checks:\n"
                          "  - always: {invariant: raft.log-matching}\n"
@@ -1171,7 +1171,7 @@ TEST(scenario, what_a_model_states_itself_can_be_named)
     REQUIRE(compile_body("system: {model: raft}\n"
                          "checks: [{always: {invariant: raft.stays-available}}]\n"));
     REQUIRE(spec.check_count == 1);
-    CHECK_TEXT(spec.checks[0].name, "model.always");
+    CHECK_TEXT(spec.checks[0].name, "raft.stays-available");
     release();
     check_refused("system: {model: echo}\n"
                   "checks: [{always: {invariant: raft.stays-available}}]\n",

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The evidence is derived from the operations that clients saw, not from the audit's own records.
+ * An audit that skips a key therefore leaves that key unread here.
+ *
+ * A key must be read back if an update to it was acknowledged before the final reads began. Later
+ * acknowledgements come after the last fault has healed, so no fault can have affected them. */
+#include "analysis/check/evidence.h"
+
+#include "sim/base/base.h"
+#include "sim/spec/status.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* When other updates succeed, fewer failures of one kind of update can be bad luck. */
+#define STEP_FAILURES_MIN 20
+#define LOAD_SHIFT        48
+
+static const uint32_t storing_steps = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE |
+                                      1U << SQ_STEP_ADD | 1U << SQ_STEP_APPEND |
+                                      1U << SQ_STEP_INCLUDE;
+
+void evidence_init(struct evidence *evidence)
+{
+    *evidence = (struct evidence){.spec = NULL};
+    map_init(&evidence->keys);
+}
+
+void evidence_release(struct evidence *evidence)
+{
+    map_release(&evidence->keys);
+}
+
+void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint32_t needs)
+{
+    map_clear(&evidence->keys);
+    const struct map keys = evidence->keys;
+    *evidence = (struct evidence){.spec = spec, .needs = needs, .keys = keys};
+}
+
+static bool is_final_read(const struct evidence *evidence, const struct sq_operation *operation)
+{
+    return operation->load >= evidence->spec->load_count;
+}
+
+void evidence_on_invoke(struct evidence *evidence, const struct sq_operation *operation)
+{
+    evidence->has_final_reads = evidence->has_final_reads || is_final_read(evidence, operation);
+}
+
+void evidence_on_leader(struct evidence *evidence)
+{
+    evidence->has_leader = true;
+}
+
+static void count(struct evidence_tally *tally, bool has_succeeded, enum sq_status status)
+{
+    tally->attempted++;
+    tally->succeeded += has_succeeded ? 1 : 0;
+    if (!has_succeeded && tally->failure == SQ_OK) {
+        tally->failure = status;
+    }
+}
+
+/* `take` reads a queue, but updates a set or a text. `id` both reads and updates. */
+static void count_operation(struct evidence *evidence, const struct sq_operation *operation)
+{
+    const struct run_spec *spec = evidence->spec;
+    const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
+    bool is_read = operation->kind == SQ_KV_READ;
+    uint32_t updates = 0;
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        const struct sq_step *step = &operation->steps[i];
+        const bool reads = step->kind == SQ_STEP_READ || step->kind == SQ_STEP_LIST ||
+                           step->kind == SQ_STEP_SCAN ||
+                           step->kind == spec_workload_row_of(load->workload, step->key)->read;
+        ASSERT(step->kind < EVIDENCE_STEP_KINDS);
+        is_read = is_read || reads;
+        if ((!reads || step->kind == SQ_STEP_ID) && (updates >> step->kind & 1) == 0) {
+            updates |= 1U << step->kind;
+            count(&evidence->steps[step->kind], sq_is_answered(operation), operation->status);
+        }
+    }
+    const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
+    if (is_read) {
+        count(&evidence->reads, is_ok, operation->status);
+    }
+    if (operation->kind == SQ_KV_UPDATE || updates != 0) {
+        count(&evidence->updates, is_ok, operation->status);
+    }
+}
+
+static void note_key(struct evidence *evidence, const struct sq_operation *operation, uint64_t key)
+{
+    ASSERT(key >> LOAD_SHIFT == 0);
+    const uint64_t load = operation->load % evidence->spec->load_count;
+    const uint64_t name = load << LOAD_SHIFT | key;
+    const uint64_t *is_read = map_find(&evidence->keys, name);
+    if (is_final_read(evidence, operation)) {
+        if (is_read != NULL && *is_read == 0) {
+            map_put(&evidence->keys, name, 1);
+            evidence->read_back++;
+        }
+    } else if (is_read == NULL && !evidence->has_final_reads) {
+        map_put(&evidence->keys, name, 0);
+        evidence->acknowledged++;
+    }
+}
+
+/* A queue is read back only when a `take` finds it empty. */
+static void note_keys(struct evidence *evidence, const struct sq_operation *operation)
+{
+    const bool is_final = is_final_read(evidence, operation);
+    if (operation->kind == (is_final ? SQ_KV_READ : SQ_KV_UPDATE)) {
+        note_key(evidence, operation, operation->key);
+    }
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        const struct sq_step *step = &operation->steps[i];
+        const bool has_taken =
+            step->kind == SQ_STEP_TAKE && operation->word_count > 0 && operation->words[0] > 0;
+        if (is_final ? !has_taken : (storing_steps >> step->kind & 1) != 0) {
+            note_key(evidence, operation, step->key);
+        }
+    }
+}
+
+void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation)
+{
+    const uint32_t needs = evidence->spec->load_count > 0 ? evidence->needs : 0;
+    if ((needs & (EVIDENCE_UPDATE | EVIDENCE_READ)) != 0) {
+        count_operation(evidence, operation);
+    }
+    if ((needs & EVIDENCE_READ_BACK) != 0 && operation->outcome == SQ_OUTCOME_OK) {
+        note_keys(evidence, operation);
+    }
+}
+
+static bool has_only_failures(const struct evidence_tally *tally, const char *noun, char *why,
+                              size_t size)
+{
+    if (tally->attempted == 0 || tally->succeeded > 0) {
+        return false;
+    }
+    (void)snprintf(why, size, EVIDENCE_PREFIX "0 of %" PRIu64 " %s succeeded (first error: %s)",
+                   tally->attempted, noun, status_failure_name(tally->failure));
+    return true;
+}
+
+static bool lacks_update(const struct evidence *evidence, char *why, size_t size)
+{
+    static const char *const nouns[EVIDENCE_STEP_KINDS] = {
+#define STEP_NOUN(kind, number, name) [kind] = "'" name "' operations",
+        SQ_STEP_MAP(STEP_NOUN)
+#undef STEP_NOUN
+    };
+    bool lacks = has_only_failures(&evidence->updates, "updates", why, size);
+    for (uint32_t kind = 0; kind < EVIDENCE_STEP_KINDS && !lacks; kind++) {
+        lacks = evidence->steps[kind].attempted >= STEP_FAILURES_MIN &&
+                has_only_failures(&evidence->steps[kind], nouns[kind], why, size);
+    }
+    return lacks;
+}
+
+static bool lacks_read(const struct evidence *evidence, char *why, size_t size)
+{
+    if (evidence->reads.attempted == 0 && evidence->updates.attempted > 0) {
+        (void)snprintf(why, size, EVIDENCE_PREFIX "no client read anything; add reads to a load");
+        return true;
+    }
+    return has_only_failures(&evidence->reads, "reads", why, size);
+}
+
+static bool lacks_read_back(const struct evidence *evidence, char *why, size_t size)
+{
+    ASSERT(evidence->read_back <= evidence->acknowledged);
+    if (evidence->read_back == evidence->acknowledged) {
+        return false;
+    }
+    (void)snprintf(why, size,
+                   EVIDENCE_PREFIX "%" PRIu64 " of %" PRIu64
+                                   " acknowledged keys could not be read back%s",
+                   evidence->acknowledged - evidence->read_back, evidence->acknowledged,
+                   evidence->has_final_reads ? "" : ": the run had no final reads");
+    return true;
+}
+
+static bool lacks_leader(const struct evidence *evidence, char *why, size_t size)
+{
+    if (!evidence->has_leader) {
+        (void)snprintf(why, size, EVIDENCE_PREFIX "no node reported that it became leader");
+    }
+    return !evidence->has_leader;
+}
+
+/* In the order in which they are tested: the first message is the closest to the cause. */
+static const struct {
+    enum evidence_kind kind;
+    const char *name;
+    bool (*lacks)(const struct evidence *evidence, char *why, size_t size); /* NULL: not per run */
+} kinds[] = {
+    {EVIDENCE_COMPARISON, "comparison", NULL}, {EVIDENCE_LEADER, "leader", lacks_leader},
+    {EVIDENCE_UPDATE, "update", lacks_update}, {EVIDENCE_READ_BACK, "read-back", lacks_read_back},
+    {EVIDENCE_READ, "read", lacks_read},
+};
+
+bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size)
+{
+    ASSERT((needs & EVIDENCE_COMPARISON) != 0);
+    ASSERT((needs & ~evidence->needs) == 0);
+    for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        if ((needs & kinds[i].kind) != 0 && kinds[i].lacks != NULL &&
+            kinds[i].lacks(evidence, why, size)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool evidence_is_message(const char *why)
+{
+    return strncmp(why, EVIDENCE_PREFIX, strlen(EVIDENCE_PREFIX)) == 0;
+}
+
+void evidence_describe(uint32_t needs, char *text, size_t size)
+{
+    ASSERT(size > 0);
+    text[0] = '\0';
+    for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        const size_t length = strlen(text);
+        if ((needs & kinds[i].kind) != 0) {
+            (void)snprintf(text + length, size - length, "%s%s", length > 0 ? ", " : "",
+                           kinds[i].name);
+        }
+    }
+}

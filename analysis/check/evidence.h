@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Evidence: what a run must contain before a check that found no violation counts as passed. Each
+ * check declares a set of `enum evidence_kind` (check.def, and the constants below). The judge
+ * feeds every run to one `struct evidence` and asks it about each check at the end. */
+#ifndef SQUALL_ANALYSIS_EVIDENCE_H
+#define SQUALL_ANALYSIS_EVIDENCE_H
+
+#include "sim/base/map.h"
+#include "sim/spec/run.h"
+#include "squall_check.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum evidence_kind {
+    /* The check compared something in at least one run of the cell. Every check needs this. It
+     * concerns all seeds, so analysis/outcome/checks.c enforces it. */
+    EVIDENCE_COMPARISON = 1 << 0,
+    /* If clients attempted updates, at least one was acknowledged. */
+    EVIDENCE_UPDATE = 1 << 1,
+    /* If clients attempted anything, at least one read succeeded. */
+    EVIDENCE_READ = 1 << 2,
+    /* The final reads (sim/client/audit.h) read every acknowledged key and drained every queue. */
+    EVIDENCE_READ_BACK = 1 << 3,
+    /* A node reported that it became leader. */
+    EVIDENCE_LEADER = 1 << 4,
+};
+
+/* The sets that checks declare. */
+enum {
+    EVIDENCE_INTERNAL = EVIDENCE_COMPARISON,
+    EVIDENCE_UPDATES = EVIDENCE_COMPARISON | EVIDENCE_UPDATE,
+    EVIDENCE_HISTORY = EVIDENCE_UPDATES | EVIDENCE_READ,
+    EVIDENCE_DURABILITY = EVIDENCE_UPDATES | EVIDENCE_READ_BACK,
+    EVIDENCE_ELECTION = EVIDENCE_COMPARISON | EVIDENCE_LEADER,
+    /* Checks that have no row in check.def. */
+    EVIDENCE_OF_SQL = EVIDENCE_UPDATES,
+    EVIDENCE_OF_PLUGIN = EVIDENCE_INTERNAL,
+    EVIDENCE_OF_INVARIANT = EVIDENCE_INTERNAL,
+    EVIDENCE_OF_RECOVERY = EVIDENCE_INTERNAL,
+};
+
+/* The reason of a run that is unknown only because evidence is missing. */
+#define EVIDENCE_REASON "missing-evidence"
+/* The start of each message about missing evidence. Results files contain it. */
+#define EVIDENCE_PREFIX "not evaluated: "
+
+#define EVIDENCE_STEP_KINDS 32
+
+struct evidence_tally {
+    uint64_t attempted;
+    uint64_t succeeded;
+    enum sq_status failure; /* of the first one that failed; SQ_OK: none did */
+};
+
+struct evidence {
+    const struct run_spec *spec;
+    uint32_t needs; /* of all checks of the run; nothing else is recorded */
+    struct evidence_tally reads;
+    struct evidence_tally updates;
+    struct evidence_tally steps[EVIDENCE_STEP_KINDS]; /* updates by enum sq_step_kind */
+    struct map keys;                                  /* (load, key) -> 1 once it is read back */
+    uint64_t acknowledged;                            /* keys */
+    uint64_t read_back;                               /* keys */
+    bool has_final_reads;
+    bool has_leader;
+};
+
+void evidence_init(struct evidence *evidence);
+void evidence_release(struct evidence *evidence);
+/* Starts a run. `needs` is the union of the declarations of its checks. */
+void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint32_t needs);
+void evidence_on_invoke(struct evidence *evidence, const struct sq_operation *operation);
+void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation);
+void evidence_on_leader(struct evidence *evidence);
+/* Does the run lack any of `needs`? If so, `why` receives a message that starts with
+ * EVIDENCE_PREFIX. Otherwise `why` is unchanged. */
+bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size);
+/* Is this a message of evidence_is_missing? */
+bool evidence_is_message(const char *why);
+/* Lists a declaration for users: "comparison, update, read-back". */
+void evidence_describe(uint32_t needs, char *text, size_t size);
+
+#endif

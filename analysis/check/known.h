@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Known bugs of the code under test (run_spec.known), which do not fail a run. */
+#ifndef SQUALL_ANALYSIS_KNOWN_H
+#define SQUALL_ANALYSIS_KNOWN_H
+
+#include "analysis/check/check.h"
+
+struct known_violation {
+    const char *check;
+    const char *alias; /* a second name under which it may be listed, or NULL */
+    sq_node node;      /* or SQ_NODE_NONE */
+    bool is_follow_up; /* a known bug has already occurred in this run */
+};
+
+/* A violation is known when an entry names its check and the version of the code under test
+ * contains the entry's text. The code is that of the violation's node, or of any group when no
+ * single node caused it. Several checks may see one bug in turn, so a follow-up is known whenever
+ * its check is listed. */
+bool known_covers(const struct check_run *run, const struct known_violation *violation);
+
+#endif
