@@ -611,8 +611,7 @@ static void add_probe(struct text *out, const struct run_spec *spec,
         return;
     }
     if (probe->outcome == ARM_RECOVERED) {
-        text_printf(out, "it recovers %s after ",
-                    units_format_duration(probe->after_ns, after, sizeof(after)));
+        text_add(out, "it recovers after ");
     } else if (probe->outcome == ARM_STUCK) {
         text_add(out, "it does not recover after ");
     } else if (probe->outcome == ARM_DRAINING) {
@@ -625,6 +624,9 @@ static void add_probe(struct text *out, const struct run_spec *spec,
     add_mitigation(out, spec, result);
     if (probe->outcome == ARM_DRAINING || probe->outcome == ARM_DEGRADED) {
         text_add(out, ": try a stronger metastability.probe");
+    } else if (probe->outcome == ARM_RECOVERED && probe->after_ns > 0) {
+        text_printf(out, " and another %s",
+                    units_format_duration(probe->after_ns, after, sizeof(after)));
     }
 }
 

@@ -276,14 +276,14 @@ int open_plan(struct opened *opened, const char *path, const struct plan_options
     return open_scenario(opened, options, &diag);
 }
 
-int open_stored_plan(struct opened *opened, const char *path, const char *yaml)
+int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
+                     const struct plan_options *options)
 {
-    const struct plan_options options = {0};
     struct diag diag;
     diag_init(&diag);
     diag.ignores_demands = true;
     opened->scenario = scenario_parse(path, yaml, strlen(yaml), catalog_get(), &diag);
-    return open_scenario(opened, &options, &diag);
+    return open_scenario(opened, options, &diag);
 }
 
 void close_plan(struct opened *opened)

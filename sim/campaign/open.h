@@ -19,7 +19,8 @@ const char *find_scenario(const char *name, char *room, size_t size);
 /* Opens the file that find_scenario finds. Returns EXIT_HELD, EXIT_USAGE or EXIT_INTERNAL. */
 int open_plan(struct opened *opened, const char *path, const struct plan_options *options);
 /* The same with the text that a results file has kept of the scenario `path`. */
-int open_stored_plan(struct opened *opened, const char *path, const char *yaml);
+int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
+                     const struct plan_options *options);
 void close_plan(struct opened *opened);
 
 /* Where `make install` puts what belongs to squall, PREFIX/share/squall/`what`, whether it exists

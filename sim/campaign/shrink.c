@@ -445,6 +445,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
         write_scenario(&shrink, options, found);
         snprintf(found->check, sizeof(found->check), "%s", shrink.trials.check);
     }
+    found->is_whole = found->is_whole && shrink.trials.runs > 0;
     *err = shrink.trials.err;
     trials_run_release(&shrink.run);
     arena_release(&shrink.arena);

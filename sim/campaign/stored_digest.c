@@ -37,7 +37,8 @@ static bool describes(const char *yaml, const struct search *search)
     diag.ignores_demands = true;
     struct scenario *scenario =
         scenario_parse(cell->spec.file, yaml, strlen(yaml), catalog_get(), &diag);
-    const struct plan_options options = {.sets = search->sets, .set_count = search->set_count};
+    const struct plan_options options = {
+        .sets = search->sets, .set_count = search->set_count, .skips_text = true};
     if (scenario != NULL && plan_build(&plan, scenario, &options, &diag)) {
         is_same = identity_has_same_runs(&plan.cells[0].spec, &cell->spec);
         plan_release(&plan);

@@ -309,7 +309,7 @@ static int open_file(const struct findings *findings, struct opened *opened)
     if (status != EXIT_HELD) {
         return status;
     }
-    status = open_stored_plan(&then, findings->file, findings->yaml);
+    status = open_stored_plan(&then, findings->file, findings->yaml, &plan_options);
     if (status == EXIT_HELD) {
         if (!are_same(findings, &opened->plan, &then.plan)) {
             fprintf(

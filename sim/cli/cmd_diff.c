@@ -119,7 +119,19 @@ struct side {
     struct trace_text lines;
 };
 
-/* A recording begins with its head, and is no YAML. */
+/* Recordings of squall 0.1.0 and of estimates have no header. They start with a trace record,
+ * which no text in any encoding does. */
+static bool starts_with_record(FILE *file, const struct stat *status)
+{
+    struct trace_record first;
+    const bool is_record = (size_t)status->st_size % sizeof(first) == 0 &&
+                           fread(&first, sizeof(first), 1, file) == 1 && first.time_ns >= 0 &&
+                           first.time_ns < 86400 * NS_PER_S && first.kind < TRACE_KIND_COUNT &&
+                           ((uint64_t)first.time_ns & UINT32_MAX) != 0xfeff;
+    return fseek(file, 0, SEEK_SET) == 0 && is_record;
+}
+
+/* NULL: the file is no recording. */
 static FILE *open_recording(const char *name, struct recording_head *head, struct arena *arena)
 {
     struct stat status;
@@ -128,7 +140,7 @@ static FILE *open_recording(const char *name, struct recording_head *head, struc
         return NULL;
     }
     recording_read_head(file, head, arena);
-    if (ftell(file) == 0) {
+    if (ftell(file) == 0 && !starts_with_record(file, &status)) {
         fclose(file);
         file = NULL;
     }
@@ -141,6 +153,12 @@ static int open_side(struct side *side, const struct failure_options *asked, str
     struct failure_options own = *asked;
     side->records = open_recording(side->name, &head, arena);
     side->is_recorded = side->records != NULL;
+    if (side->is_recorded && ftell(side->records) == 0) {
+        fprintf(stderr,
+                "squall: '%s' is a recording without a header, as older versions wrote them; "
+                "its events are compared as numbers\n",
+                side->name);
+    }
     if (side->is_recorded) {
         own = (struct failure_options){.scenario = head.scenario,
                                        .label = head.label[0] != '\0' ? head.label : NULL,
@@ -374,6 +392,7 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
     for (uint32_t i = 0; i < 2; i++) {
         struct failure_options asked = arguments->both;
         asked.takes_any = true;
+        asked.keeps_settings = true;
         asked.seed = arguments->seeds[i];
         asked.has_seed = arguments->seed_count > 0;
         trace_text_init(&sides[i].lines, NULL);

@@ -120,6 +120,8 @@ static int tell(const struct arguments *arguments, const struct failure *failure
            units_format_instant(found->violation.time_ns, when, sizeof(when)));
     print_points(found, arguments->pinpoint.continuations);
     if (!found->is_whole) {
+        printf("  %s: the search is incomplete\n",
+               interrupt_seen() ? "interrupted" : "out of time");
         return interrupt_seen() ? EXIT_INTERRUPTED : EXIT_UNKNOWN;
     }
     if (pinpoint_is_inevitable(found, &arguments->pinpoint)) {

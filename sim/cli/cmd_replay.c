@@ -34,8 +34,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ARMS_TIMES 10 /* all arms last no longer than so many runs */
-
 /* The digest that results.sqlite remembers for this run, "" when it has none. */
 static struct stored_digest find_stored(const struct replay_arguments *arguments,
                                         struct opened *opened)
@@ -79,13 +77,18 @@ static int judge_digest(const char *hex, const char *other, const char *whose)
 }
 
 /* What other code has stored says nothing about determinism. */
-static int judge_stored(const char *hex, const struct stored_digest *stored)
+static int judge_stored(const char *hex, const struct stored_digest *stored, const char *command,
+                        uint64_t seed)
 {
     if (stored->hex[0] == '\0') {
         return EXIT_HELD;
     }
     if (!stored->is_ours && strcmp(hex, stored->hex) != 0) {
         printf("  stored by other code, with the digest %s\n", stored->hex);
+        if (command != NULL) { /* earlier versions stored some sweeps with wrong defaults */
+            printf("  to run it from the scenario file: %s --seed 0x%llx\n", command,
+                   (unsigned long long)seed);
+        }
         return EXIT_HELD;
     }
     return judge_digest(hex, stored->hex, "stored");
@@ -148,7 +151,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     const struct stored_digest stored =
         arguments->order == 0 ? find_stored(arguments, opened) : (struct stored_digest){0};
-    return exit_worse(status, judge_stored(hex, &stored));
+    return exit_worse(status, judge_stored(hex, &stored, arguments->command, arguments->seed));
 }
 
 static void run_whole(const struct telling *run, struct run_result *result)
@@ -308,7 +311,67 @@ static void judge_arms(struct runner *runner, struct arms *arms, const struct ce
                arm_name(arm->arm), arm_outcome_name(arm->outcome), 100 * metastability_goodput(arm),
                metastability_amplification(arm), (unsigned long long)arm->digest);
     }
+    const int64_t probe_ns = metastability_probe_ns(&cell->spec, result);
+    char length[32];
+    if (probe_ns > 0) {
+        printf("  probe length %s\n", units_format_duration(probe_ns, length, sizeof(length)));
+    }
     printf("  verdict %s\n", metastability_name(result->metastability));
+}
+
+/* The CPU time that all arms may take, including an extended probe. */
+static int64_t cpu_limit_of_arms(const struct run_spec *spec)
+{
+    const struct spec_metastability *asked = &spec->metastability;
+    const int64_t probes_ns = 2 * METASTABILITY_PROBE_FACTOR_MAX * asked->probe_ns +
+                              3 * (asked->within_ns + 2 * asked->hold_ns);
+    const int64_t runs = 12 + probes_ns / spec->limit_ns;
+    return spec->cpu_limit_ns < INT64_MAX / 4 / runs ? spec->cpu_limit_ns * runs : INT64_MAX / 4;
+}
+
+static void open_runner(struct runner *runner, const struct replay_arguments *arguments)
+{
+    runner_init(runner, arguments->sets, arguments->set_count);
+    runner->world->cpu_clock_ns = NULL; /* tracing is slow: time.cpuLimit is for campaigns */
+    runner->world->heap_slot = arguments->heap_slot;
+    runner->world->heap_fill = arguments->heap_fill;
+}
+
+/* The probe length that a campaign uses for this seed. It depends on the arms, so they are run. */
+static int64_t find_probe_ns(const struct replay_arguments *arguments, const struct cell *cell)
+{
+    struct runner runner;
+    struct arms arms;
+    struct run_result result;
+    open_runner(&runner, arguments);
+    arms_init(&arms);
+    result_init(&result);
+    judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
+    crash_watch(&runner, cpu_limit_of_arms(&cell->spec));
+    run_whole(&(struct telling){&runner, cell, &cell->spec, arguments->seed}, &result);
+    runner.cell = cell;
+    arms_run(&arms, &cell->spec, &result, run_arm, &runner);
+    runner.cell = NULL;
+    crash_unwatch();
+    const int64_t probe_ns = metastability_probe_ns(&cell->spec, &result);
+    result_release(&result);
+    runner_release(&runner);
+    arms_release(&arms);
+    return probe_ns > 0 ? probe_ns : cell->spec.metastability.probe_ns;
+}
+
+static void derive_arm(const struct replay_arguments *arguments, struct opened *opened,
+                       struct run_spec *derived)
+{
+    const struct cell *cell = &opened->plan.cells[arguments->cell];
+    struct run_spec spec = cell->spec;
+    char length[32];
+    if (arguments->arm == ARM_PROBE && spec.metastability.probe != SPEC_PROBE_RESTART) {
+        spec.metastability.probe_ns = find_probe_ns(arguments, cell);
+        fprintf(stderr, "squall: probe length %s\n",
+                units_format_duration(spec.metastability.probe_ns, length, sizeof(length)));
+    }
+    metastability_derive(&spec, arguments->arm, &opened->plan.arena, derived);
 }
 
 /* Who reads the run. */
@@ -406,7 +469,7 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
         episode_derive(spec, episode, &opened->plan.arena, derived);
         *seed = episode->seed;
     } else if (spec->metastability.is_asked) {
-        metastability_derive(spec, arguments->arm, &opened->plan.arena, derived);
+        derive_arm(arguments, opened, derived);
     } else if (arguments->arm != ARM_TRIGGER) {
         fprintf(stderr, "squall: '%s' has no arms: it does not ask for 'metastability'\n",
                 arguments->scenario);
@@ -479,14 +542,6 @@ static void tell_stories(const struct telling *telling, const struct run_result 
     text_release(&later);
 }
 
-static void open_runner(struct runner *runner, const struct replay_arguments *arguments)
-{
-    runner_init(runner, arguments->sets, arguments->set_count);
-    runner->world->cpu_clock_ns = NULL; /* tracing is slow: time.cpuLimit is for campaigns */
-    runner->world->heap_slot = arguments->heap_slot;
-    runner->world->heap_fill = arguments->heap_fill;
-}
-
 static int replay(struct replay_arguments *arguments, struct opened *opened)
 {
     const struct run_spec *spec = &opened->plan.cells[arguments->cell].spec;
@@ -509,7 +564,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
                      !arguments->is_traced && arguments->record == NULL && arguments->git == NULL;
     const struct telling run = {&runner, cell, &derived, seed};
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
-    crash_watch(&runner, derived.cpu_limit_ns * (is_judged ? ARMS_TIMES : 1));
+    crash_watch(&runner, is_judged ? cpu_limit_of_arms(spec) : derived.cpu_limit_ns);
     if (arguments->is_debugged && arguments->halt == 0) {
         return debug(&run, arguments); /* what this process has goes with it */
     }
@@ -613,6 +668,12 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
         arguments->cell = (uint32_t)(failure.cell - opened->plan.cells);
         arguments->seed = failure.seed;
         arguments->out = arguments->scenario;
+        arguments->command = failure.command;
+        ASSERT(failure.set_count <= ARRAY_COUNT(arguments->sets));
+        for (arguments->set_count = 0; arguments->set_count < failure.set_count;
+             arguments->set_count++) {
+            arguments->sets[arguments->set_count] = failure.sets[arguments->set_count];
+        }
     }
     return status;
 }

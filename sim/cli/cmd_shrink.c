@@ -19,7 +19,8 @@ static const char doc[] =
     "check, and writes them as a scenario.\v"
     "What is found does not depend on the number of workers. Ctrl-C writes the smallest one so "
     "far.\n\n"
-    "Exit status 0: a scenario was written; 2: the run breaks no check; 130: interrupted.";
+    "Exit status 0: a scenario was written; 2: the run breaks no check; 3: out of time "
+    "during the first run; 130: interrupted.";
 
 enum { KEY_RUNS = 256, KEY_TIME };
 
@@ -110,8 +111,15 @@ static int shrink(const struct arguments *arguments, const struct failure *failu
         status = write_found(arguments, &found);
     } else if (found.is_whole) {
         status = failure_is_none(failure, &arguments->failure, "shrink");
+    } else {
+        fprintf(stderr, "squall: %s during the first run; no scenario was written\n",
+                interrupt_seen() ? "interrupted" : "the time budget ran out");
+        status = interrupt_seen() ? EXIT_INTERRUPTED : EXIT_UNKNOWN;
     }
     if (interrupt_seen()) {
+        if (found.check[0] != '\0') {
+            fputs("squall: interrupted; this is the smallest scenario so far\n", stderr);
+        }
         status = exit_worse(status, EXIT_INTERRUPTED);
     }
     shrink_found_release(&found);

@@ -7,8 +7,11 @@
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/base.h"
+#include "sim/base/file_type.h"
 #include "sim/base/units.h"
+#include "sim/campaign/catalog.h"
 #include "sim/campaign/folder.h"
+#include "sim/campaign/machine.h"
 #include "sim/campaign/runner.h"
 
 #include <stdlib.h>
@@ -120,7 +123,23 @@ struct choice {
     const char *label; /* NULL: there is no such run */
     const char *file;
     const char *yaml;
+    const char *params;   /* as cell.params_json */
+    const char *command;  /* replays the cell from the scenario file; "": not stored */
+    const char *settings; /* PATH=VALUE of each axis, one per line */
+    bool has_overrides;   /* the campaign was run with --set */
+    bool is_failing;
+    bool is_experiment;
+    bool is_other_build;
 };
+
+static uint32_t count_parts(const char *text, const char *part)
+{
+    uint32_t count = 0;
+    for (const char *at = strstr(text, part); at != NULL; at = strstr(at + 1, part)) {
+        count++;
+    }
+    return count;
+}
 
 static bool take_run(void *context, const struct results_row *row)
 {
@@ -129,18 +148,33 @@ static bool take_run(void *context, const struct results_row *row)
     choice->label = arena_strdup(&choice->arena, row->values[1].text);
     choice->file = arena_strdup(&choice->arena, row->values[2].text);
     choice->yaml = arena_strdup(&choice->arena, row->values[3].text);
+    choice->params = arena_strdup(&choice->arena, row->values[4].text);
+    choice->command = arena_strdup(&choice->arena, row->values[5].text);
+    choice->settings = arena_strdup(&choice->arena, row->values[6].text);
+    choice->is_failing = row->values[7].integer != 0;
+    choice->is_experiment = row->values[8].integer != 0;
+    choice->is_other_build = strcmp(row->values[9].text, build_version()) != 0;
+    /* The command has one --set for each axis, and one for each override. */
+    choice->has_overrides =
+        count_parts(choice->command, " --set ") > count_parts(choice->settings, "\n");
     return false;
 }
 
-/* The shortest failing run that the options allow. */
+/* The shortest failing run that the options allow: of the newest campaign, or of an experiment. */
 static bool choose_run(const char *path, const struct failure_options *asked, struct choice *choice,
                        struct err *err)
 {
     static const char sql[] =
-        "SELECT r.seed, c.label, o.file, o.yaml FROM outcome o, outcome_cell p JOIN cell c "
-        "USING(cell_id) JOIN run r USING(cell_id) WHERE (?3<>'' OR r.verdict IN ('fail','error')) "
-        "AND (?1='' OR r.seed=?1) AND (?2='' OR c.label=?2) "
-        "ORDER BY r.verdict NOT IN ('fail','error'), r.events, r.run_id LIMIT 1";
+        "WITH best AS (SELECT r.seed, r.cell_id, r.verdict IN ('fail','error') AS failing FROM run "
+        "r JOIN cell c USING(cell_id) WHERE (r.cell_id IN (SELECT cell_id FROM outcome_cell) OR "
+        "NOT EXISTS (SELECT 1 FROM outcome)) AND (?3<>'' OR r.verdict IN ('fail','error')) AND "
+        "(?1='' OR r.seed=?1) AND (?2='' OR c.label=?2) "
+        "ORDER BY failing DESC, r.events, r.run_id LIMIT 1) "
+        "SELECT b.seed, c.label, o.file, coalesce(o.yaml, s.yaml), c.params, p.command, (SELECT "
+        "group_concat(name||'='||value||char(10), '') FROM cell_param WHERE cell_id=c.cell_id), "
+        "b.failing, o.yaml IS NULL, d.version FROM best b JOIN cell c USING(cell_id) JOIN scenario "
+        "s USING(scenario_id) JOIN build d USING(build_id) LEFT JOIN cell_replay p USING(cell_id) "
+        "LEFT JOIN outcome o";
     char seed[32] = "";
     if (asked->has_seed) {
         snprintf(seed, sizeof(seed), "0x%016llx", (unsigned long long)asked->seed);
@@ -157,6 +191,75 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
                                              asked->takes_any ? "" : " that fails"));
 }
 
+/* Splits lines of PATH=VALUE into overrides. */
+static struct plan_options split_settings(const char *settings, struct arena *arena)
+{
+    const uint32_t count = count_parts(settings, "\n");
+    const char **sets = arena_alloc_array(arena, count + 1, sizeof(const char *));
+    for (uint32_t i = 0; i < count; i++) {
+        const size_t length = strcspn(settings, "\n");
+        sets[i] = arena_strndup(arena, settings, length);
+        settings += length + 1;
+    }
+    return (struct plan_options){.sets = sets, .set_count = count, .skips_text = true};
+}
+
+/* Earlier versions stored a sweep with the defaults of its first cell, which can be wrong for the
+ * other cells (plan_text.h). The scenario file has the right ones, if it still gives that text. */
+static void prefer_unchanged_file(struct opened *opened)
+{
+    static const struct plan_options options = {.skips_text = true};
+    struct arena arena;
+    struct diag diag;
+    arena_init(&arena);
+    diag_init(&diag);
+    const char *path = arena_strdup(&arena, scenario_file(opened->scenario));
+    struct scenario *file = scenario_load(path, catalog_get(), &diag);
+    const char *now = file != NULL ? scenario_canonical(file, NULL, 0, &arena, &diag) : NULL;
+    const char *then = scenario_canonical(opened->scenario, NULL, 0, &arena, &diag);
+    struct opened unchanged;
+    if (now != NULL && then != NULL && strcmp(now, then) == 0 &&
+        open_plan(&unchanged, path, &options) == EXIT_HELD) {
+        close_plan(opened);
+        *opened = unchanged;
+    }
+    scenario_free(file);
+    diag_release(&diag);
+    arena_release(&arena);
+}
+
+/* Opens the stored scenario of the chosen run. The axes of an experiment are not part of that text,
+ * so they become overrides. Labels depend on the scenario format, so the stored one is kept. */
+static int open_choice(struct failure *failure, const struct choice *choice, const char *path)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const char *settings = choice->is_experiment ? choice->settings : "";
+    struct plan_options stored = split_settings(settings, &arena);
+    const int status = open_stored_plan(&failure->opened, find_origin(path, choice->file, &arena),
+                                        choice->yaml, &stored);
+    arena_release(&arena);
+    if (status != EXIT_HELD) {
+        return status;
+    }
+    struct plan *plan = &failure->opened.plan;
+    if (choice->is_other_build && plan->cell_count > 1 &&
+        file_type_of(scenario_file(plan->scenario)) == FILE_TYPE_SCENARIO) {
+        prefer_unchanged_file(&failure->opened);
+    }
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        if (plan->cell_count == 1 || strcmp(plan->cells[i].params_json, choice->params) == 0) {
+            plan->cells[i].label = arena_strdup(&plan->arena, choice->label);
+        }
+    }
+    stored = split_settings(settings, &plan->arena);
+    failure->sets = stored.sets;
+    failure->set_count = stored.set_count;
+    failure->command =
+        choice->command[0] != '\0' ? arena_strdup(&plan->arena, choice->command) : NULL;
+    return EXIT_HELD;
+}
+
 static int open_results(struct failure *failure, const struct failure_options *asked,
                         struct choice *choice)
 {
@@ -166,34 +269,56 @@ static int open_results(struct failure *failure, const struct failure_options *a
     model_sqlite_single.prepare(); /* before SQLite is used: runs need it as it sets it up */
     const bool is_found = find_results(asked->scenario, &path, &err) &&
                           choose_run(text_of(&path), asked, choice, &err);
-    if (is_found) {
-        choice->file = find_origin(text_of(&path), choice->file, &choice->arena);
-    }
+    const int status = is_found ? open_choice(failure, choice, text_of(&path)) : fail(&err);
     text_release(&path);
-    if (!is_found) {
-        return fail(&err);
+    return status;
+}
+
+/* Was the chosen run made with settings that no cell of the scenario file has? */
+static bool has_other_settings(const struct plan *plan, const struct choice *choice)
+{
+    bool has_cell = false;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        has_cell = has_cell || strcmp(plan->cells[i].label, choice->label) == 0;
     }
-    return open_stored_plan(&failure->opened, choice->file, choice->yaml);
+    return choice->has_overrides || !has_cell;
+}
+
+/* Replaces the plan of the scenario file with the stored one. On failure the first one stays. */
+static int take_stored_settings(struct failure *failure, const struct choice *choice,
+                                const char *path)
+{
+    struct failure stored = {0};
+    const int status = open_choice(&stored, choice, path);
+    if (status == EXIT_HELD) {
+        fprintf(stderr, "squall: '%s' was made with other settings than '%s'; using those\n", path,
+                failure->opened.plan.cells[0].spec.file);
+        close_plan(&failure->opened);
+        *failure = stored;
+    }
+    return status;
 }
 
 /* The seed and the cell of a scenario when no seed was given: its only one, or what its results
- * say. */
-static int choose_seed(const struct failure_options *asked, const struct plan *plan,
+ * say. A seed of the results only means something with their settings. */
+static int choose_seed(struct failure *failure, const struct failure_options *asked,
                        struct choice *choice)
 {
+    const struct plan *plan = &failure->opened.plan;
     struct text path;
     struct err err = {0};
     int status = EXIT_HELD;
     const bool is_single = plan->seed_count == 1;
-    choice->seed = plan_seed(plan, 0);
-    if (is_single && (plan->cell_count == 1 || asked->label != NULL)) {
-        return EXIT_HELD;
-    }
+    const bool is_named = is_single && (plan->cell_count == 1 || asked->label != NULL);
     text_init(&path);
     choice->label = NULL;
     const bool is_found = asked->set_count == 0 && find_results_of(plan, asked->out, &path);
     const bool is_chosen = is_found && choose_run(text_of(&path), asked, choice, &err);
-    if (is_single && !is_chosen) {
+    if (is_chosen && !asked->keeps_settings && (choice->is_failing || !is_named) &&
+        has_other_settings(plan, choice)) {
+        status = take_stored_settings(failure, choice, text_of(&path));
+    } else if (is_named || (is_single && !is_chosen)) {
+        choice->seed = plan_seed(plan, 0);
         choice->label = asked->label;
     } else if (!is_found) {
         fprintf(stderr, "squall: which run? write --seed SEED, or name results instead of '%s'\n",
@@ -245,7 +370,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
 {
     const struct plan_options plan_options = {.sets = asked->sets, .set_count = asked->set_count};
     struct choice choice = {.seed = asked->seed, .label = asked->label};
-    *failure = (struct failure){0};
+    *failure = (struct failure){.sets = asked->sets, .set_count = asked->set_count};
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;
@@ -261,8 +386,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         has_seed = asked->has_seed;
     }
     if (status == EXIT_HELD) {
-        const struct plan *plan = &failure->opened.plan;
-        status = has_seed ? EXIT_HELD : choose_seed(asked, plan, &choice);
+        status = has_seed ? EXIT_HELD : choose_seed(failure, asked, &choice);
         failure->seed = choice.seed;
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
@@ -289,7 +413,13 @@ void failure_suggest(const struct plan *plan, const char *out)
     struct err err = {0};
     text_init(&path);
     arena_init(&choice.arena);
-    if (find_results_of(plan, out, &path) && choose_run(text_of(&path), &any, &choice, &err)) {
+    const bool is_chosen =
+        find_results_of(plan, out, &path) && choose_run(text_of(&path), &any, &choice, &err);
+    if (is_chosen && has_other_settings(plan, &choice)) {
+        fputs("squall: a run with other settings failed; repeat it with: squall replay ", stderr);
+        print_quoted(stderr, text_of(&path));
+        fputc('\n', stderr);
+    } else if (is_chosen) {
         fprintf(stderr, "squall: that is the first seed; one that failed has --seed 0x%llx",
                 (unsigned long long)choice.seed);
         if (plan->cell_count > 1) {

@@ -21,6 +21,7 @@ struct failure_options {
     bool has_seed;
     bool takes_any;       /* runs of results that pass, when none fails */
     bool takes_estimates; /* runs that estimate a fleet, and no code */
+    bool keeps_settings;  /* of a scenario, even if its results were made with --set */
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
     const char *check;    /* NULL: the first that the run breaks */
     const char *output;   /* file to write to; NULL: standard output */
@@ -41,6 +42,9 @@ struct failure {
     struct opened opened;
     const struct cell *cell;
     uint64_t seed;
+    const char *const *sets; /* the overrides that the plan was opened with */
+    uint32_t set_count;
+    const char *command; /* replays the stored cell from the scenario file; NULL: not known */
 };
 
 /* EXIT_HELD, else the user was told and nothing needs to be closed. */

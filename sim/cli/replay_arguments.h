@@ -34,7 +34,8 @@ struct replay_arguments {
     bool is_traced;
     int64_t from_ns;
     const char *expected;
-    const char *out; /* where the results are; NULL: out/NAME */
+    const char *out;     /* where the results are; NULL: out/NAME */
+    const char *command; /* with results: replays the cell from its scenario file; NULL: unknown */
     const char *record;
     const char *git; /* folder */
     struct result_violation failure;
