@@ -49,6 +49,7 @@ struct asked {
     enum asked_end end;
     uint64_t runs_min; /* so many runs of each cell are enough; 0: all seeds are needed */
     const struct baseline *baseline; /* what it is held against; NULL: nothing */
+    const char *stale; /* why the results are older than their shards; NULL: they are not */
 };
 
 /* Is a run of the cell a replication of an estimate of the fleet, without any code? */

@@ -404,6 +404,20 @@ static void claim_seeds(struct judging *judging)
         });
 }
 
+static void claim_current(struct judging *judging)
+{
+    if (judging->asked->stale != NULL) {
+        judging_claim(judging, (struct outcome_claim){
+                                   .kind = OUTCOME_SEEDS,
+                                   .cell = OUTCOME_WHOLE,
+                                   .topic = "seeds",
+                                   .name = "the results include the newest shards",
+                                   .observed = judging->asked->stale,
+                                   .status = EXIT_UNKNOWN,
+                               });
+    }
+}
+
 /* The shortest run that gave another digest. */
 static void take_other(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
@@ -641,6 +655,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_explored(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
+    claim_current(&judging);
     load_failures(&judging);
     excuse_idle(&judging);
     conclude(&judging);

@@ -26,7 +26,7 @@
 
 struct comparing {
     const char *what;
-    const char *path;
+    const struct merge *merge;
 };
 
 /* The first lines in which two texts differ. */
@@ -52,17 +52,19 @@ static bool compare(struct results *results, void *context, sqlite3_stmt *row, s
     if (strcmp(here, there) == 0) {
         return true;
     }
+    const struct merge *merge = comparing->merge;
     skip_same(&here, &there);
     return err_set(
         err, ERR_INPUT,
         "'%s' is of another campaign than '%s', and cannot be merged: %s is '%.*s' "
-        "there, and '%.*s' here; --restart throws away what was merged before",
-        comparing->path, results->path, comparing->what,
+        "there, and '%.*s' here; %s",
+        merge->path, merge->reference != NULL ? merge->reference : results->path, comparing->what,
         (int)(strcspn(there, "\n") < TEXT_SHOWN ? strcspn(there, "\n") : TEXT_SHOWN), there,
-        (int)(strcspn(here, "\n") < TEXT_SHOWN ? strcspn(here, "\n") : TEXT_SHOWN), here);
+        (int)(strcspn(here, "\n") < TEXT_SHOWN ? strcspn(here, "\n") : TEXT_SHOWN), here,
+        merge->advice != NULL ? merge->advice : "--restart throws away what was merged before");
 }
 
-static bool check_same(struct results *results, const char *path, struct err *err)
+static bool check_same(struct results *results, const struct merge *merge, struct err *err)
 {
 #define BUILD(FILE)                                                                                \
     "(SELECT b.version || ', ' || b.compiler || ', ' || b.models || printf(', %x', b.build_id) "   \
@@ -83,7 +85,7 @@ static bool check_same(struct results *results, const char *path, struct err *er
 #undef BUILD
     bool is_fine = true;
     for (uint32_t i = 0; i < ARRAY_COUNT(sames) && is_fine; i++) {
-        struct comparing comparing = {sames[i].what, path};
+        struct comparing comparing = {sames[i].what, merge};
         is_fine = store_walk(results, sames[i].sql, 0, compare, &comparing, err);
     }
     return is_fine;
@@ -317,8 +319,18 @@ bool merge_add(struct results *results, struct merge *merge, struct err *err)
     bind_text(attach, 1, merge->path);
     /* After a failure the handle is closed next, and the other file with it. */
     return store_finish(results, attach, err) && check_there(results, merge->path, err) &&
-           check_same(results, merge->path, err) && copy(results, merge, err) &&
+           check_same(results, merge, err) && copy(results, merge, err) &&
            store_execute(results, "DETACH other", "close", err);
+}
+
+bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err)
+{
+    char sql[160];
+    snprintf(sql, sizeof(sql),
+             "CREATE TABLE IF NOT EXISTS main.shard_seen(stamp INTEGER PRIMARY KEY) STRICT;"
+             "INSERT OR IGNORE INTO main.shard_seen VALUES(%" PRId64 ")",
+             (int64_t)stamp);
+    return store_begin(results, err) && store_execute(results, sql, "write", err);
 }
 
 /* ---------------------------------------------------------------------------------- what nobody

@@ -9,6 +9,10 @@
 
 struct merge {
     const char *path; /* of the file whose runs are added */
+    /* For the message when the campaigns differ: the file that it is compared with (NULL: the
+     * results), and what to do (NULL: --restart). */
+    const char *reference;
+    const char *advice;
     /* Runs of other seeds stay where they are. */
     bool (*is_asked)(const void *context, uint64_t seed);
     const void *context;
@@ -20,6 +24,9 @@ struct merge {
  * another scenario, with other seeds or of another build is ERR_INPUT, and `err` says what differs.
  * A run that both have with different digests is kept as one that was done again. */
 bool merge_add(struct results *results, struct merge *merge, struct err *err);
+
+/* Adds the stamp of a shard to the table shard_seen (sim/campaign/freshness.h). */
+bool merge_note_seen(struct results *results, uint64_t stamp, struct err *err);
 
 /* Takes away runs of a cell that shards have made and nobody needs. */
 bool merge_drop(struct results *results, int64_t cell_id,

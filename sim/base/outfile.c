@@ -70,13 +70,14 @@ static const char *protected_as(const char *path, enum outfile_kind kind)
     struct stat status;
     if (stat(path, &status) != 0) {
         /* A campaign may be about to create it. */
-        return strcmp(base_name(path), "results.sqlite") == 0 ? "the name of a results file" : NULL;
+        const bool is_reserved = strcmp(base_name(path), "results.sqlite") == 0;
+        return is_reserved && kind != OUTFILE_RESULTS ? "the name of a results file" : NULL;
     }
     if (!S_ISREG(status.st_mode)) {
         return NULL;
     }
     const enum file_type type = file_type_of(path);
-    if (type == FILE_TYPE_DATABASE) {
+    if (type == FILE_TYPE_DATABASE && kind != OUTFILE_RESULTS) {
         return "a results file or another database";
     }
     if (type == FILE_TYPE_PROGRAM) {
@@ -277,6 +278,24 @@ static bool rename_temporary(struct outfile *file)
         text_clear(&file->temporary);
     }
     return result == 0;
+}
+
+const char *outfile_expose(struct outfile *file, struct err *err)
+{
+    struct text name;
+    text_init(&name);
+    text_printf(&name, "%s.part", text_of(&file->target));
+    errno = EINVAL; /* for a pipe or device */
+    if (file->target.length == 0 || fflush(file->stream) != 0 || ferror(file->stream) != 0 ||
+        (file->temporary.length == 0 && take_name(file, fileno(file->stream)) < 0) ||
+        rename(text_of(&file->temporary), text_of(&name)) != 0) {
+        fail_with_errno(file, err);
+        text_release(&name);
+        return NULL;
+    }
+    text_release(&file->temporary);
+    file->temporary = name;
+    return text_of(&file->temporary);
 }
 
 static bool publish(struct outfile *file)

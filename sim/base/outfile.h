@@ -13,11 +13,12 @@
 
 #include <stdio.h>
 
-/* Which existing files a write may replace. Databases and programs are never replaced. */
+/* Which existing files a write may replace. Programs are never replaced. */
 enum outfile_kind {
-    OUTFILE_OUTPUT,   /* any file except a scenario or an input of this command */
+    OUTFILE_OUTPUT,   /* any except a database, a scenario or an input of this command */
     OUTFILE_SCENARIO, /* a scenario too, unless it is an input: the caller generated that file */
     OUTFILE_EDIT,     /* an input too: the command exists to edit this file */
+    OUTFILE_RESULTS,  /* a database too: the caller has checked that it is a results file */
     OUTFILE_NEW,      /* none */
 };
 
@@ -37,6 +38,9 @@ bool outfile_check(const char *path, enum outfile_kind kind, struct err *err);
 
 /* `path` must outlive `file`. On success, call outfile_commit or outfile_discard. */
 bool outfile_open(struct outfile *file, const char *path, enum outfile_kind kind, struct err *err);
+/* Flushes the temporary file and names it TARGET.part, for a library that opens files by path.
+ * The caller must hold a lock on the destination. NULL: it failed, and `file` is closed. */
+const char *outfile_expose(struct outfile *file, struct err *err);
 /* Validates again and publishes the content. Closes `file`, also when it fails. */
 bool outfile_commit(struct outfile *file, struct err *err);
 /* Drops the content. Does nothing if `file` is zeroed or closed. */

@@ -6,6 +6,8 @@
 
 #include "analysis/check/names.h"
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
@@ -470,5 +472,42 @@ bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, 
     *count = ranges.count;
     is_fine = is_fine && (ranges.count == 0 || put_first(&ranges, ranges.count, plan, err));
     vec_release(&ranges);
+    return is_fine;
+}
+
+/* Warns once per process about each missing file: several scenarios may share the corpus. */
+static void warn_about_orphans(struct corpus *corpus)
+{
+    static struct map warned;
+    const int directory = (int)(strlen(corpus->path) - strlen(CORPUS_FILE));
+    if (warned.slots == NULL) {
+        map_init(&warned);
+    }
+    for (uint32_t i = 0; i < corpus->lines.count; i++) {
+        const struct corpus_line *line = vec_at(&corpus->lines, i);
+        if (!line->is_seed) {
+            continue;
+        }
+        const char *file =
+            arena_printf(&corpus->arena, "%.*s%s", directory, corpus->path, line->seed.scenario);
+        if (access(file, F_OK) != 0 && map_find(&warned, hash_text(file)) == NULL) {
+            map_put(&warned, hash_text(file), 1);
+            fprintf(stderr,
+                    "%s:%u: warning: '%s' does not exist, so its regression seeds are not run; "
+                    "update the file name or run `squall corpus prune` in that directory\n",
+                    corpus->path, i + 1, file);
+        }
+    }
+}
+
+bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err)
+{
+    struct corpus corpus;
+    if (!corpus_open(&corpus, scenario_file(plan->scenario), err)) {
+        return false;
+    }
+    warn_about_orphans(&corpus);
+    const bool is_fine = corpus_begin(&corpus, is_part, plan, count, err);
+    corpus_close(&corpus);
     return is_fine;
 }

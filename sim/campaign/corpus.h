@@ -72,5 +72,8 @@ bool corpus_is_about(const struct corpus_seed *seed, const char *file);
  * scenario has lost what a line is about, so nobody could say that it passes. */
 bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, uint32_t *count,
                   struct err *err);
+/* Opens the corpus next to the plan's scenario and calls corpus_begin. Warns about lines whose
+ * scenario file does not exist. */
+bool corpus_apply(struct plan *plan, bool is_part, uint32_t *count, struct err *err);
 
 #endif

@@ -9,6 +9,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/stored.h"
 
@@ -123,6 +124,10 @@ bool earlier_open(struct baseline *baseline, const struct earlier_options *optio
     struct results *results = results_open(options->path, RESULTS_READ, err);
     const bool is_read = results != NULL && read(&matching, results, err);
     results_close(results, NULL); /* nothing was written */
+    const char *stale = is_read ? freshness_check(options->path, arena) : NULL;
+    for (uint32_t i = 0; i < plan->cell_count && stale != NULL; i++) {
+        baseline->obstacles[i] = stale;
+    }
     return is_read;
 }
 

@@ -62,20 +62,30 @@ static bool is_ours(const char *path)
            (is_database && (size < sizeof(header) || application == RESULTS_APPLICATION_ID));
 }
 
-/* Removes an old results file, and the journal that a killed process may have left: it would be
- * rolled back into the new file. */
-static bool throw_away(const char *path, struct err *err)
+static bool check_ours(const char *path, struct err *err)
+{
+    return is_ours(path) ||
+           err_set(err, ERR_INPUT, "'%s' is no results file of squall: remove it yourself", path);
+}
+
+/* A journal that a killed process left would be rolled back into the next file of this name. */
+static bool remove_journal(const char *path, struct err *err)
 {
     char journal[4200];
     snprintf(journal, sizeof(journal), "%s-journal", path);
-    if (!is_ours(path)) {
-        return err_set(err, ERR_INPUT, "'%s' is no results file of squall: remove it yourself",
-                       path);
+    return unlink(journal) == 0 || errno == ENOENT ||
+           err_set(err, ERR_SYSTEM, "cannot remove '%s': %s", journal, strerror(errno));
+}
+
+static bool throw_away(const char *path, struct err *err)
+{
+    if (!check_ours(path, err)) {
+        return false;
     }
-    if ((unlink(path) != 0 && errno != ENOENT) || (unlink(journal) != 0 && errno != ENOENT)) {
+    if (unlink(path) != 0 && errno != ENOENT) {
         return err_set(err, ERR_SYSTEM, "cannot remove '%s': %s", path, strerror(errno));
     }
-    return true;
+    return remove_journal(path, err);
 }
 
 static void drop_lock(struct folder *folder)
@@ -140,7 +150,7 @@ static void name_usual(struct folder *folder, const char *name)
     }
 }
 
-bool folder_open(struct folder *folder, const struct folder_options *options, struct err *err)
+static bool enter(struct folder *folder, const struct folder_options *options, struct err *err)
 {
     ASSERT(options->name != NULL);
     *folder = (struct folder){.lock = -1};
@@ -150,7 +160,12 @@ bool folder_open(struct folder *folder, const struct folder_options *options, st
         name_usual(folder, options->name);
     }
     snprintf(folder->path, sizeof(folder->path), "%s/results.sqlite", folder->name);
-    if (!folder_make(folder->name, err) || !take_lock(folder, err)) {
+    return folder_make(folder->name, err) && take_lock(folder, err);
+}
+
+bool folder_open(struct folder *folder, const struct folder_options *options, struct err *err)
+{
+    if (!enter(folder, options, err)) {
         return false;
     }
     if (!options->is_restart || throw_away(folder->path, err)) {
@@ -170,6 +185,64 @@ bool folder_close(struct folder *folder, struct err *err)
     ASSERT(folder->results != NULL);
     bool is_fine = results_close(folder->results, err);
     folder->results = NULL;
+    drop_lock(folder);
+    return is_fine;
+}
+
+static bool copy_results(const char *path, FILE *to, struct err *err)
+{
+    struct stat status;
+    if (stat(path, &status) != 0 || status.st_size == 0) {
+        return true;
+    }
+    /* Opening validates the file and rolls back the journal of a killed writer. */
+    struct results *results = results_open(path, RESULTS_READ, err);
+    if (results == NULL) {
+        return false;
+    }
+    results_close(results, NULL); /* nothing was written */
+    char chunk[65536];
+    FILE *from = fopen(path, "rbe");
+    for (size_t got = 1; from != NULL && got > 0 && ferror(to) == 0;) {
+        got = fread(chunk, 1, sizeof(chunk), from);
+        (void)fwrite(chunk, 1, got, to);
+    }
+    bool is_read = from != NULL && ferror(from) == 0;
+    is_read = from != NULL && fclose(from) == 0 && is_read;
+    return (is_read || err_set(err, ERR_SYSTEM, "cannot read '%s': %s", path, strerror(errno))) &&
+           (ferror(to) == 0 ||
+            err_set(err, ERR_SYSTEM, "cannot copy '%s': %s", path, strerror(errno)));
+}
+
+bool folder_open_draft(struct folder *folder, const struct folder_options *options, struct err *err)
+{
+    if (!enter(folder, options, err)) {
+        return false;
+    }
+    const bool is_ready =
+        outfile_open(&folder->draft, folder->path, OUTFILE_RESULTS, err) &&
+        (options->is_restart ? check_ours(folder->path, err)
+                             : copy_results(folder->path, folder->draft.stream, err));
+    const char *draft = is_ready ? outfile_expose(&folder->draft, err) : NULL;
+    if (draft != NULL && remove_journal(draft, err)) {
+        folder->results = results_open(draft, RESULTS_APPEND, err);
+    }
+    if (folder->results != NULL && (options->is_restart || check_structure(folder, err))) {
+        return true;
+    }
+    folder_close_draft(folder, false, NULL);
+    return false;
+}
+
+bool folder_close_draft(struct folder *folder, bool is_kept, struct err *err)
+{
+    bool is_fine = results_close(folder->results, err);
+    folder->results = NULL;
+    if (is_kept && is_fine) {
+        is_fine = remove_journal(text_of(&folder->draft.target), err) &&
+                  outfile_commit(&folder->draft, err);
+    }
+    outfile_discard(&folder->draft);
     drop_lock(folder);
     return is_fine;
 }

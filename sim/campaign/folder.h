@@ -5,6 +5,7 @@
 #define SQUALL_CLI_FOLDER_H
 
 #include "analysis/results/results.h"
+#include "sim/base/outfile.h"
 
 struct folder_options {
     const char *out;  /* the folder, as the user names it; NULL: out/NAME */
@@ -17,6 +18,7 @@ struct folder {
     char name[2048];
     char path[4096]; /* of the results file */
     int lock;        /* descriptor; -1: this file system has no locks */
+    struct outfile draft; /* of folder_open_draft */
 };
 
 /* Is there a folder of this name? */
@@ -34,6 +36,11 @@ bool folder_open(struct folder *folder, const struct folder_options *options, st
 #define FOLDER_COMPARED_BYTES (INT64_C(8) << 20)
 /* Commits and closes; the folder is closed even when that fails. */
 bool folder_close(struct folder *folder, struct err *err);
+/* Like folder_open, but `results` is a copy, or empty with `is_restart`. The results file stays as
+ * it is until folder_close_draft keeps the draft. */
+bool folder_open_draft(struct folder *folder, const struct folder_options *options,
+                       struct err *err);
+bool folder_close_draft(struct folder *folder, bool is_kept, struct err *err);
 /* Points out/latest at the folder out/NAME. */
 void folder_link_latest(const char *name);
 

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
 #include "sim/campaign/stored.h"
@@ -212,37 +213,50 @@ static bool open_first(struct stored *stored, const char *file, struct err *err)
     return is_fine;
 }
 
-static bool add_file(struct joining *joining, struct results *results, const struct plan *plan,
-                     const char *file, struct err *err)
+/* SQLite does not say which of two attached files is damaged. */
+static void blame_damage(const char *file, struct err *err)
 {
-    struct merge merge = {.path = file, .is_asked = question_is_asked, .context = plan};
-    /* It is ours, whole, and without the journal of a process that was killed. */
-    struct results *other = results_open(file, RESULTS_READ, err);
-    if (other == NULL) {
+    struct err damage = {0};
+    struct results *results = results_open(file, RESULTS_READ, &damage);
+    if (results == NULL || !results_verify(results, &damage)) {
+        err_set(err, damage.code, "%.800s; if it is a shard, rerun it with --restart", damage.text);
+    }
+    results_close(results, NULL); /* nothing was written */
+}
+
+static bool add_file(struct joining *joining, struct results *results, struct merge *merge,
+                     struct err *err)
+{
+    if (!merge_add(results, merge, err)) {
+        blame_damage(merge->path, err);
         return false;
     }
-    results_close(other, NULL);
-    if (!merge_add(results, &merge, err)) {
-        return false;
-    }
-    joining->added += merge.added;
-    joining->known += merge.known;
+    joining->added += merge->added;
+    joining->known += merge->known;
     return true;
 }
 
-bool joining_run(struct joining *joining, struct results *results, const char *const *files,
-                 uint32_t file_count, struct err *err)
+bool joining_run(struct joining *joining, struct results *results, const char *name,
+                 const struct vec *files, struct err *err)
 {
-    ASSERT(file_count > 0);
+    ASSERT(files->count > 0);
+    const char *first = ((const struct stamp *)vec_at(files, 0))->path;
     struct stored stored;
     *joining = (struct joining){0};
     text_init(&joining->absent);
-    bool is_fine = open_first(&stored, files[0], err);
+    bool is_fine = open_first(&stored, first, err);
     if (!is_fine) {
-        return false;
+        return err_wrap(err, "cannot merge '%s'", first);
     }
-    for (uint32_t i = 0; i < file_count && is_fine; i++) {
-        is_fine = add_file(joining, results, &stored.plan, files[i], err);
+    for (uint32_t i = 0; i < files->count && is_fine; i++) {
+        struct merge merge = {
+            .path = ((const struct stamp *)vec_at(files, i))->path,
+            .reference = i == 0 ? name : first,
+            .advice = i == 0 ? NULL : "rerun or remove the older one",
+            .is_asked = question_is_asked,
+            .context = &stored.plan,
+        };
+        is_fine = add_file(joining, results, &merge, err);
     }
     stored_close(&stored);
     return is_fine && conclude(joining, results, err);

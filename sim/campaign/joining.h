@@ -8,6 +8,7 @@
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
 #include "sim/base/text.h"
+#include "sim/base/vec.h"
 #include "sim/input/plan.h"
 
 struct joining {
@@ -20,10 +21,10 @@ struct joining {
     struct text absent; /* lines: which shards lack how many runs */
 };
 
-/* Adds the runs of the files to `results`, and keeps in it what they come to, as a campaign does at
- * its end. What was added before a file is refused stays. */
-bool joining_run(struct joining *joining, struct results *results, const char *const *files,
-                 uint32_t file_count, struct err *err);
+/* Adds the runs of the files (struct stamp) to `results` and stores the outcome, as a campaign
+ * does. `name` is what messages call `results`. After a failure, discard `results`. */
+bool joining_run(struct joining *joining, struct results *results, const char *name,
+                 const struct vec *files, struct err *err);
 void joining_release(struct joining *joining);
 
 /* Adds a line for each shard that lacks runs of what the plan asks for; none where no shards were

@@ -72,6 +72,12 @@ uint32_t jobs_usual(void);
 /* The cell of a sweep by its label; NULL: the first one, which is said if there are others.
  * `whose`: the scenario or its results. Returns EXIT_HELD or EXIT_USAGE. */
 int choose_cell(const struct plan *plan, const char *whose, const char *label, uint32_t *cell);
+/* Takes the name and both files. */
+#define SAME_NAME_MESSAGE                                                                          \
+    "two scenarios are called '%s' and share a results directory: '%s' and '%s'; change 'name' "   \
+    "in one of them\n"
+/* Do both paths lead to one existing file? */
+bool is_same_file(const char *one, const char *other);
 /* Does the name stand for results, and not for a scenario? */
 bool are_results(const char *name);
 /* ... and no scenario has that name: what takes scenarios first asks this. */

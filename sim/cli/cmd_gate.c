@@ -8,6 +8,7 @@
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "reports/text/text.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/joining.h"
 #include "sim/campaign/open.h"
 #include "sim/campaign/stored.h"
@@ -19,7 +20,9 @@ static const char doc[] =
     "Judges the results of a campaign without running anything.\v"
     "RESULTS is a results.sqlite, a folder that holds one, or the name of a scenario that was run "
     "(then out/NAME/results.sqlite). Seeds that were asked for and are not there count as missing: "
-    "the outcome is then unknown, unless each cell has --min-runs N.\n\n"
+    "the outcome is then unknown, unless each cell has --min-runs N. Results that are older than "
+    "the "
+    "shards in their directory are unknown too: run `squall merge` first.\n\n"
     "Exit status: as that of `squall run`.\n\n"
     "With --baseline: " BASELINE_PROMISE;
 
@@ -132,13 +135,16 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
         outcome_release(outcome);
         return false;
     }
+    if (asked->stale != NULL) {
+        fprintf(out, "  %s\n", asked->stale);
+    }
     fprintf(out, "%s%s%s (exit %d)\n", arguments->is_quiet ? asked->scenario : "",
             arguments->is_quiet ? ": " : "", exit_word(outcome->status), outcome->status);
     return true;
 }
 
 /* Judges the open results, and writes all formats. */
-static int judge_all(struct results *results, struct gate_arguments *arguments)
+static int judge_all(struct results *results, const char *path, struct gate_arguments *arguments)
 {
     struct err err = {0};
     struct stored stored;
@@ -154,6 +160,7 @@ static int judge_all(struct results *results, struct gate_arguments *arguments)
         stored_close(&stored);
         return fail(&err);
     }
+    stored.asked.stale = freshness_check(path, &stored.plan.arena);
     stored.asked.baseline = has_baseline ? &baseline : NULL;
     if (judge(results, &stored, arguments, &outcome, &err)) {
         status = outcome.status;
@@ -183,7 +190,7 @@ int gate_results(struct gate_arguments *arguments)
         (results = results_open(text_of(&path), RESULTS_READ, &err)) == NULL) {
         status = fail(&err);
     } else {
-        status = judge_all(results, arguments);
+        status = judge_all(results, text_of(&path), arguments);
     }
     results_close(results, NULL); /* nothing was written */
     outputs_release(&arguments->outputs);

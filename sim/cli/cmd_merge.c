@@ -4,12 +4,12 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
+#include "sim/base/map.h"
 #include "sim/campaign/folder.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/joining.h"
 
-#include <glob.h>
 #include <string.h>
-#include <sys/stat.h>
 
 static const char doc[] =
     "Joins the results of shards, `squall run --shard I/N`, in OUT/results.sqlite.\v"
@@ -18,7 +18,8 @@ static const char doc[] =
     "\n"
     "The order does not matter, nor how often a file is merged: the results are those that one "
     "machine would have made, with the same digest. `squall gate OUT` judges them. Files of "
-    "another scenario, with other settings or seeds, or of another build are refused.\n\n"
+    "another scenario, with other settings or seeds, or of another build are refused, and OUT "
+    "stays as it was. Shards that are all of one newer campaign replace an earlier merge.\n\n"
     "Exit status: 0 when all is merged, also if runs are missing, which are named; 2 when a file "
     "is refused; 5 squall's own failure.";
 
@@ -67,31 +68,16 @@ static void add_file(struct arena *arena, struct vec *files, const char *path)
 /* Adds the results of shards that are in the folder; false: there are none. */
 static bool add_shards(struct arena *arena, struct vec *files, const char *folder)
 {
-    glob_t found;
-    struct text pattern;
-    text_init(&pattern);
-    for (const char *at = folder; *at != '\0'; at++) {
-        text_printf(&pattern, "%s%c", strchr("*?[\\", *at) != NULL ? "\\" : "", *at);
-    }
-    text_add(&pattern, "/shard-*-of-*/results.sqlite");
-    const bool has_any = glob(text_of(&pattern), 0, NULL, &found) == 0;
-    for (size_t i = 0; has_any && i < found.gl_pathc; i++) {
-        add_file(arena, files, found.gl_pathv[i]);
-    }
-    globfree(&found);
-    text_release(&pattern);
-    return has_any;
+    const uint32_t before = files->count;
+    freshness_find_shards(folder, arena, files);
+    return files->count > before;
 }
 
 /* Is this the file that the others are merged into? It adds nothing to itself, and would wait for
  * itself for ever; "merge . *" names it all the same. */
 static bool is_out(const char *path, const char *out, struct arena *arena)
 {
-    struct stat one;
-    struct stat other;
-    return stat(path, &one) == 0 &&
-           stat(arena_printf(arena, "%s/results.sqlite", out), &other) == 0 &&
-           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+    return is_same_file(path, arena_printf(arena, "%s/results.sqlite", out));
 }
 
 static bool find_files(const struct arguments *arguments, const char *out, struct arena *arena,
@@ -147,25 +133,152 @@ static void print(const struct arguments *arguments, const struct joining *joini
     }
 }
 
-static int merge(const struct arguments *arguments, struct arena *arena, struct vec *files)
+/* The input files, and the results that OUT holds before the merge. */
+struct merging {
+    const char *out;
+    struct arena *arena;
+    struct vec inputs;       /* struct stamp */
+    struct stamp old;        /* `campaign` is 0 if OUT holds none */
+    struct results *results; /* those of `old`, or NULL */
+};
+
+static bool is_sibling(const struct merging *merging, const struct stamp *input)
+{
+    const char *slash = strrchr(input->path, '/');
+    return slash != NULL && is_out(arena_printf(merging->arena, "%.*s/../results.sqlite",
+                                                (int)(slash - input->path), input->path),
+                                   merging->out, merging->arena);
+}
+
+static bool is_newer(const struct merging *merging, const struct stamp *input)
+{
+    return merging->results == NULL ||
+           freshness_is_newer(input, is_sibling(merging, input), merging->results, &merging->old);
+}
+
+/* Changing the number of shards leaves the old directories behind. Leaves out those of another
+ * campaign that OUT has already superseded. */
+static void skip_leftovers(struct merging *merging, bool is_quiet)
+{
+    struct stamp current = merging->old;
+    for (uint32_t i = 0; i < merging->inputs.count; i++) {
+        const struct stamp *input = vec_at(&merging->inputs, i);
+        current = input->problem == NULL && is_newer(merging, input) ? *input : current;
+    }
+    struct vec kept;
+    vec_init(&kept, sizeof(struct stamp), UINT32_MAX);
+    for (uint32_t i = 0; i < merging->inputs.count; i++) {
+        const struct stamp *input = vec_at(&merging->inputs, i);
+        if (!current.has_only_shards || input->campaign == current.campaign ||
+            input->of == current.of || is_newer(merging, input)) {
+            vec_append(&kept, input);
+        } else if (!is_quiet) {
+            printf("skipped '%s': it is left over from an earlier campaign\n", input->path);
+        }
+    }
+    vec_release(&merging->inputs);
+    merging->inputs = kept;
+}
+
+/* Do the inputs include every shard of a campaign? */
+static bool is_complete(const struct vec *inputs)
+{
+    const uint32_t of = ((const struct stamp *)vec_at(inputs, 0))->of;
+    struct map indexes;
+    map_init(&indexes);
+    for (uint32_t i = 0; i < inputs->count; i++) {
+        const struct stamp *input = vec_at(inputs, i);
+        if (input->of == of) {
+            map_put(&indexes, input->index, 1);
+        }
+    }
+    const bool has_all = indexes.count == of;
+    map_release(&indexes);
+    return has_all;
+}
+
+/* Is OUT an earlier merge, and are the inputs shards of a newer campaign? Results of an unsharded
+ * `squall run` cannot be rebuilt from shards, so they stay. */
+static bool is_superseded(const struct merging *merging)
+{
+    bool is_all_new = merging->old.campaign != 0 && merging->old.has_only_shards;
+    bool are_siblings = true;
+    for (uint32_t i = 0; i < merging->inputs.count && is_all_new; i++) {
+        const struct stamp *input = vec_at(&merging->inputs, i);
+        is_all_new = input->has_only_shards && is_newer(merging, input);
+        are_siblings = are_siblings && is_sibling(merging, input);
+    }
+    const struct stamp *first = vec_at(&merging->inputs, 0);
+    return is_all_new && first->campaign != merging->old.campaign &&
+           (are_siblings || is_complete(&merging->inputs));
+}
+
+/* Reads the inputs and the old results, and changes nothing. */
+static bool inspect(struct merging *merging, const struct arguments *arguments,
+                    const struct vec *files, bool *is_replaced, struct err *err)
+{
+    for (uint32_t i = 0; i < files->count; i++) {
+        stamp_read(vec_push(&merging->inputs), *(const char **)vec_at(files, i), merging->arena);
+    }
+    stamp_read(&merging->old, arena_printf(merging->arena, "%s/results.sqlite", merging->out),
+               merging->arena);
+    if (merging->old.campaign != 0) {
+        merging->results = results_open(merging->old.path, RESULTS_READ, NULL);
+    }
+    if (arguments->in[0] == NULL) {
+        skip_leftovers(merging, arguments->is_quiet);
+    }
+    *is_replaced = merging->inputs.count > 0 && is_superseded(merging);
+    results_close(merging->results, NULL); /* nothing was written */
+    for (uint32_t i = 0; i < merging->inputs.count; i++) {
+        const struct stamp *input = vec_at(&merging->inputs, i);
+        if (input->problem != NULL) {
+            return err_set(err, input->code, "%s", input->problem);
+        }
+    }
+    return merging->inputs.count > 0 ||
+           err_set(err, ERR_INPUT, "no current results of shards in '%s'", merging->out);
+}
+
+static int write_merged(const struct merging *merging, const struct arguments *arguments,
+                        bool is_replaced)
 {
     struct err err = {0};
     struct folder folder;
     struct joining joining;
-    const struct folder_options place = {find_out(arguments, arena), "", arguments->is_restart};
-    if (!find_files(arguments, place.out, arena, files, &err) ||
-        !folder_open(&folder, &place, &err)) {
+    const struct folder_options place = {merging->out, "", arguments->is_restart || is_replaced};
+    if (!folder_open_draft(&folder, &place, &err)) {
         return fail(&err);
     }
-    const bool is_merged = joining_run(&joining, folder.results, files->items, files->count, &err);
+    const bool is_new = place.is_restart || merging->old.campaign == 0;
+    const bool is_merged =
+        joining_run(&joining, folder.results, folder.path, &merging->inputs, &err) &&
+        freshness_record(folder.results, &merging->inputs, &err) &&
+        (!is_new || freshness_record_directory(folder.results, folder.name, &err));
     int status = is_merged ? EXIT_HELD : fail(&err);
-    if (!folder_close(&folder, &err)) {
-        status = exit_worse(status, fail(&err));
+    if (!folder_close_draft(&folder, is_merged, &err) && is_merged) {
+        status = fail(&err);
     }
     if (status == EXIT_HELD) {
-        print(arguments, &joining, files->count, &folder);
+        if (is_replaced && !arguments->is_quiet) {
+            printf("the shards are of a newer campaign: replaced '%s'\n", folder.path);
+        }
+        print(arguments, &joining, merging->inputs.count, &folder);
     }
     joining_release(&joining);
+    return status;
+}
+
+static int merge(const struct arguments *arguments, struct arena *arena, struct vec *files)
+{
+    struct err err = {0};
+    struct merging merging = {.out = find_out(arguments, arena), .arena = arena};
+    bool is_replaced = false;
+    vec_init(&merging.inputs, sizeof(struct stamp), UINT32_MAX);
+    const bool is_valid = find_files(arguments, merging.out, arena, files, &err) &&
+                          inspect(&merging, arguments, files, &is_replaced, &err);
+    const int status = is_valid ? write_merged(&merging, arguments, is_replaced) : fail(&err);
+    vec_release(&merging.inputs);
     return status;
 }
 

@@ -5,6 +5,7 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
+#include "sim/campaign/corpus.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
 #include "sim/cli/export.h"
@@ -21,16 +22,17 @@ static const char doc[] =
     "ENGINE: sbatch (an array of Slurm), parallel (GNU parallel, by ssh), make, k8s (an indexed "
     "job of Kubernetes), github (a workflow of GitHub Actions).";
 
-enum { KEY_SET = 256, KEY_EXPORT, KEY_SHARDS };
+enum { KEY_SET = 256, KEY_EXPORT, KEY_SHARDS, KEY_NO_REGRESSIONS };
 
 static const struct argp_option options[] = {
     {"export", KEY_EXPORT, "ENGINE", 0, "print the jobs for this engine", 0},
     {"shards", KEY_SHARDS, "N", 0, "in so many parts (default 8)", 0},
-    {"jobs", 'j', "N", 0, "processors of a part, where the engine deals them out (default 1)", 0},
+    {"jobs", 'j', "N", 0, "CPUs per shard (default 1; all CPUs for parallel and github)", 0},
     {"seed", 's', "SEEDS", 0, "seeds to run instead of the scenario's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {"out", 'o', "DIR", 0, "folder for the results (default out/NAME)", 0},
+    {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "leave out the seeds of " CORPUS_FILE, 0},
     {0},
 };
 
@@ -41,7 +43,8 @@ struct arguments {
     const char *out;
     const struct export_format *format; /* NULL: none */
     uint32_t shards;
-    uint32_t jobs;
+    uint32_t jobs; /* 0: not given */
+    bool has_no_regressions;
     char **files;
 };
 
@@ -80,6 +83,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case 'o':
         arguments->out = argument;
+        return 0;
+    case KEY_NO_REGRESSIONS:
+        arguments->has_no_regressions = true;
         return 0;
     case KEY_SET:
         add_setting(state, arguments->sets, ARRAY_COUNT(arguments->sets), &arguments->set_count,
@@ -173,6 +179,15 @@ static void add_command(struct vec *words, const struct arguments *arguments)
         add_word(words, "--out");
         add_word(words, arguments->out);
     }
+    if (arguments->has_no_regressions) {
+        add_word(words, "--no-regressions");
+    }
+    if (catalog_refuses_plugins()) {
+        add_word(words, "--no-plugins");
+    }
+    if (catalog_allows_programs()) {
+        add_word(words, "--allow-processes");
+    }
 }
 
 static int export_plan(const struct arguments *arguments, const struct vec *names)
@@ -195,7 +210,8 @@ static int export_plan(const struct arguments *arguments, const struct vec *name
         .result_count = names->count,
         .folder = arguments->out != NULL ? arguments->out : "out",
         .shards = arguments->shards,
-        .jobs = arguments->jobs,
+        .jobs = arguments->jobs > 0 ? arguments->jobs : 1,
+        .has_jobs = arguments->jobs > 0,
     };
     if (status == EXIT_HELD) {
         arguments->format->write(&export, stdout);
@@ -204,16 +220,52 @@ static int export_plan(const struct arguments *arguments, const struct vec *name
     return status;
 }
 
+/* Counts the seeds that `squall run` adds. An invalid corpus stops only that command. */
+static void add_regressions(struct plan *plan, const struct arguments *arguments)
+{
+    struct err err = {0};
+    uint32_t count = 0;
+    if (arguments->seeds == NULL && !arguments->has_no_regressions &&
+        !corpus_apply(plan, arguments->set_count > 0, &count, &err)) {
+        fprintf(stderr, "squall: warning: %s\n", err.text);
+    }
+}
+
+/* The exported gate would judge only the last scenario that writes to a directory. `names` and
+ * `files` are those of the scenarios so far. */
+static int check_directory(const struct vec *names, const struct vec *files, const char *scenario,
+                           const struct arguments *arguments)
+{
+    const char *const *name = names->items;
+    const char *const *file = files->items;
+    const uint32_t last = names->count - 1;
+    for (uint32_t i = 0; i < last; i++) {
+        if (strcmp(name[i], name[last]) != 0 || is_same_file(file[i], file[last])) {
+            continue;
+        }
+        if (arguments->out != NULL) {
+            fprintf(stderr, "squall: --out keeps the outcome of one scenario only; export each "
+                            "scenario separately, or omit --out\n");
+        } else {
+            fprintf(stderr, "squall: " SAME_NAME_MESSAGE, scenario, file[i], file[last]);
+        }
+        return EXIT_USAGE;
+    }
+    return EXIT_HELD;
+}
+
 int cmd_plan(int argc, char **argv)
 {
     static const struct argp argp = {options, parse, "SCENARIO...", doc, trust_options, NULL, NULL};
-    struct arguments arguments = {.shards = SHARDS_USUAL, .jobs = 1};
+    struct arguments arguments = {.shards = SHARDS_USUAL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     struct arena arena;
     struct vec names; /* const char * */
+    struct vec files; /* const char * */
     int status = EXIT_HELD;
     arena_init(&arena);
     vec_init(&names, sizeof(const char *), UINT32_MAX);
+    vec_init(&files, sizeof(const char *), UINT32_MAX);
     for (char **file = arguments.files; *file != NULL; file++) {
         const struct plan_options plan_options = {
             .sets = arguments.sets, .set_count = arguments.set_count, .seeds = arguments.seeds};
@@ -225,14 +277,19 @@ int cmd_plan(int argc, char **argv)
         }
         add_word(&names, arguments.out != NULL ? arguments.out
                                                : arena_printf(&arena, "out/%s", opened.plan.name));
+        add_word(&files, arena_strdup(&arena, scenario_file(opened.scenario)));
+        add_regressions(&opened.plan, &arguments);
         if (arguments.format == NULL) {
             print_plan(&opened.plan, &arguments);
+        } else if (status == EXIT_HELD) {
+            status = check_directory(&names, &files, opened.plan.name, &arguments);
         }
         close_plan(&opened);
     }
     if (status == EXIT_HELD && arguments.format != NULL) {
         status = export_plan(&arguments, &names);
     }
+    vec_release(&files);
     vec_release(&names);
     arena_release(&arena);
     return status;

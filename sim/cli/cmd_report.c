@@ -10,6 +10,7 @@
 #include "reports/report.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/interrupt.h"
 #include "sim/campaign/open.h"
 #include "sim/campaign/stored.h"
@@ -154,8 +155,8 @@ static int list_plots(void)
 }
 
 /* With the outcome of the campaign; an experiment has none. */
-static bool write_judged(struct results *results, struct report_options *report, const char *seeds,
-                         uint64_t *missing, struct err *err)
+static bool write_judged(struct results *results, const char *path, struct report_options *report,
+                         const char *seeds, uint64_t *missing, struct err *err)
 {
     struct stored stored;
     struct outcome outcome;
@@ -167,6 +168,10 @@ static bool write_judged(struct results *results, struct report_options *report,
         return report_write(results, report, err);
     }
     bool is_written = false;
+    stored.asked.stale = freshness_check(path, &stored.plan.arena);
+    if (stored.asked.stale != NULL) {
+        fprintf(stderr, "squall: warning: %s\n", stored.asked.stale);
+    }
     if (outcome_judge(results, &stored.asked, &outcome, err)) {
         if (seeds != NULL) {
             printf("%s  seeds %s judged, of %s in the results\n", stored.asked.scenario,
@@ -205,7 +210,7 @@ static int write_one(const char *path, const char *folder, const struct argument
                                     .is_single = arguments->is_single,
                                     .refresh_s = arguments->is_watching ? LOOK_S : 0};
     bool is_written = results_freeze(results, &err) &&
-                      write_judged(results, &report, arguments->seeds, missing, &err);
+                      write_judged(results, path, &report, arguments->seeds, missing, &err);
     struct err later = {0};
     bool is_closed = results_close(results, &later);
     if (!is_written) {

@@ -11,6 +11,7 @@
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/corpus.h"
 #include "sim/campaign/folder.h"
+#include "sim/campaign/freshness.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/campaign/telling.h"
@@ -279,7 +280,8 @@ struct entry {
     const char *usual_seeds; /* ... those that would run without it */
     bool is_wanted;          /* it has the label that was asked for, or could not be opened */
     bool has_baseline;
-    const char *out; /* folder of the results; NULL: the usual one */
+    const char *out;   /* folder of the results; NULL: the usual one */
+    const char *spare; /* used instead of out/NAME, which holds another scenario's failure */
     struct baseline baseline;
     struct outcome outcome; /* without a claim until it is judged */
 };
@@ -474,6 +476,8 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
         entry->out};
     if ((arguments->is_until_precise && !rounds_find(plan, arguments->out, &asked.ends, err)) ||
         !campaign_run(folder->results, plan, &asked, &campaign, err) ||
+        (arguments->shard.of == 0 &&
+         !freshness_record_directory(folder->results, folder->name, err)) ||
         !conclude(&ended, &entry->outcome, err)) {
         return false;
     }
@@ -482,13 +486,14 @@ static bool run_plan(struct folder *folder, struct entry *entry, const struct ar
 }
 
 /* Shards of a campaign share its folder, where machines share their disks, and no file. */
-static const char *place_results(struct plan *plan, const struct arguments *arguments)
+static const char *place_results(struct entry *entry, const struct arguments *arguments)
 {
+    struct plan *plan = &entry->opened.plan;
     const struct shard *shard = &arguments->shard;
-    const char *usual =
-        arguments->out != NULL ? arguments->out : arena_printf(&plan->arena, "out/%s", plan->name);
+    const char *out = arguments->out != NULL ? arguments->out : entry->spare;
+    const char *usual = out != NULL ? out : arena_printf(&plan->arena, "out/%s", plan->name);
     return shard->of == 0
-               ? arguments->out
+               ? out
                : arena_printf(&plan->arena, "%s/shard-%u-of-%u", usual, shard->index, shard->of);
 }
 
@@ -502,7 +507,7 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
         print_head(entry, &arguments->shard, arguments->outputs.text);
     }
     struct folder folder;
-    entry->out = place_results(plan, arguments);
+    entry->out = place_results(entry, arguments);
     const struct folder_options place = {entry->out, plan->name, arguments->is_restart};
     struct err err = {0};
     struct outcome *outcome = &entry->outcome;
@@ -523,15 +528,9 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
 static int add_regressions(struct entry *entry, bool is_part)
 {
     struct plan *plan = &entry->opened.plan;
-    struct corpus corpus;
     struct err err = {0};
     entry->usual_seeds = question_seeds(plan);
-    if (!corpus_open(&corpus, scenario_file(entry->opened.scenario), &err)) {
-        return fail(&err);
-    }
-    const bool is_fine = corpus_begin(&corpus, is_part, plan, &entry->regressions, &err);
-    corpus_close(&corpus);
-    return is_fine ? EXIT_HELD : fail(&err);
+    return corpus_apply(plan, is_part, &entry->regressions, &err) ? EXIT_HELD : fail(&err);
 }
 
 static void open_one(struct entry *entry, const char *file, const struct arguments *arguments)
@@ -608,6 +607,57 @@ static int open_baselines(const struct vec *entries, const struct arguments *arg
     return status;
 }
 
+/* Do two different files write to the same out/NAME? */
+static bool is_namesake(const struct entry *one, const struct entry *other,
+                        const struct arguments *arguments)
+{
+    return arguments->out == NULL && one->is_wanted && other->is_wanted &&
+           one->status == EXIT_HELD && other->status == EXIT_HELD &&
+           strcmp(one->opened.plan.name, other->opened.plan.name) == 0 &&
+           !is_same_file(scenario_file(one->opened.scenario),
+                         scenario_file(other->opened.scenario));
+}
+
+/* Shards that only record cannot tell which outcome out/NAME must keep, so they refuse. */
+static int check_names(const struct vec *entries, const struct arguments *arguments)
+{
+    int status = EXIT_HELD;
+    for (uint32_t i = 1; i < entries->count; i++) {
+        const struct entry *entry = vec_at(entries, i);
+        uint32_t first = 0;
+        while (first < i && !is_namesake(vec_at(entries, first), entry, arguments)) {
+            first++;
+        }
+        if (first < i) {
+            const struct entry *other = vec_at(entries, first);
+            fprintf(stderr, "squall: %s" SAME_NAME_MESSAGE,
+                    arguments->is_record_only ? "" : "warning: ", entry->opened.plan.name,
+                    scenario_file(other->opened.scenario), scenario_file(entry->opened.scenario));
+            status = arguments->is_record_only ? EXIT_USAGE : status;
+        }
+    }
+    return status;
+}
+
+/* A scenario must not replace the failure of an earlier one with the same name. */
+static void spare_failures(const struct vec *entries, uint32_t index,
+                           const struct arguments *arguments)
+{
+    struct entry *entry = vec_at(entries, index);
+    for (uint32_t i = 0; i < index && entry->spare == NULL; i++) {
+        const struct entry *other = vec_at(entries, i);
+        if (is_namesake(other, entry, arguments) && other->outcome.status != EXIT_HELD) {
+            struct plan *plan = &entry->opened.plan;
+            entry->spare = arena_printf(&plan->arena, "out/%s+%u", plan->name, index + 1);
+            fprintf(
+                stderr,
+                "squall: out/%s keeps the results of '%s', which did not pass; '%s' goes to %s\n",
+                plan->name, scenario_file(other->opened.scenario),
+                scenario_file(entry->opened.scenario), entry->spare);
+        }
+    }
+}
+
 /* All scenarios, until one is interrupted, or fails with --fail-fast. All are opened before the
  * first runs: errors come early, and models configure their libraries before a results file uses
  * the same library. */
@@ -621,6 +671,9 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
     for (uint32_t i = 0; i < entries->count; i++) {
         struct entry *entry = vec_at(entries, i);
         bool is_run = entry->is_wanted && !is_over;
+        if (is_run) {
+            spare_failures(entries, i, arguments);
+        }
         int one = is_run && entry->status == EXIT_HELD ? run_one(entry, arguments) : entry->status;
         status = exit_worse(status, one);
         total += entry->is_wanted ? 1 : 0;
@@ -655,6 +708,7 @@ static int run_all(struct arguments *arguments)
     }
     /* Outputs are validated after the inputs are known. */
     int status = outputs_open(&arguments->outputs, &err) ? EXIT_HELD : fail(&err);
+    status = status == EXIT_HELD ? check_names(&entries, arguments) : status;
     if (status == EXIT_HELD) {
         status = open_baselines(&entries, arguments);
         status = status == EXIT_HELD ? run_entries(&entries, arguments) : status;

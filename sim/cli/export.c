@@ -40,6 +40,14 @@ static void add_each(struct text *text, const struct export *export, const char 
     }
 }
 
+/* For engines that give each shard a whole machine. */
+static void add_chosen_jobs(struct text *text, const struct export *export)
+{
+    if (export->has_jobs) {
+        text_printf(text, " --jobs %u", export->jobs);
+    }
+}
+
 /* Writes a text in which a mark begins something of the reader's own. */
 static void write_escaped(FILE *out, const struct text *text, const char *mark, const char *as)
 {
@@ -94,6 +102,7 @@ static void write_parallel(const struct export *export, FILE *out)
                     "if [ \"${1-}\" = shard ]; then\n"
                     "    exec ");
     add_words(&text, export->words, export->word_count);
+    add_chosen_jobs(&text, export);
     text_printf(&text,
                 " --shard \"$2/%1$u\" --record-only\n"
                 "fi\n"
@@ -222,6 +231,7 @@ static void write_github(const struct export *export, FILE *out)
     }
     fprintf(out, "]}\n%s", install);
     add_words(&text, export->words, export->word_count);
+    add_chosen_jobs(&text, export);
     write_step(out, &text, " --shard ${{ matrix.shard }}/${{ strategy.job-total }} --record-only");
     fprintf(out, "      - uses: actions/upload-artifact@v4\n"
                  "        with: {name: \"shard-${{ matrix.shard }}\", path: ");

@@ -4,6 +4,7 @@
 #ifndef SQUALL_CLI_EXPORT_H
 #define SQUALL_CLI_EXPORT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -17,6 +18,7 @@ struct export
     const char *folder; /* that all of them are in */
     uint32_t shards;
     uint32_t jobs; /* processors of a shard, where an engine deals them out */
+    bool has_jobs; /* the user chose `jobs`, so it applies to the other engines too */
 };
 
 struct export_format {
