@@ -208,7 +208,7 @@ static struct plan_options split_settings(const char *settings, struct arena *ar
  * other cells (plan_text.h). The scenario file has the right ones, if it still gives that text. */
 static void prefer_unchanged_file(struct opened *opened)
 {
-    static const struct plan_options options = {.skips_text = true};
+    static const struct plan_options cells_only = {.skips_text = true};
     struct arena arena;
     struct diag diag;
     arena_init(&arena);
@@ -219,7 +219,7 @@ static void prefer_unchanged_file(struct opened *opened)
     const char *then = scenario_canonical(opened->scenario, NULL, 0, &arena, &diag);
     struct opened unchanged;
     if (now != NULL && then != NULL && strcmp(now, then) == 0 &&
-        open_plan(&unchanged, path, &options) == EXIT_HELD) {
+        open_plan(&unchanged, path, &cells_only) == EXIT_HELD) {
         close_plan(opened);
         *opened = unchanged;
     }
