@@ -64,6 +64,13 @@ static bool shows(const struct sq_model *model, const struct sq_name *wanted)
     return false;
 }
 
+static void print_evidence(uint32_t needs)
+{
+    char text[64];
+    evidence_describe(needs, text, sizeof(text));
+    printf("[evidence: %s]", text);
+}
+
 /* A name that several models have is listed with the first of them. */
 static void list_model_name(uint32_t first, const struct sq_name *name)
 {
@@ -72,7 +79,12 @@ static void list_model_name(uint32_t first, const struct sq_name *name)
             return;
         }
     }
-    printf("%-34s %s (", name->name, name->description);
+    printf("%-34s %s ", name->name, name->description);
+    if (name->kind == SQ_NAME_INVARIANT) {
+        print_evidence(EVIDENCE_OF_INVARIANT);
+        printf(" ");
+    }
+    printf("(");
     for (uint32_t i = first; models_builtin[i] != NULL; i++) {
         if (shows(models_builtin[i], name)) {
             printf("%s%s", i == first ? "" : ", ", models_builtin[i]->name);
@@ -141,9 +153,9 @@ static void list_folder(const char *folder, struct arena *arena, uint32_t depth)
 
 static void list_check(const char *name, const char *suffix)
 {
-    char evidence[64];
-    evidence_describe(checks_evidence(name), evidence, sizeof(evidence));
-    printf("%-34s %s [evidence: %s]%s\n", name, checks_description(name), evidence, suffix);
+    printf("%-34s %s ", name, checks_description(name));
+    print_evidence(checks_evidence(name));
+    printf("%s\n", suffix);
 }
 
 static void list_checks(void)
@@ -155,7 +167,7 @@ static void list_checks(void)
     list_check("sql", "");
     list_check("plugin", " (plug-in)");
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
-        printf("%-34s %s ('metastability')\n", metastability_checks[i],
+        printf("%-34s %s [evidence: recovery test] ('metastability')\n", metastability_checks[i],
                metastability_description(metastability_checks[i]));
     }
     list_shown(SQ_NAME_INVARIANT);
