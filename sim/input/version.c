@@ -337,6 +337,25 @@ const struct yaml_node *version_fill_base(const struct version *version,
     return tree;
 }
 
+bool version_is_conditional(const struct version *version, const char *line, size_t length)
+{
+    const size_t indent = strspn(line, " ");
+    for (uint32_t i = 0; i < version->change_count; i++) {
+        const struct version_change *change = &version->changes[i];
+        if (change->only_for == NULL || version->number >= change->since) {
+            continue;
+        }
+        const char *point = strrchr(change->path, '.');
+        char text[128];
+        const int size = snprintf(text, sizeof(text), "%s: %s",
+                                  point != NULL ? point + 1 : change->path, change->was);
+        if (indent + (size_t)size == length && strncmp(line + indent, text, (size_t)size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What describes the value where a path ends that leaves `left` of the pattern. */
 static const struct schema_object *object_at(const char *pattern, const char *left)
 {

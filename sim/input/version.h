@@ -53,6 +53,9 @@ void version_raise_setting(const struct version *version, const char **path,
 /* The tree with the defaults of the version where these have changed and the tree has nothing. */
 const struct yaml_node *version_fill(const struct version *version, const struct yaml_node *tree,
                                      struct arena *arena);
+/* Is this line of a normalised text a default of the version that only matters beside another key?
+ * A printed sweep has such a default in all cells, including those where it has no effect. */
+bool version_is_conditional(const struct version *version, const char *line, size_t length);
 /* The values of a sweep with the same, for a sweep that is printed and not run. */
 const struct yaml_node *version_fill_sweep(const struct version *version,
                                            const struct yaml_node *sweep, struct arena *arena);
