@@ -44,7 +44,7 @@ enum transactions_promise {
     /* what a failed transaction wrote was read; it was built upon */                              \
     X(G1A, "G1a", READ_COMMITTED, PROMISES_COMMITTED)                                              \
     X(DIRTY_UPDATE, "dirty-update", READ_COMMITTED, PROMISES_COMMITTED)                            \
-    /* two lists of one key of which neither begins with the other */                              \
+    /* two lists of one key diverge, or a list contradicts the order of a transaction's appends */ \
     X(INCOMPATIBLE, "incompatible-order", READ_COMMITTED, PROMISES_COMMITTED)                      \
     /* a value was read that its own transaction has replaced */                                   \
     X(G1B, "G1b", READ_COMMITTED, PROMISES_COMMITTED)                                              \

@@ -20,6 +20,7 @@ struct touch {
     uint32_t external;  /* the version that it read before it wrote */
     uint32_t written;   /* version that it wrote last */
     uint32_t read;      /* its last step that read */
+    uint32_t longest;   /* its step that read the longest list */
     uint32_t since;     /* its writes since that one */
 };
 
@@ -255,6 +256,9 @@ static uint32_t see_list(struct versions *versions, uint32_t operation, uint32_t
             }
         }
         version->seen = at + 1;
+        if (at == versions->keys[step->key].trunk && version->position == 0) {
+            version->position = i + 1;
+        }
     }
     return clean;
 }
@@ -331,6 +335,25 @@ static void for_lists(struct versions *versions,
     }
 }
 
+/* The appends of one transaction to a list must all appear, in the order it issued them. No cycle
+ * reveals a breach, because a transaction has no edge to itself. */
+static void check_append_order(struct versions *versions, const struct version_key *key,
+                               uint32_t found)
+{
+    const struct version *version = &versions->items[found];
+    if (version->before == VERSIONS_NONE || versions->items[version->before].is_placed) {
+        return;
+    }
+    struct text *text =
+        anomalies_add(versions->anomalies, ANOMALY_INCOMPATIBLE, version->writer, key->reader);
+    if (text != NULL) {
+        print_sight(text, versions, key->reader, found);
+        text_add(text, ", but that transaction's earlier append of ");
+        chronicle_print_value(text, versions->chronicle, versions->items[version->before].value);
+        text_add(text, " does not precede it");
+    }
+}
+
 /* Links what is certain of a trunk; what failed is left out, as it was never there. */
 static void link_trunk(struct versions *versions, struct version_key *key)
 {
@@ -361,6 +384,7 @@ static void link_trunk(struct versions *versions, struct version_key *key)
             text_add(text, " did, which has failed");
         }
         aborted = is_ok ? VERSIONS_NONE : aborted;
+        check_append_order(versions, key, found);
         versions->items[key->end].next = found;
         version->is_placed = true;
         key->end = found;
@@ -450,19 +474,37 @@ static uint32_t version_shown(struct versions *versions, uint32_t operation, uin
     return found;
 }
 
+static void add_future_read(struct versions *versions, uint32_t version)
+{
+    const uint32_t writer = versions->items[version].writer;
+    struct text *text = anomalies_add(versions->anomalies, ANOMALY_FUTURE, writer, writer);
+    if (text != NULL) {
+        print_sight(text, versions, writer, version);
+        text_add(text, " before it did");
+    }
+}
+
+/* Did the transaction read this append before it issued it? is_foreign covers the last element of
+ * a list. A list that is no prefix of the trunk is an incompatible order at the same levels. */
+static bool was_read_early(const struct versions *versions, const struct touch *touch,
+                           const struct version *version)
+{
+    if (touch->longest == VERSIONS_NONE || version->position == 0) {
+        return false;
+    }
+    const struct chronicle_step *read = step_of(versions, touch->longest);
+    return version->position < read->count &&
+           chronicle_results(versions->chronicle, read)[version->position - 1] == version->value;
+}
+
 /* Does the version say on whom its reader depends? What is wrong with it is noted. */
 static bool is_foreign(const struct follower *follower, const struct touch *touch, uint32_t shown)
 {
     struct versions *versions = follower->versions;
     const struct version *version = &versions->items[shown];
     if (version->writer == follower->operation) {
-        const bool is_early = touch->written == VERSIONS_NONE || touch->written < shown;
-        struct text *text = is_early ? anomalies_add(versions->anomalies, ANOMALY_FUTURE,
-                                                     version->writer, version->writer)
-                                     : NULL;
-        if (text != NULL) {
-            print_sight(text, versions, version->writer, shown);
-            text_add(text, " before it did");
+        if (touch->written == VERSIONS_NONE || touch->written < shown) {
+            add_future_read(versions, shown);
         }
         return false;
     }
@@ -489,6 +531,9 @@ static void follow_read(const struct follower *follower, struct touch *touch, ui
     if (!is_consistent(versions, touch, step)) {
         add_internal(versions, follower->operation, step);
     }
+    if (touch->longest == VERSIONS_NONE || step_of(versions, touch->longest)->count < step->count) {
+        touch->longest = at;
+    }
     touch->read = at;
     touch->since = 0;
     if (shown == VERSIONS_NONE || !is_foreign(follower, touch, shown)) {
@@ -505,6 +550,9 @@ static void follow_write(const struct follower *follower, struct touch *touch, u
     struct versions *versions = follower->versions;
     const uint32_t written = versions->of_step[at];
     const bool is_first = touch->written == VERSIONS_NONE;
+    if (was_read_early(versions, touch, &versions->items[written])) {
+        add_future_read(versions, written);
+    }
     touch->written = written;
     touch->since++;
     if (!is_first || touch->external == VERSIONS_NONE) {
@@ -546,7 +594,8 @@ static void follow_operation(const struct follower *follower)
             *touch = (struct touch){.operation = follower->operation + 1,
                                     .external = VERSIONS_NONE,
                                     .written = VERSIONS_NONE,
-                                    .read = VERSIONS_NONE};
+                                    .read = VERSIONS_NONE,
+                                    .longest = VERSIONS_NONE};
         }
         if (versions->keys[step->key].is_unclear) {
             continue;

@@ -20,13 +20,14 @@
 struct version {
     int64_t value;
     uint32_t key;
-    uint32_t writer;  /* operation; NONE: the initial version */
-    uint32_t before;  /* what its writer wrote to the key just before it */
-    uint32_t next;    /* the version that is certain to follow */
-    uint32_t updater; /* the first operation that read it and then wrote the key */
-    uint32_t seen;    /* 1 + the last step that showed it; 0: none did */
-    bool is_final;    /* its writer wrote no later one to the key */
-    bool is_placed;   /* it is `next` of another one of its list */
+    uint32_t writer;   /* operation; NONE: the initial version */
+    uint32_t before;   /* what its writer wrote to the key just before it */
+    uint32_t next;     /* the version that is certain to follow */
+    uint32_t updater;  /* the first operation that read it and then wrote the key */
+    uint32_t seen;     /* 1 + the last step that showed it; 0: none did */
+    uint32_t position; /* 1 + its first index in the longest list that was read; 0: not in it */
+    bool is_final;     /* its writer wrote no later one to the key */
+    bool is_placed;    /* it is `next` of another one of its list */
 };
 
 struct version_key {

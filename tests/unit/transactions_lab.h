@@ -2,8 +2,9 @@
  *
  * Small random histories of transactions, and a judge of them that knows nothing of dependencies:
  * it tries every order. A store of several defects makes them: snapshots may be old, steps may see
- * different ones, what failed may stay. The last transaction reads every key, so the order of all
- * that happened to a list is known. */
+ * different ones, what failed may stay, a transaction may see its own later writes, and its steps
+ * may be reordered or dropped. The last transaction reads every key, so the order of all that
+ * happened to a list is known. */
 #ifndef SQUALL_TESTS_TRANSACTIONS_LAB_H
 #define SQUALL_TESTS_TRANSACTIONS_LAB_H
 
@@ -19,7 +20,7 @@
 #define LAB_VALUES       (LAB_TRANSACTIONS * LAB_STEPS)
 
 struct lab_list {
-    int64_t values[LAB_VALUES];
+    int64_t values[LAB_VALUES + 1];
     uint32_t count;
 };
 
@@ -150,6 +151,21 @@ static inline struct lab_list lab_state(const struct lab *lab, uint32_t key, uin
     return list;
 }
 
+/* Inserts one of the transaction's own writes, earlier or later, at any position of a read. */
+static inline void lab_insert_own(const struct lab_transaction *item, struct lab_step *read,
+                                  struct rng *rng)
+{
+    const struct lab_step *write = &item->steps[rng_below(rng, item->step_count)];
+    struct lab_list *list = &read->seen;
+    if (!write->is_write || write->key != read->key || list->count == LAB_VALUES) {
+        return;
+    }
+    const uint32_t at = (uint32_t)rng_below(rng, list->count + 1);
+    memmove(&list->values[at + 1], &list->values[at], (list->count - at) * sizeof(*list->values));
+    list->values[at] = write->value;
+    list->count++;
+}
+
 static inline void lab_read(struct lab *lab, uint32_t index, struct rng *rng)
 {
     struct lab_transaction *item = &lab->items[index];
@@ -172,6 +188,29 @@ static inline void lab_read(struct lab *lab, uint32_t index, struct rng *rng)
         if (!is_last && step->seen.count > 0 && lab_one_in(rng, 8)) {
             step->seen.count--;
         }
+        if (!is_last && lab_one_in(rng, 8)) {
+            lab_insert_own(item, step, rng);
+        }
+    }
+}
+
+/* The store executes the steps of one transaction in another order than the client issued them,
+ * or drops its first write. All other reads agree with what the store did, so only the
+ * transaction's own order reveals the anomaly. */
+static inline void lab_reorder(struct lab *lab, struct rng *rng)
+{
+    struct lab_transaction *item = &lab->items[rng_below(rng, lab->count - 1)];
+    for (uint32_t i = 1; i < item->step_count; i++) {
+        const uint32_t other = (uint32_t)rng_below(rng, i + 1);
+        const struct lab_step step = item->steps[i];
+        item->steps[i] = item->steps[other];
+        item->steps[other] = step;
+    }
+    if (item->step_count < LAB_STEPS && lab_one_in(rng, 2)) {
+        item->steps[item->step_count++] = item->steps[1];
+        item->steps[1] = item->steps[0];
+        item->steps[0] =
+            (struct lab_step){.is_write = true, .key = item->steps[1].key, .value = LAB_VALUES + 1};
     }
 }
 
@@ -184,6 +223,9 @@ static inline void lab_draw(struct lab *lab, struct rng *rng, bool is_register)
     lab_draw_steps(lab, rng);
     for (uint32_t i = 0; i < lab->count; i++) {
         lab_read(lab, i, rng);
+    }
+    if (lab_one_in(rng, 4)) {
+        lab_reorder(lab, rng);
     }
 }
 
