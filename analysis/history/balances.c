@@ -120,6 +120,10 @@ void balances_judge_counter(const struct chronicle *chronicle, struct finding *f
     const uint32_t *kinds = find_kinds(chronicle, &arena);
     struct counter *counters = arena_alloc_array(&arena, chronicle->keys.count, sizeof(*counters));
     struct counter *began = arena_alloc_array(&arena, chronicle->steps.count, sizeof(*began));
+    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
+        const struct chronicle_initial *initial = vec_at(&chronicle->initials, i);
+        counters[initial->key] = (struct counter){{initial->value}, {initial->value}};
+    }
     for (uint32_t i = 0; i < instants.count; i++) {
         const struct instant *instant = vec_at(&instants, i);
         const struct chronicle_operation *operation = chronicle_at(chronicle, instant->operation);
@@ -291,4 +295,27 @@ void balances_judge_bank(const struct chronicle *chronicle, struct finding *find
         }
     }
     arena_release(&arena);
+}
+
+bool balances_have_funds(const struct chronicle *chronicle, int64_t *total)
+{
+    bool has_read = false;
+    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
+        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+        bool is_read = operation->outcome == SQ_OUTCOME_OK;
+        int64_t sum = 0;
+        for (uint32_t j = 0; is_read && j < operation->step_count; j++) {
+            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            is_read = step->kind == SQ_STEP_READ && step->count != CHRONICLE_UNKNOWN;
+            sum = is_read ? plus(sum, value_read(chronicle, step)) : sum;
+        }
+        if (is_read && sum == 0) {
+            return false;
+        }
+        if (is_read && !has_read) {
+            *total = sum;
+            has_read = true;
+        }
+    }
+    return has_read;
 }

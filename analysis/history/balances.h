@@ -10,4 +10,8 @@
 void balances_judge_counter(const struct chronicle *chronicle, struct finding *finding);
 void balances_judge_bank(const struct chronicle *chronicle, struct finding *finding);
 
+/* True if the history has reads and the balances of none add up to 0, so the bank cannot have begun
+ * empty. `total` is then the sum of the first read. */
+bool balances_have_funds(const struct chronicle *chronicle, int64_t *total);
+
 #endif

@@ -18,7 +18,11 @@ void chronicle_init(struct chronicle *chronicle)
 {
     chronicle->is_mutex = false;
     chronicle->has_elements = false;
+    chronicle->has_strings = false;
     ASSERT(chronicle != NULL);
+    vec_init(&chronicle->offsets, sizeof(int64_t), ITEMS_MAX);
+    vec_init(&chronicle->offset_starts, sizeof(uint32_t), ITEMS_MAX + 1);
+    vec_init(&chronicle->process_names, sizeof(int64_t), ITEMS_MAX);
     vec_init(&chronicle->operations, sizeof(struct chronicle_operation), ITEMS_MAX);
     vec_init(&chronicle->steps, sizeof(struct chronicle_step), ITEMS_MAX);
     vec_init(&chronicle->values, sizeof(int64_t), CHRONICLE_UNKNOWN - 1);
@@ -45,6 +49,9 @@ void chronicle_release(struct chronicle *chronicle)
     vec_release(&chronicle->keys);
     vec_release(&chronicle->initials);
     vec_release(&chronicle->names);
+    vec_release(&chronicle->offsets);
+    vec_release(&chronicle->offset_starts);
+    vec_release(&chronicle->process_names);
     map_release(&chronicle->key_of);
     map_release(&chronicle->name_of);
 }
@@ -60,6 +67,10 @@ void chronicle_clear(struct chronicle *chronicle)
     vec_clear(&chronicle->names);
     map_clear(&chronicle->key_of);
     map_clear(&chronicle->name_of);
+    vec_clear(&chronicle->offsets);
+    vec_clear(&chronicle->offset_starts);
+    vec_clear(&chronicle->process_names);
+    chronicle->has_strings = false;
     chronicle->is_mutex = false;
     chronicle->has_elements = false;
 }
@@ -137,12 +148,38 @@ void chronicle_set_results(struct chronicle *chronicle, struct chronicle_step *s
     }
 }
 
+int64_t chronicle_offset(const struct chronicle *chronicle, uint32_t key, int64_t position)
+{
+    if (chronicle->offset_starts.count == 0) {
+        return position;
+    }
+    const uint32_t first = *(uint32_t *)vec_at(&chronicle->offset_starts, key);
+    const uint32_t count = *(uint32_t *)vec_at(&chronicle->offset_starts, key + 1) - first;
+    if (count == 0) {
+        return position;
+    }
+    const uint32_t known = position < count ? (uint32_t)position : count - 1;
+    const uint64_t offset = (uint64_t) * (int64_t *)vec_at(&chronicle->offsets, first + known);
+    return (int64_t)(offset + (uint64_t)(position - known));
+}
+
 /* ------------------------------------------------------------------------------------- in words */
+
+void chronicle_print_process(struct text *text, const struct chronicle *chronicle, uint32_t process)
+{
+    if (process >= CHRONICLE_NAMED && process - CHRONICLE_NAMED < chronicle->process_names.count) {
+        chronicle_print_value(
+            text, chronicle,
+            *(int64_t *)vec_at(&chronicle->process_names, process - CHRONICLE_NAMED));
+    } else {
+        text_printf(text, "%" PRIu32, process);
+    }
+}
 
 void chronicle_print_value(struct text *text, const struct chronicle *chronicle, int64_t value)
 {
     if (value == CHRONICLE_NIL) {
-        text_add(text, "nil");
+        text_add(text, chronicle->has_strings ? "\"\"" : "nil");
     } else if (value >= CHRONICLE_TEXTS && value - CHRONICLE_TEXTS < chronicle->names.count) {
         text_add(text, *(char **)vec_at(&chronicle->names, (uint32_t)(value - CHRONICLE_TEXTS)));
     } else { /* stores may answer with any number */
@@ -172,15 +209,21 @@ static bool is_changing(const struct chronicle_step *step)
 static void add_results(struct text *text, const struct chronicle *chronicle,
                         const struct chronicle_step *step)
 {
-    const bool is_one =
-        step->count == 1 && step->kind != SQ_STEP_LIST && step->kind != SQ_STEP_SCAN;
     const int64_t *values = chronicle_results(chronicle, step);
-    text_add(text, is_one ? " -> " : " -> [");
+    if (step->count <= 1 && step->kind != SQ_STEP_LIST && step->kind != SQ_STEP_SCAN) {
+        const int64_t value = step->count == 0 ? CHRONICLE_NIL : values[0];
+        text_add(text, " -> ");
+        chronicle_print_value(
+            text, chronicle,
+            step->kind == SQ_STEP_APPEND ? chronicle_offset(chronicle, step->key, value) : value);
+        return;
+    }
+    text_add(text, " -> [");
     for (uint32_t i = 0; i < step->count; i++) {
         text_add(text, i > 0 ? " " : "");
         chronicle_print_value(text, chronicle, values[i]);
     }
-    text_add(text, is_one ? "" : "]");
+    text_add(text, "]");
 }
 
 static void print_compare(struct text *text, const struct chronicle *chronicle,
@@ -207,7 +250,8 @@ static void print_other(struct text *text, const struct chronicle *chronicle,
                         const struct chronicle_step *step, int64_t key)
 {
     const bool is_change = is_changing(step);
-    text_add(text, name_of(step->kind));
+    const bool is_concatenation = chronicle->has_strings && step->kind == SQ_STEP_ADD;
+    text_add(text, name_of(is_concatenation ? SQ_STEP_APPEND : step->kind));
     if (is_change) {
         text_add(text, " ");
         chronicle_print_value(text, chronicle, step->value);
@@ -237,7 +281,9 @@ void chronicle_print_step(struct text *text, const struct chronicle *chronicle,
 void chronicle_print(struct text *text, const struct chronicle *chronicle, uint32_t index)
 {
     const struct chronicle_operation *operation = chronicle_at(chronicle, index);
-    text_printf(text, "#%" PRIu64 " (client %" PRIu32 "): ", operation->id, operation->process);
+    text_printf(text, "#%" PRIu64 " (client ", operation->id);
+    chronicle_print_process(text, chronicle, operation->process);
+    text_add(text, "): ");
     for (uint32_t i = 0; i < operation->step_count; i++) {
         text_add(text, i > 0 ? ", " : "");
         chronicle_print_step(text, chronicle, chronicle_step_at(chronicle, operation, i));

@@ -24,6 +24,8 @@
 #define CHRONICLE_UNKNOWN UINT32_MAX
 /* Texts are the values from here on: a number of that size in a file is read as a text too. */
 #define CHRONICLE_TEXTS (INT64_C(1) << 62)
+/* Processes from this number on have a name. */
+#define CHRONICLE_NAMED (UINT32_C(1) << 31)
 
 struct chronicle_step {
     uint32_t kind;  /* enum sq_step_kind */
@@ -64,8 +66,13 @@ struct chronicle {
     struct vec initials; /* struct chronicle_initial; others: what judges are told, else nothing */
     struct vec names;    /* char *, of the texts */
     struct map name_of;  /* hash of a text -> index in names */
-    bool has_elements;   /* its registers are elements of lists (apart.h): for words */
-    bool is_mutex;       /* its one value is 1 while it is held, else nil: for words */
+    /* Renumbered log offsets (offsets.h); both are empty in other histories. */
+    struct vec offsets;       /* int64_t: offsets as the source has them, ascending for each key */
+    struct vec offset_starts; /* uint32_t: index in `offsets` by key, then their total count */
+    struct vec process_names; /* int64_t: text of each process from CHRONICLE_NAMED on */
+    bool has_strings;  /* values are quoted strings, nil is "", and ADD concatenates (prefixes.h) */
+    bool has_elements; /* its registers are elements of lists (apart.h): for words */
+    bool is_mutex;     /* its one value is 1 while it is held, else nil: for words */
 };
 
 void chronicle_init(struct chronicle *chronicle);
@@ -107,6 +114,12 @@ static inline const int64_t *chronicle_results(const struct chronicle *chronicle
     return (const int64_t *)chronicle->values.items + step->first;
 }
 
+/* The offset that the source of the history has for a position in a key's list. */
+int64_t chronicle_offset(const struct chronicle *chronicle, uint32_t key, int64_t position);
+
+/* The number or name of a process. */
+void chronicle_print_process(struct text *text, const struct chronicle *chronicle,
+                             uint32_t process);
 /* As a person writes it: `7`, `nil`, `x`. */
 void chronicle_print_value(struct text *text, const struct chronicle *chronicle, int64_t value);
 /* "append 7 to key x", "read key 3 -> 5", "list key x -> [1 2]", "change key 3 from 1 to 2". */

@@ -18,7 +18,7 @@ bool debts_are_known(const struct plays *plays, const struct play *option)
 {
     const uint32_t balance = 1 << SQ_STEP_READ | 1 << SQ_STEP_ADD;
     const struct chronicle_operation *operation = play_operation(plays, option);
-    bool is_known = true;
+    bool is_known = !plays->machine->chronicle->has_strings;
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct chronicle_step *step =
             chronicle_step_at(plays->machine->chronicle, operation, i);

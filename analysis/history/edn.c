@@ -10,7 +10,10 @@
 #include "sim/base/character.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define DECIMAL_MAX 400 /* bytes of a number that gets a canonical spelling */
 
 /* A collection that is being read; the first one is the text itself. */
 struct level {
@@ -168,6 +171,97 @@ static bool is_json_word(const char *text, size_t length)
            (length == 5 && memcmp(text, "false", 5) == 0);
 }
 
+/* A decimal number as significant digits times a power of ten. */
+struct decimal {
+    char digits[DECIMAL_MAX + 1]; /* without leading and trailing zeros; "" for 0 */
+    int length;
+    int exponent;
+    bool is_negative;
+};
+
+/* False if the word is not of the form -12.5e3, or is too long. */
+static bool parse_decimal(const char *word, size_t length, struct decimal *number)
+{
+    char text[DECIMAL_MAX + 1] = "";
+    if (length > DECIMAL_MAX) {
+        return false;
+    }
+    memcpy(text, word, length);
+    *number = (struct decimal){.is_negative = text[0] == '-'};
+    const char *at = text + (text[0] == '-' || text[0] == '+' ? 1 : 0);
+    if (*at < '0' || *at > '9') {
+        return false;
+    }
+    for (bool has_point = false; (*at >= '0' && *at <= '9') || (*at == '.' && !has_point); at++) {
+        number->exponent -= has_point ? 1 : 0;
+        has_point = has_point || *at == '.';
+        if (*at != '.' && (*at != '0' || number->length > 0)) {
+            number->digits[number->length++] = *at;
+        }
+    }
+    if (*at == 'e' || *at == 'E') {
+        char *end;
+        const long exponent = strtol(at + 1, &end, 10);
+        if (end == at + 1 || exponent > 9999 || exponent < -9999) {
+            return false;
+        }
+        number->exponent += (int)exponent;
+        at = end;
+    }
+    while (number->length > 0 && number->digits[number->length - 1] == '0') {
+        number->digits[--number->length] = '\0';
+        number->exponent++;
+    }
+    return at == text + length;
+}
+
+static void print_decimal(struct text *out, const struct decimal *number, bool is_json)
+{
+    static const char zeros[] = "00000000000000000000";
+    const int zeros_max = (int)sizeof(zeros) - 1;
+    const int point = number->length + number->exponent;
+    const char *fraction = is_json ? "" : ".0";
+    if (number->length == 0) {
+        text_printf(out, "0%s", fraction);
+        return;
+    }
+    text_add(out, number->is_negative ? "-" : "");
+    if (number->exponent > zeros_max || point < -zeros_max) {
+        text_printf(out, "%se%d", number->digits, number->exponent);
+    } else if (number->exponent >= 0) {
+        text_printf(out, "%s%.*s%s", number->digits, number->exponent, zeros, fraction);
+    } else if (point > 0) {
+        text_printf(out, "%.*s.%s", point, number->digits, number->digits + point);
+    } else {
+        text_printf(out, "0.%.*s%s", -point, zeros, number->digits);
+    }
+}
+
+/* Gives a word that is a decimal number its canonical spelling, or makes it an integer. */
+static void normalize_number(struct edn_reader *reader, struct edn *value)
+{
+    struct decimal number;
+    const bool is_number = reader->is_json || memchr(value->text, '.', value->length) != NULL ||
+                           memchr(value->text, 'e', value->length) != NULL ||
+                           memchr(value->text, 'E', value->length) != NULL;
+    if (!is_number || !parse_decimal(value->text, value->length, &number)) {
+        return;
+    }
+    struct text text;
+    int64_t integer = 0;
+    text_init(&text);
+    print_decimal(&text, &number, reader->is_json);
+    if (read_integer(text_of(&text), text.length, &integer) == text.length) {
+        value->kind = EDN_INTEGER;
+        value->length = 0;
+        value->number = integer;
+    } else {
+        value->text = memcpy(arena_alloc_raw(&reader->arena, text.length), text.data, text.length);
+        value->length = (uint32_t)text.length;
+    }
+    text_release(&text);
+}
+
 static bool read_word(struct edn_reader *reader, struct err *err)
 {
     const char *text = reader->text + reader->at;
@@ -197,6 +291,9 @@ static bool read_word(struct edn_reader *reader, struct err *err)
     } else if (kind != EDN_NIL) {
         value->text = text + (kind == EDN_KEYWORD ? 1 : 0);
         value->length = (uint32_t)length - (kind == EDN_KEYWORD ? 1 : 0);
+    }
+    if (kind == EDN_WORD) {
+        normalize_number(reader, value);
     }
     reader->at += length;
     finish(reader, reader->values.count - 1);
@@ -347,9 +444,11 @@ static bool begin(struct edn_reader *reader, enum edn_kind kind, char end, struc
     if (reader->open.count > EDN_DEPTH_MAX) {
         return err_set(err, ERR_INPUT, "more than %d collections in each other", EDN_DEPTH_MAX);
     }
-    if (add(reader, kind, err) == NULL) {
+    struct edn *value = add(reader, kind, err);
+    if (value == NULL) {
         return false;
     }
+    value->is_set = kind == EDN_LIST && end == '}';
     const struct level level = {.value = reader->values.count - 1, .end = end};
     vec_append(&reader->open, &level);
     reader->at++;
@@ -529,6 +628,37 @@ static void print_string(struct text *out, const struct edn *value)
     text_release(&copy);
 }
 
+static int compare_texts(const void *left, const void *right)
+{
+    return strcmp(text_of(left), text_of(right));
+}
+
+/* The members of a set, or the entries of a map, in the order of their texts. */
+static void print_sorted(struct text *out, const struct edn *value)
+{
+    const bool is_map = value->kind == EDN_MAP;
+    const struct edn *item = value + 1;
+    struct vec members;
+    vec_init(&members, sizeof(struct text), EDN_VALUES_MAX);
+    for (uint32_t i = 0; i < value->count; i++, item = edn_after(item)) {
+        if (is_map && i % 2 == 1) {
+            text_add(vec_at(&members, members.count - 1), " ");
+        } else {
+            text_init(vec_push(&members));
+        }
+        edn_print(vec_at(&members, members.count - 1), item);
+    }
+    vec_sort(&members, compare_texts);
+    text_add(out, is_map ? "{" : "[");
+    for (uint32_t i = 0; i < members.count; i++) {
+        text_add(out, i > 0 ? " " : "");
+        text_add(out, text_of(vec_at(&members, i)));
+        text_release(vec_at(&members, i));
+    }
+    text_add(out, is_map ? "}" : "]");
+    vec_release(&members);
+}
+
 void edn_print(struct text *out, const struct edn *value)
 {
     const struct edn *item = value + 1;
@@ -551,16 +681,42 @@ void edn_print(struct text *out, const struct edn *value)
         return;
     case EDN_LIST:
     case EDN_MAP:
-        text_add(out, value->kind == EDN_MAP ? "{" : "[");
+        if (value->kind == EDN_MAP || value->is_set) {
+            print_sorted(out, value);
+            return;
+        }
+        text_add(out, "[");
         for (uint32_t i = 0; i < value->count; i++) {
             text_add(out, i > 0 ? " " : "");
             edn_print(out, item);
             item = edn_after(item);
         }
-        text_add(out, value->kind == EDN_MAP ? "}" : "]");
+        text_add(out, "]");
         return;
     }
     UNREACHABLE();
+}
+
+bool edn_equal(const struct edn *left, const struct edn *right)
+{
+    if (left->kind != right->kind || left->count != right->count) {
+        return false;
+    }
+    if (left->kind == EDN_NIL || left->kind == EDN_INTEGER) {
+        return left->kind == EDN_NIL || left->number == right->number;
+    }
+    if (left->kind != EDN_LIST && left->kind != EDN_MAP) {
+        return left->length == right->length && memcmp(left->text, right->text, left->length) == 0;
+    }
+    struct text texts[2];
+    text_init(&texts[0]);
+    text_init(&texts[1]);
+    edn_print(&texts[0], left);
+    edn_print(&texts[1], right);
+    const bool is_equal = compare_texts(&texts[0], &texts[1]) == 0;
+    text_release(&texts[0]);
+    text_release(&texts[1]);
+    return is_equal;
 }
 
 struct edn_place edn_place_of(const char *text, size_t at)

@@ -4,7 +4,8 @@
  * record after another. A file is records that follow each other, or one list around them; either
  * way only the record that is being read takes memory besides the text.
  *
- * It is JSON when its first map begins with a string. There, as in EDN, a comma is a blank. */
+ * It is JSON when its first map begins with a string. There, as in EDN, a comma is a blank.
+ * JSON has one kind of number, so 1.0 and 1e0 are the integer 1. In EDN they are not. */
 #ifndef SQUALL_ANALYSIS_EDN_H
 #define SQUALL_ANALYSIS_EDN_H
 
@@ -24,7 +25,7 @@
 enum edn_kind {
     EDN_NIL,
     EDN_INTEGER, /* one that fits */
-    EDN_WORD,    /* anything else without quotes, as it is written: true, 1.5, \a, a symbol */
+    EDN_WORD,    /* anything else without quotes: true, 1.5, \a, a symbol */
     EDN_KEYWORD, /* `text` has no colon */
     EDN_STRING,  /* `text` is without quotes and escapes */
     EDN_LIST,    /* a list, a vector or a set */
@@ -33,7 +34,8 @@ enum edn_kind {
 
 /* A value; what it holds stands right behind it, so its first item is value + 1. */
 struct edn {
-    enum edn_kind kind;
+    enum edn_kind kind : 8;
+    bool is_set : 1; /* a list that is written #{...} */
     uint32_t count;  /* items; of a map twice as many as it has keys */
     uint32_t size;   /* values up to its end, itself included */
     uint32_t length; /* of `text` */
@@ -71,14 +73,21 @@ static inline const struct edn *edn_after(const struct edn *value)
 {
     return value + value->size;
 }
+/* True for a list or vector of two items. */
+static inline bool edn_is_pair(const struct edn *value)
+{
+    return value->kind == EDN_LIST && value->count == 2 && !value->is_set;
+}
 /* Is it this word, be it a keyword, a string or a symbol? */
 bool edn_is(const struct edn *value, const char *word);
 /* The value of such a key of a map; NULL: it has none. */
 const struct edn *edn_member(const struct edn *map, const char *key);
 
-/* The value in EDN. Equal values have the same text, but for the order of sets and maps; lists,
- * vectors and sets print alike. */
+/* The value in EDN. Equal values have the same text: the members of sets and maps are sorted, and
+ * decimal numbers have one spelling. Lists, vectors and sets print alike. */
 void edn_print(struct text *out, const struct edn *value);
+/* True if edn_print gives both the same text. */
+bool edn_equal(const struct edn *left, const struct edn *right);
 
 /* Line and column, in characters, from 1, of a place in a text. */
 struct edn_place {

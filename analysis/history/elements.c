@@ -440,6 +440,12 @@ struct log {
     uint32_t *next;     /* by record: the next one whose last poll is not known yet */
 };
 
+static uint64_t original_offset(const struct book *book, const struct element *element,
+                                uint64_t position)
+{
+    return (uint64_t)chronicle_offset(book->chronicle, element->key, (int64_t)position);
+}
+
 /* Somebody says that the element is at this offset. */
 static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t teller)
 {
@@ -461,9 +467,11 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         struct text *text = violate(book, anomaly, element->teller, teller);
         if (text != NULL) {
             add_sight(text, book, teller, element);
-            text_printf(text, " at offset %" PRIu64 ", and for ", offset);
+            text_printf(text, " at offset %" PRIu64 ", and for ",
+                        original_offset(book, element, offset));
             add_operation(text, book, element->teller);
-            text_printf(text, " it was at %" PRIu64, element->offset);
+            text_printf(text, " it was at %" PRIu64,
+                        original_offset(book, element, element->offset));
         }
         return;
     }
@@ -473,7 +481,8 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         const struct element *other = element_at(book, (uint32_t)*holder);
         struct text *text = violate(book, "inconsistent-offsets", other->teller, teller);
         if (text != NULL) {
-            text_printf(text, "at offset %" PRIu64 " there was ", offset);
+            text_printf(text, "at offset %" PRIu64 " there was ",
+                        original_offset(book, element, offset));
             add_element(text, book, other);
             text_add(text, " for ");
             add_operation(text, book, other->teller);
@@ -545,8 +554,8 @@ static void hold_poll(struct log *log, const struct sight *sight)
          i = next_open(log, i)) {
         const struct mark *record = vec_at(&log->records, i);
         const struct element *element = element_at(book, record->item);
-        const bool is_there = record->place - first < step->count &&
-                              values[record->place - first] == element->value;
+        const bool is_there =
+            record->place - first < step->count && values[record->place - first] == element->value;
         const bool is_late = end_of(book, element->proof) < start_of(book, sight->operation);
         log->next[i] = i + 1;
         book->finding->compared += is_there || is_late ? 1 : 0;

@@ -2,207 +2,58 @@
  *
  * The text is read twice. First each completion finds its invocation, so that then an operation can
  * be added as a whole: what was asked and what was answered stand in one record, that of the
- * completion, unless nothing was answered. Besides the text and the chronicle this takes 40 bytes
+ * completion, unless nothing was answered. Besides the text and the chronicle this takes 56 bytes
  * for each record.
  *
  * In a step 0 means that a register has no value (squall.h). The tests of others write it as a
  * value like any other, so there it is the text "0". */
 #include "analysis/history/jepsen.h"
 
-#include "analysis/history/edn.h"
+#include "analysis/history/jepsen_events.h"
+#include "analysis/history/jepsen_match.h"
 #include "analysis/history/jepsen_words.h"
 #include "sim/base/base.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define EVENTS_MAX (UINT32_C(1) << 30)
-#define NONE       UINT32_MAX
+/* --------------------------------------------------------------------------------------- values */
 
-struct event {
-    size_t at; /* of its record */
-    int64_t id;
-    int64_t time; /* ns; -1: the record does not say */
-    uint32_t process;
-    uint32_t pair;           /* of an invocation: its completion, or NONE */
-    enum sq_outcome outcome; /* OPEN: an invocation */
-};
-
-struct reading {
-    struct chronicle *chronicle;
-    struct jepsen_source *source;
-    struct edn_reader reader;
-    struct vec events; /* struct event */
-    struct map open;   /* process -> its invocation without a completion */
-    struct text word;  /* a value as text */
-    struct err *err;
-};
-
-static bool refuse(struct reading *reading, const struct edn *where, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-
-static bool refuse(struct reading *reading, const struct edn *where, const char *format, ...)
+static const struct jepsen_request *find_request(struct jepsen_reading *reading,
+                                                 const struct edn *name)
 {
-    char text[sizeof(reading->err->text)];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    reading->source->wrong_at = where->at;
-    return err_set(reading->err, ERR_INPUT, "%s", text);
-}
-
-/* The value as text, for messages and as a value of the chronicle. */
-static const char *word_of(struct reading *reading, const struct edn *value)
-{
-    text_clear(&reading->word);
-    edn_print(&reading->word, value);
-    return text_of(&reading->word);
-}
-
-/* ---------------------------------------------------------------------------------- first: pairs
- */
-
-static bool read_type(struct reading *reading, const struct edn *record, enum sq_outcome *outcome)
-{
-    static const char *const names[] = {[SQ_OUTCOME_OPEN] = "invoke",
-                                        [SQ_OUTCOME_OK] = "ok",
-                                        [SQ_OUTCOME_FAIL] = "fail",
-                                        [SQ_OUTCOME_INFO] = "info"};
-    const struct edn *type = edn_member(record, "type");
-    for (uint32_t i = 0; i < ARRAY_COUNT(names) && type != NULL; i++) {
-        if (edn_is(type, names[i])) {
-            *outcome = (enum sq_outcome)i;
-            return true;
-        }
+    const struct jepsen_request *found = jepsen_request_find(reading->source->model, name);
+    if (found != NULL) {
+        return found;
     }
-    return refuse(reading, type == NULL ? record : type,
-                  "'type' is invoke, ok, fail or info%s%.40s", type == NULL ? "" : ", not ",
-                  type == NULL ? "" : word_of(reading, type));
-}
-
-static bool pair(struct reading *reading, const struct edn *record, struct event *event)
-{
-    const uint64_t *open = map_find(&reading->open, event->process);
-    if (event->outcome != SQ_OUTCOME_OPEN) {
-        if (open == NULL) {
-            return refuse(reading, record, "process %" PRIu32 " completes what it did not invoke",
-                          event->process);
-        }
-        ((struct event *)vec_at(&reading->events, (uint32_t)*open))->pair = reading->events.count;
-        map_remove(&reading->open, event->process);
-    } else if (open != NULL) {
-        return refuse(reading, record,
-                      "process %" PRIu32 " invokes again before its last operation is completed",
-                      event->process);
-    } else {
-        map_put(&reading->open, event->process, reading->events.count);
-    }
-    vec_append(&reading->events, event);
-    return true;
-}
-
-static bool read_event(struct reading *reading, const struct edn *record, int64_t number)
-{
-    struct event event = {.at = record->at, .pair = NONE};
-    if (record->kind != EDN_MAP) {
-        return refuse(reading, record, "a record is a map, {:type ... :f ... :process ...}");
-    }
-    const struct edn *process = edn_member(record, "process");
-    const struct edn *index = edn_member(record, "index");
-    const struct edn *time = edn_member(record, "time");
-    if (process == NULL) {
-        return refuse(reading, record, "a record without 'process'");
-    }
-    if (process->kind != EDN_INTEGER) {
-        return true;
-    }
-    if (process->number < 0 || process->number >= UINT32_MAX) {
-        return refuse(reading, process, "a process is a number, 0 .. 4294967294");
-    }
-    event.process = (uint32_t)process->number;
-    event.id = index != NULL && index->kind == EDN_INTEGER ? index->number : number;
-    event.time = time != NULL && time->kind == EDN_INTEGER ? time->number : -1;
-    if (reading->events.count == EVENTS_MAX) {
-        return refuse(reading, record, "more than %" PRIu32 " records", EVENTS_MAX);
-    }
-    return read_type(reading, record, &event.outcome) && pair(reading, record, &event);
-}
-
-static bool read_events(struct reading *reading)
-{
-    const struct edn *record;
-    for (int64_t number = 0; (record = edn_next(&reading->reader, reading->err)) != NULL;
-         number++) {
-        if (!read_event(reading, record, number)) {
-            return false;
-        }
-    }
-    reading->source->wrong_at = reading->reader.at;
-    return reading->err->code == ERR_NONE;
-}
-
-/* Quickly, or again with more care, so that the first thing that is wrong is the one that is told.
- */
-static bool read_all_events(struct reading *reading)
-{
-    struct jepsen_source *source = reading->source;
-    for (int i = 0; i < 2; i++) {
-        *reading->err = (struct err){0};
-        vec_clear(&reading->events);
-        map_clear(&reading->open);
-        edn_release(&reading->reader);
-        if (!edn_open(&reading->reader, source->text, source->size, reading->err)) {
-            return false;
-        }
-        reading->reader.is_skimming = i == 0;
-        if (read_events(reading)) {
-            reading->reader.is_skimming = false;
-            return true;
-        }
-    }
-    return false;
-}
-
-/* ----------------------------------------------------------------------------- then: operations */
-
-static const struct jepsen_request *find_request(struct reading *reading, const struct edn *name)
-{
     char known[128] = "";
     size_t length = 0;
     for (const struct jepsen_request *request = jepsen_requests; request->name != NULL; request++) {
         if ((request->models >> reading->source->model & 1) == 0) {
             continue;
         }
-        if (edn_is(name, request->name)) {
-            return request;
-        }
         length += (size_t)snprintf(known + length, sizeof(known) - length, "%s%s",
                                    length > 0 ? ", " : "", request->name);
         ASSERT(length < sizeof(known));
     }
-    refuse(reading, name, "%.40s is no operation of %s, which has %s", word_of(reading, name),
-           jepsen_model_name(reading->source->model), known);
+    jepsen_refuse(reading, name, "%.40s is no operation of %s, which has %s%s",
+                  jepsen_word_of(reading, name), jepsen_model_name(reading->source->model), known,
+                  edn_is(name, "get") || edn_is(name, "put")
+                      ? "; for get, put and append on strings use --model kv"
+                      : "");
     return NULL;
 }
 
 static const struct edn nil = {.kind = EDN_NIL, .size = 1};
-
-static bool is_reading(uint32_t kind)
-{
-    return kind == SQ_STEP_READ || kind == SQ_STEP_LIST || kind == SQ_STEP_TAKE ||
-           kind == SQ_STEP_ID;
-}
 
 static bool is_register(uint32_t kind)
 {
     return kind == SQ_STEP_READ || kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE;
 }
 
-static int64_t value_of(struct reading *reading, const struct edn *value, uint32_t kind)
+static int64_t value_of(struct jepsen_reading *reading, const struct edn *value, uint32_t kind)
 {
     if (value->kind == EDN_NIL) {
         return CHRONICLE_NIL;
@@ -213,21 +64,41 @@ static int64_t value_of(struct reading *reading, const struct edn *value, uint32
         value->number < CHRONICLE_TEXTS && !(is_zero && value->number == 0)) {
         return value->number;
     }
-    return chronicle_text(reading->chronicle, word_of(reading, value));
+    return chronicle_text(reading->chronicle, jepsen_word_of(reading, value));
+}
+
+/* A value of the kv model. Nil and "" are the same. */
+static bool read_string(struct jepsen_reading *reading, const struct edn *value, int64_t *string)
+{
+    if (value->kind != EDN_STRING && value->kind != EDN_NIL) {
+        return jepsen_refuse(
+            reading, value,
+            "a value of kv is a string, not %.40s; for other values use --model register",
+            jepsen_word_of(reading, value));
+    }
+    *string = value->length == 0 ? CHRONICLE_NIL : value_of(reading, value, SQ_STEP_READ);
+    return true;
 }
 
 /* What an operation that is OK has read. */
-static bool set_results(struct reading *reading, struct chronicle_step *step,
+static bool set_results(struct jepsen_reading *reading, struct chronicle_step *step,
                         const struct edn *answer)
 {
     const bool is_list = step->kind == SQ_STEP_LIST;
-    const bool is_read = is_reading(step->kind);
+    const bool is_read = jepsen_is_reading(step->kind);
     if (step->kind == SQ_STEP_APPEND ||
         (is_read && answer->kind == EDN_NIL && reading->source->is_nil_unknown)) {
         return true; /* its place in the list is in no history */
     }
+    if (is_read && reading->source->model == JEPSEN_KV) {
+        int64_t string = CHRONICLE_NIL;
+        const bool is_string = read_string(reading, answer, &string);
+        chronicle_set_results(reading->chronicle, step, &string, string == CHRONICLE_NIL ? 0 : 1);
+        return is_string;
+    }
     if (is_list && answer->kind != EDN_LIST && answer->kind != EDN_NIL) {
-        return refuse(reading, answer, "a list is read, not %.40s", word_of(reading, answer));
+        return jepsen_refuse(reading, answer, "a list is read, not %.40s",
+                             jepsen_word_of(reading, answer));
     }
     const struct edn *item = is_list ? answer + 1 : answer;
     const uint32_t count = is_list ? answer->count : is_read && answer->kind != EDN_NIL ? 1 : 0;
@@ -247,7 +118,7 @@ struct words {
     const struct edn *answer;
 };
 
-static bool add_step(struct reading *reading, const struct jepsen_request *request,
+static bool add_step(struct jepsen_reading *reading, const struct jepsen_request *request,
                      const struct words *words)
 {
     const struct edn *value = words->value;
@@ -258,17 +129,21 @@ static bool add_step(struct reading *reading, const struct jepsen_request *reque
         const bool is_acquired = strcmp(request->name, "acquire") == 0;
         first = is_acquired ? 1 : CHRONICLE_NIL;
         other = is_acquired ? CHRONICLE_NIL : 1;
+    } else if (reading->source->model == JEPSEN_KV) {
+        if (request->kind != SQ_STEP_READ && !read_string(reading, value, &first)) {
+            return false;
+        }
     } else if (request->kind == SQ_STEP_COMPARE) {
         if (value->kind != EDN_LIST || value->count != 2) {
-            return refuse(reading, value, "cas takes [OLD NEW], not %.40s",
-                          word_of(reading, value));
+            return jepsen_refuse(reading, value, "cas takes [OLD NEW], not %.40s",
+                                 jepsen_word_of(reading, value));
         }
         other = value_of(reading, value + 1, request->kind);
         first = value_of(reading, edn_after(value + 1), request->kind);
     } else if (request->kind == SQ_STEP_ADD && value->kind != EDN_INTEGER) {
-        return refuse(reading, value, "a counter grows by a whole number, not %.40s",
-                      word_of(reading, value));
-    } else if (!is_reading(request->kind)) {
+        return jepsen_refuse(reading, value, "a counter grows by a whole number, not %.40s",
+                             jepsen_word_of(reading, value));
+    } else if (!jepsen_is_reading(request->kind)) {
         first = value_of(reading, value, request->kind);
     }
     struct chronicle_step *step =
@@ -277,13 +152,15 @@ static bool add_step(struct reading *reading, const struct jepsen_request *reque
 }
 
 /* [[r x 5] [append y 6]] */
-static bool add_transaction(struct reading *reading, const struct edn *value, bool is_answered)
+static bool add_transaction(struct jepsen_reading *reading, const struct edn *value,
+                            bool is_answered)
 {
     const struct edn *item = value + 1;
     for (uint32_t i = 0; i < value->count; i++) {
         if (item->kind != EDN_LIST || item->count < 2 || item->count > 3) {
-            return refuse(reading, item, "a step of a transaction is [WHAT KEY VALUE], not %.40s",
-                          word_of(reading, item));
+            return jepsen_refuse(reading, item,
+                                 "a step of a transaction is [WHAT KEY VALUE], not %.40s",
+                                 jepsen_word_of(reading, item));
         }
         const struct jepsen_request *request = find_request(reading, item + 1);
         if (request == NULL) {
@@ -302,7 +179,7 @@ static bool add_transaction(struct reading *reading, const struct edn *value, bo
 }
 
 /* The key of a map. Those of JSON are strings, and elsewhere in the history numbers. */
-static int64_t key_in_map(struct reading *reading, const struct edn *key)
+static int64_t key_in_map(struct jepsen_reading *reading, const struct edn *key)
 {
     char digits[24] = "";
     char again[24];
@@ -318,7 +195,7 @@ static int64_t key_in_map(struct reading *reading, const struct edn *key)
 }
 
 /* {x 5, y 6}, all read or written. */
-static bool add_map(struct reading *reading, const struct jepsen_request *request,
+static bool add_map(struct jepsen_reading *reading, const struct jepsen_request *request,
                     const struct edn *value, bool is_answered)
 {
     const struct edn *key = value + 1;
@@ -334,13 +211,13 @@ static bool add_map(struct reading *reading, const struct jepsen_request *reques
 }
 
 /* Is it [KEY VALUE], and no value by itself? */
-static bool has_key(const struct reading *reading, const struct jepsen_request *request,
+static bool has_key(const struct jepsen_reading *reading, const struct jepsen_request *request,
                     const struct edn *value)
 {
     if (request->kind == SQ_STEP_ID) {
         return false; /* [NODE COUNT] is one */
     }
-    if (value->kind != EDN_LIST || value->count != 2) {
+    if (!edn_is_pair(value)) {
         return false;
     }
     const struct edn *word = edn_after(value + 1);
@@ -350,15 +227,24 @@ static bool has_key(const struct reading *reading, const struct jepsen_request *
            (request->kind == SQ_STEP_LIST && word->kind == EDN_NIL);
 }
 
+/* A member of a completion, or of its invocation if the completion does not repeat it. */
+static const struct edn *member_of(const struct jepsen_reading *reading, const struct edn *record,
+                                   const char *name)
+{
+    const struct edn *value = edn_member(record, name);
+    return value != NULL && value->kind != EDN_NIL ? value : edn_member(reading->invocation, name);
+}
+
 /* One step on one key. */
-static bool add_single(struct reading *reading, const struct edn *record,
+static bool add_single(struct jepsen_reading *reading, const struct edn *record,
                        const struct jepsen_request *request, const struct edn *answer)
 {
-    const struct edn *key = edn_member(record, "key");
+    const struct edn *key = member_of(reading, record, "key");
     const struct edn *value = edn_member(record, "value");
-    const bool is_asked = !is_reading(request->kind) && reading->source->model != JEPSEN_MUTEX;
+    const bool is_asked =
+        !jepsen_is_reading(request->kind) && reading->source->model != JEPSEN_MUTEX;
     if (is_asked && value == NULL) {
-        return refuse(reading, record, "%s without 'value'", request->name);
+        return jepsen_refuse(reading, record, "%s without 'value'", request->name);
     }
     struct words words = {CHRONICLE_NIL, value == NULL ? &nil : value, answer};
     if (key != NULL) {
@@ -372,21 +258,23 @@ static bool add_single(struct reading *reading, const struct edn *record,
 }
 
 /* {from x, to y, amount 5} */
-static bool add_transfer(struct reading *reading, const struct edn *record, const struct edn *value)
+static bool add_transfer(struct jepsen_reading *reading, const struct edn *record,
+                         const struct edn *value)
 {
     static const char *const names[] = {"from", "to", "amount"};
     const struct edn *parts[ARRAY_COUNT(names)] = {NULL};
     for (uint32_t i = 0; i < ARRAY_COUNT(names); i++) {
         parts[i] = value == NULL || value->kind != EDN_MAP ? NULL : edn_member(value, names[i]);
         if (parts[i] == NULL) {
-            return refuse(reading, value == NULL ? record : value,
-                          "a transfer is {from KEY, to KEY, amount NUMBER}");
+            return jepsen_refuse(reading, value == NULL ? record : value,
+                                 "a transfer is {from KEY, to KEY, amount NUMBER}");
         }
     }
     const int64_t amount = parts[2]->kind == EDN_INTEGER ? parts[2]->number : 0;
     if (amount <= 0 || amount >= CHRONICLE_TEXTS) {
-        return refuse(reading, parts[2], "a transfer is of a whole number above 0, not %.40s",
-                      word_of(reading, parts[2]));
+        return jepsen_refuse(reading, parts[2],
+                             "a transfer is of a whole number above 0, not %.40s",
+                             jepsen_word_of(reading, parts[2]));
     }
     const struct edn *overdraft = edn_member(value, "overdraft");
     const bool may_owe = overdraft != NULL && edn_is(overdraft, "true");
@@ -416,15 +304,15 @@ static int64_t number_of(const struct edn *record, const char *name)
 static bool is_placed(const struct edn *value)
 {
     return value->kind == EDN_LIST && value->count == 2 && value[1].kind == EDN_INTEGER &&
-           value[1].number >= 0;
+           value[1].number >= 0 && value[1].number < CHRONICLE_TEXTS;
 }
 
 /* [send KEY VALUE], or [send KEY [OFFSET VALUE]] in an answer. */
-static bool add_sent(struct reading *reading, const struct edn *item, bool is_answered)
+static bool add_sent(struct jepsen_reading *reading, const struct edn *item, bool is_answered)
 {
     if (item->count != 3) {
-        return refuse(reading, item, "a record is sent as [send KEY VALUE], not %.40s",
-                      word_of(reading, item));
+        return jepsen_refuse(reading, item, "a record is sent as [send KEY VALUE], not %.40s",
+                             jepsen_word_of(reading, item));
     }
     const struct edn *key = edn_after(item + 1);
     const struct edn *value = edn_after(key);
@@ -440,7 +328,7 @@ static bool add_sent(struct reading *reading, const struct edn *item, bool is_an
 }
 
 /* The records of one key, [[OFFSET VALUE] ...]. Each row without gaps is a step. */
-static bool add_polled(struct reading *reading, int64_t key, const struct edn *records,
+static bool add_polled(struct jepsen_reading *reading, int64_t key, const struct edn *records,
                        const struct poll *poll)
 {
     int64_t *results =
@@ -453,8 +341,9 @@ static bool add_polled(struct reading *reading, int64_t key, const struct edn *r
         uint32_t count = 0;
         for (; i < records->count; i++, record = edn_after(record)) {
             if (!is_placed(record)) {
-                return refuse(reading, record, "a record is polled as [OFFSET VALUE], not %.40s",
-                              word_of(reading, record));
+                return jepsen_refuse(reading, record,
+                                     "a record is polled as [OFFSET VALUE], not %.40s",
+                                     jepsen_word_of(reading, record));
             }
             if (record[1].number != first + count) {
                 break;
@@ -469,8 +358,8 @@ static bool add_polled(struct reading *reading, int64_t key, const struct edn *r
     return true;
 }
 
-static bool add_polls(struct reading *reading, const struct edn *item, const struct poll *poll,
-                      bool is_answered)
+static bool add_polls(struct jepsen_reading *reading, const struct edn *item,
+                      const struct poll *poll, bool is_answered)
 {
     const struct edn *found = item->count < 2 ? NULL : edn_after(item + 1);
     if (found == NULL || found->kind != EDN_MAP) {
@@ -480,8 +369,8 @@ static bool add_polls(struct reading *reading, const struct edn *item, const str
     for (uint32_t i = 0; i < found->count; i += 2) {
         const struct edn *records = edn_after(key);
         if (records->kind != EDN_LIST) {
-            return refuse(reading, records, "records are polled as a list, not %.40s",
-                          word_of(reading, records));
+            return jepsen_refuse(reading, records, "records are polled as a list, not %.40s",
+                                 jepsen_word_of(reading, records));
         }
         if (!is_answered) {
             chronicle_add_step(reading->chronicle, SQ_STEP_LIST, key_in_map(reading, key),
@@ -495,25 +384,22 @@ static bool add_polls(struct reading *reading, const struct edn *item, const str
 }
 
 /* [[send x 5] [poll {x [[0 5]]}]] */
-static bool add_log(struct reading *reading, const struct edn *record, bool is_answered)
+static bool add_log(struct jepsen_reading *reading, const struct edn *record, bool is_answered)
 {
-    static const char *const others[] = {"assign", "subscribe", "crash", "debug-topic-partitions"};
     const struct poll poll = {number_of(record, "from"), number_of(record, "limit")};
-    const struct edn *name = edn_member(record, "f");
+    const struct edn *name = member_of(reading, record, "f");
     const struct edn *value = edn_member(record, "value");
-    for (uint32_t i = 0; i < ARRAY_COUNT(others) && name != NULL; i++) {
-        if (edn_is(name, others[i])) {
-            return true;
-        }
+    if (name != NULL && jepsen_is_log_control(name)) {
+        return true;
     }
     if (value == NULL || value->kind != EDN_LIST) {
-        return refuse(reading, record, "an operation of a log without a list of its steps");
+        return jepsen_refuse(reading, record, "an operation of a log without a list of its steps");
     }
     const struct edn *item = value + 1;
     for (uint32_t i = 0; i < value->count; i++, item = edn_after(item)) {
         if (item->kind != EDN_LIST || item->count == 0) {
-            return refuse(reading, item, "a step is [send KEY VALUE] or [poll], not %.40s",
-                          word_of(reading, item));
+            return jepsen_refuse(reading, item, "a step is [send KEY VALUE] or [poll], not %.40s",
+                                 jepsen_word_of(reading, item));
         }
         const struct jepsen_request *request = find_request(reading, item + 1);
         if (request == NULL ||
@@ -528,11 +414,12 @@ static bool add_log(struct reading *reading, const struct edn *record, bool is_a
 /* ------------------------------------------------------------------------------------- operations
  */
 
-static bool add_steps(struct reading *reading, const struct edn *record, const struct edn *answer)
+static bool add_steps(struct jepsen_reading *reading, const struct edn *record,
+                      const struct edn *answer)
 {
     const enum jepsen_model model = reading->source->model;
     const bool is_transaction = jepsen_has_transactions(model) || model == JEPSEN_BANK;
-    const struct edn *name = edn_member(record, "f");
+    const struct edn *name = member_of(reading, record, "f");
     const struct edn *value = edn_member(record, "value");
     if (model == JEPSEN_LOG) {
         return add_log(reading, record, answer != NULL && answer == value);
@@ -544,11 +431,11 @@ static bool add_steps(struct reading *reading, const struct edn *record, const s
         return add_transaction(reading, value, answer == value);
     }
     if (name == NULL) {
-        return refuse(reading, record, "a record without 'f'");
+        return jepsen_refuse(reading, record, "a record without 'f'");
     }
     if (is_transaction && (value == NULL || value->kind != EDN_MAP)) {
         return edn_is(name, "read") || /* what it would have read, nobody knows */
-               refuse(reading, record, "a transaction without a list of its steps");
+               jepsen_refuse(reading, record, "a transaction without a list of its steps");
     }
     const struct jepsen_request *request = find_request(reading, name);
     if (request == NULL) {
@@ -558,61 +445,203 @@ static bool add_steps(struct reading *reading, const struct edn *record, const s
                           : add_single(reading, record, request, answer);
 }
 
-static bool add_operation(struct reading *reading, uint32_t index)
+/* The two records of an operation. */
+struct records {
+    const struct jepsen_event *invoked;
+    const struct jepsen_event *completed; /* NULL: the history ends first */
+    const struct edn *completion;         /* NULL unless it is OK */
+};
+
+/* Parses the records of the invocation at `index`, and checks that they belong together. */
+static bool load_records(struct jepsen_reading *reading, uint32_t index, struct records *records)
 {
-    struct chronicle *chronicle = reading->chronicle;
-    const struct event *asked = vec_at(&reading->events, index);
-    const struct event *done = asked->pair == NONE ? NULL : vec_at(&reading->events, asked->pair);
-    const bool is_ok = done != NULL && done->outcome == SQ_OUTCOME_OK;
-    const struct edn *record = is_ok ? edn_again(&reading->reader, done->at, reading->err) : NULL;
-    const struct edn *answer = record != NULL ? edn_member(record, "value") : NULL;
-    if ((record != NULL || !is_ok) && (answer == NULL || answer->kind == EDN_NIL)) {
-        record = edn_again(&reading->reader, asked->at, reading->err);
-        answer = answer == NULL ? NULL : &nil;
+    const struct jepsen_event *invoked = vec_at(&reading->events, index);
+    const struct jepsen_event *done =
+        invoked->pair == JEPSEN_UNPAIRED ? NULL : vec_at(&reading->events, invoked->pair);
+    *records = (struct records){.invoked = invoked, .completed = done};
+    reading->invocation = edn_again(&reading->invocations, invoked->at, reading->err);
+    if (reading->invocation == NULL) {
+        reading->source->wrong_at = reading->invocations.at;
+        return false;
     }
-    if (record == NULL) {
+    if (done == NULL || done->outcome != SQ_OUTCOME_OK) {
+        return true;
+    }
+    records->completion = edn_again(&reading->reader, done->at, reading->err);
+    if (records->completion == NULL) {
         reading->source->wrong_at = reading->reader.at;
         return false;
     }
-    struct chronicle_operation *operation = chronicle_add(chronicle, asked->process, index);
-    operation->id = (uint64_t)asked->id;
-    operation->invoked = asked->time;
+    struct jepsen_mismatch mismatch;
+    return jepsen_match(reading->source->model, reading->invocation, records->completion,
+                        &mismatch) ||
+           jepsen_refuse(reading, mismatch.completed,
+                         "the completion does not match its invocation in line %" PRIu32
+                         ", whose '%s' is %.80s",
+                         edn_place_of(reading->source->text, invoked->at).line, mismatch.member,
+                         jepsen_word_of(reading, mismatch.invoked));
+}
+
+/* `start` and `finish` count from the first places of the two records. */
+struct span {
+    uint64_t start;
+    int64_t finish;
+};
+
+static void begin_operation(struct jepsen_reading *reading, const struct records *records,
+                            struct span span)
+{
+    const struct jepsen_event *invoked = records->invoked;
+    const struct jepsen_event *done = records->completed;
+    struct chronicle_operation *operation =
+        chronicle_add(reading->chronicle, invoked->process, invoked->place + span.start);
+    operation->id = (uint64_t)invoked->id;
+    operation->invoked = invoked->time;
     if (done != NULL) {
         operation->outcome = done->outcome;
         operation->completed = done->time;
-        operation->finish = done->outcome == SQ_OUTCOME_INFO ? CHRONICLE_PENDING : asked->pair;
+        operation->finish = done->outcome == SQ_OUTCOME_INFO ? CHRONICLE_PENDING
+                                                             : done->place + (uint64_t)span.finish;
     }
-    if (!add_steps(reading, record, answer)) {
+}
+
+/* The key of a drain and its elements, which are NULL unless it is OK. */
+static bool read_drain(struct jepsen_reading *reading, const struct records *records,
+                       struct words *words)
+{
+    const struct edn *key = edn_member(reading->invocation, "key");
+    const struct edn *asked = edn_member(reading->invocation, "value");
+    const struct edn *found =
+        records->completion == NULL ? NULL : edn_member(records->completion, "value");
+    if (key == NULL && found != NULL && edn_is_pair(found) &&
+        (edn_after(found + 1)->kind == EDN_NIL ||
+         (found[1].kind != EDN_LIST && edn_after(found + 1)->kind == EDN_LIST))) {
+        key = found + 1;
+        found = edn_after(key);
+    } else if (key == NULL && asked != NULL && edn_is_pair(asked)) {
+        key = asked + 1;
+    }
+    *words = (struct words){key == NULL ? CHRONICLE_NIL : value_of(reading, key, SQ_STEP_LIST),
+                            &nil, found};
+    return found == NULL || found->kind == EDN_NIL || found->kind == EDN_LIST ||
+           jepsen_refuse(reading, found, "a drain returns a list of elements, not %.40s",
+                         jepsen_word_of(reading, found));
+}
+
+/* A drain is a dequeue for each element and one that finds the queue empty. They follow each other
+ * if no other record lies between the two of the drain. Otherwise their times are unknown, and each
+ * spans the whole drain. */
+static bool add_drain(struct jepsen_reading *reading, const struct records *records)
+{
+    static const struct jepsen_request dequeue = {"dequeue", SQ_STEP_TAKE, 0};
+    struct words words;
+    if (!read_drain(reading, records, &words)) {
         return false;
     }
+    const struct edn *elements = words.answer;
+    const struct edn *element = elements == NULL ? NULL : elements + 1;
+    const int64_t takes = records->invoked->takes;
+    const bool is_alone =
+        records->completed == records->invoked + 1 && elements != NULL && !elements->is_set;
+    for (int64_t i = 0; i < takes; i++) {
+        begin_operation(reading, records,
+                        is_alone ? (struct span){2 * (uint64_t)i, 2 * i + 1 - takes}
+                                 : (struct span){(uint64_t)i, i});
+        if (elements != NULL) {
+            words.answer = i < elements->count ? element : &nil;
+            element = i < elements->count ? edn_after(element) : element;
+        }
+        if (!add_step(reading, &dequeue, &words)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Gives each record its places: one, or as many as its drain has dequeues. */
+static bool assign_places(struct jepsen_reading *reading)
+{
+    struct jepsen_event *events = reading->events.items;
+    for (uint32_t i = 0; i < reading->events.count; i++) {
+        struct records records;
+        struct words words;
+        if (events[i].takes == 0 || events[i].outcome != SQ_OUTCOME_OPEN) {
+            continue;
+        }
+        if (!load_records(reading, i, &records) || !read_drain(reading, &records, &words)) {
+            return false;
+        }
+        if (words.answer != NULL) {
+            events[i].takes = events[events[i].pair].takes = words.answer->count + 1;
+            reading->queued -= words.answer->count;
+        }
+    }
+    uint64_t place = 0;
+    for (uint32_t i = 0; i < reading->events.count; i++) {
+        struct jepsen_event *event = &events[i];
+        if (event->takes > 0 && event->outcome == SQ_OUTCOME_OPEN && reading->queued > 1 &&
+            (event->pair == JEPSEN_UNPAIRED || events[event->pair].outcome == SQ_OUTCOME_INFO)) {
+            event->takes = (uint32_t)reading->queued;
+        }
+        event->place = place;
+        place += event->takes > 0 ? event->takes : 1;
+    }
+    return true;
+}
+
+static bool add_operation(struct jepsen_reading *reading, uint32_t index)
+{
+    struct chronicle *chronicle = reading->chronicle;
+    struct records records;
+    if (!load_records(reading, index, &records)) {
+        return false;
+    }
+    if (records.invoked->takes > 0) {
+        return add_drain(reading, &records);
+    }
+    const struct edn *record = records.completion;
+    const struct edn *answer = record != NULL ? edn_member(record, "value") : NULL;
+    if (answer == NULL || answer->kind == EDN_NIL) {
+        record = reading->invocation;
+        answer = answer == NULL ? NULL : &nil;
+    }
+    begin_operation(reading, &records, (struct span){0, 0});
+    const bool is_added = add_steps(reading, record, answer);
     if (chronicle_at(chronicle, chronicle->operations.count - 1)->step_count == 0) {
         vec_pop(&chronicle->operations); /* an empty transaction */
     }
-    return true;
+    arena_reset(&reading->reader.arena);
+    return is_added;
 }
 
 bool jepsen_read(struct chronicle *chronicle, struct jepsen_source *source, struct err *err)
 {
     ASSERT(chronicle->operations.count == 0);
-    struct reading reading = {.chronicle = chronicle, .source = source, .err = err};
-    vec_init(&reading.events, sizeof(struct event), EVENTS_MAX);
+    struct jepsen_reading reading = {.chronicle = chronicle, .source = source, .err = err};
+    vec_init(&reading.events, sizeof(struct jepsen_event), JEPSEN_EVENTS_MAX);
     map_init(&reading.open);
+    map_init(&reading.named);
     text_init(&reading.word);
     source->wrong_at = 0;
-    bool is_fine = read_all_events(&reading);
+    chronicle->has_strings = source->model == JEPSEN_KV;
+    bool is_fine = jepsen_read_events(&reading) &&
+                   edn_open(&reading.invocations, source->text, source->size, err) &&
+                   assign_places(&reading);
     for (uint32_t i = 0; is_fine && i < reading.events.count; i++) {
-        const struct event *event = vec_at(&reading.events, i);
+        const struct jepsen_event *event = vec_at(&reading.events, i);
         is_fine = event->outcome != SQ_OUTCOME_OPEN || add_operation(&reading, i);
     }
     edn_release(&reading.reader);
+    edn_release(&reading.invocations);
     vec_release(&reading.events);
     map_release(&reading.open);
+    map_release(&reading.named);
     text_release(&reading.word);
     return is_fine;
 }
 
 /* The only value of the text; NULL: there is another number of them. */
-static const struct edn *read_alone(struct reading *reading, const char *text)
+static const struct edn *read_alone(struct jepsen_reading *reading, const char *text)
 {
     text_init(&reading->word);
     if (!edn_open(&reading->reader, text, strlen(text), reading->err)) {
@@ -631,9 +660,11 @@ bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const ch
                   int64_t *value, struct err *err)
 {
     struct jepsen_source source = {.model = model};
-    struct reading reading = {.chronicle = chronicle, .source = &source, .err = err};
+    struct jepsen_reading reading = {.chronicle = chronicle, .source = &source, .err = err};
     const struct edn *record = read_alone(&reading, text);
-    if (record != NULL) {
+    if (record != NULL && model == JEPSEN_KV) {
+        record = read_string(&reading, record, value) ? record : NULL;
+    } else if (record != NULL) {
         *value = value_of(&reading, record, SQ_STEP_READ);
     } else {
         err_set(err, ERR_INPUT, "'%.40s' is no value of EDN, such as 0, nil or \"x\"", text);
@@ -646,14 +677,14 @@ bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const ch
 bool jepsen_balances(struct chronicle *chronicle, const char *text, struct err *err)
 {
     struct jepsen_source source = {.model = JEPSEN_BANK};
-    struct reading reading = {.chronicle = chronicle, .source = &source, .err = err};
+    struct jepsen_reading reading = {.chronicle = chronicle, .source = &source, .err = err};
     const struct edn *record = read_alone(&reading, text);
     bool is_fine = record != NULL && record->kind == EDN_MAP && record->count > 0;
     const struct edn *key = is_fine ? record + 1 : NULL;
     for (uint32_t i = 0; is_fine && i < record->count; i += 2) {
         const struct edn *balance = edn_after(key);
         const struct chronicle_initial initial = {
-            chronicle_key(chronicle, value_of(&reading, key, SQ_STEP_LIST)),
+            chronicle_key(chronicle, key_in_map(&reading, key)),
             balance->kind == EDN_INTEGER ? balance->number : 0};
         is_fine = balance->kind == EDN_INTEGER;
         vec_append(&chronicle->initials, &initial);

@@ -10,19 +10,21 @@
  *     append                    append 5 · read [5 6]
  *     set                       add 5 · read [5 6]
  *     counter                   add 5 · read 5
- *     queue                     enqueue 5 · dequeue 5
+ *     queue                     enqueue 5 · dequeue 5 · drain [5 6]
  *     list-append               txn [[append x 5] [r x [5 6]]]
  *     rw-register               txn [[w x 5] [r x 5]]
  *     bank                      transfer {from x, to y, amount 5} · read {x 5, y 6}
  *     log                       send [[send x 5]], then [[send x [OFFSET 5]]]
  *                               poll [[poll]], then [[poll {x [[OFFSET 5] [OFFSET 6]]}]]
  *     unique-ids                generate 5
+ *     kv                        get "ab" · put "a" · append "b"
  *
  * Who transfers something must have it, unless the map says {overdraft true}. A poll that was asked
  * for may stand beside its value, as :from (an offset) and :limit (how many records at most); what
  * is not there of such a poll was not there. Both are of ours, and judges of others pass them over.
  * Where one key is asked, the value may be [KEY VALUE], or the key stand in :key. Keys and values
- * may be anything. Records of a process that is no number, such as :nemesis, are passed over. */
+ * may be anything. A process is a number or a name. Only records of :nemesis are skipped. An :ok
+ * record must repeat the request of its invocation. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_H
 #define SQUALL_ANALYSIS_JEPSEN_H
 
@@ -45,7 +47,8 @@
     X(JEPSEN_RW_REGISTER, "rw-register")                                                           \
     X(JEPSEN_BANK, "bank")                                                                         \
     X(JEPSEN_LOG, "log")                                                                           \
-    X(JEPSEN_UNIQUE_IDS, "unique-ids")
+    X(JEPSEN_UNIQUE_IDS, "unique-ids")                                                             \
+    X(JEPSEN_KV, "kv")
 
 enum jepsen_model {
 #define JEPSEN_ENUM(code, name) code,
@@ -61,6 +64,8 @@ struct jepsen_source {
     bool
         is_nil_unknown; /* a read of nil says nothing, as for Knossos; else that there is nothing */
     size_t wrong_at;    /* set with an error: its place, in bytes */
+    uint64_t backwards_count; /* set: records whose time is below that of an earlier record */
+    size_t backwards_at;      /* the first of them, in bytes */
 };
 
 const char *jepsen_model_name(enum jepsen_model model);

@@ -61,10 +61,30 @@ const struct jepsen_request jepsen_requests[] = {
     {"add", SQ_STEP_ADD, IN(JEPSEN_COUNTER)},
     {"enqueue", SQ_STEP_APPEND, IN(JEPSEN_QUEUE)},
     {"dequeue", SQ_STEP_TAKE, IN(JEPSEN_QUEUE)},
+    {"drain", SQ_STEP_TAKE, IN(JEPSEN_QUEUE)},
     {"transfer", SQ_STEP_ADD, IN(JEPSEN_BANK)},
     {"read", SQ_STEP_READ, IN(JEPSEN_BANK)},
     {"send", SQ_STEP_APPEND, IN(JEPSEN_LOG)},
     {"poll", SQ_STEP_LIST, IN(JEPSEN_LOG)},
     {"generate", SQ_STEP_ID, IN(JEPSEN_UNIQUE_IDS)},
+    {"get", SQ_STEP_READ, IN(JEPSEN_KV)},
+    {"put", SQ_STEP_WRITE, IN(JEPSEN_KV)},
+    {"append", SQ_STEP_ADD, IN(JEPSEN_KV)},
     {NULL, SQ_STEP_READ, 0},
 };
+
+const struct jepsen_request *jepsen_request_find(enum jepsen_model model, const struct edn *name)
+{
+    for (const struct jepsen_request *request = jepsen_requests; request->name != NULL; request++) {
+        if ((request->models & IN(model)) != 0 && edn_is(name, request->name)) {
+            return request;
+        }
+    }
+    return NULL;
+}
+
+bool jepsen_is_log_control(const struct edn *name)
+{
+    return edn_is(name, "assign") || edn_is(name, "subscribe") || edn_is(name, "crash") ||
+           edn_is(name, "debug-topic-partitions");
+}

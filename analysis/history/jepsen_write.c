@@ -96,13 +96,16 @@ static const struct chronicle_step *find_untold(const struct chronicle *chronicl
 
 bool jepsen_tells(const struct chronicle *chronicle, enum jepsen_model model)
 {
-    return model != JEPSEN_MUTEX && find_untold(chronicle, model) == NULL;
+    return model != JEPSEN_MUTEX && model != JEPSEN_KV && find_untold(chronicle, model) == NULL;
 }
 
 bool jepsen_choose(const struct chronicle *chronicle, enum jepsen_model *model, struct err *err)
 {
     const struct chronicle_step *furthest = NULL; /* where the best of them gives up */
     for (uint32_t i = 0; i < JEPSEN_MODEL_COUNT; i++) {
+        if (i == JEPSEN_KV) {
+            continue; /* runs have no string values */
+        }
         if (i == JEPSEN_MULTI_REGISTER) {
             continue; /* rw-register tells the same, and more judges know it */
         }
@@ -164,6 +167,8 @@ static void add_words(struct writer *writer, const struct chronicle_step *step, 
 {
     struct text *line = &writer->line;
     const bool is_list = step->kind == SQ_STEP_LIST;
+    const bool is_sum =
+        writer->target->model == JEPSEN_BANK || writer->target->model == JEPSEN_COUNTER;
     if (step->kind == SQ_STEP_COMPARE) {
         text_add(line, "[");
         add_value(writer, step->other == 0 ? CHRONICLE_NIL : step->other);
@@ -173,6 +178,8 @@ static void add_words(struct writer *writer, const struct chronicle_step *step, 
     } else if (!is_list && step->kind != SQ_STEP_READ && step->kind != SQ_STEP_TAKE &&
                step->kind != SQ_STEP_ID) {
         add_value(writer, step->value);
+    } else if (is_answer && step->count == 0 && is_sum) {
+        add_value(writer, 0); /* Jepsen's checkers reject nil as a balance */
     } else if (!is_answer || (!is_list && step->count == 0)) {
         add_value(writer, CHRONICLE_NIL);
     } else {

@@ -293,7 +293,7 @@ static bool judge_by_rules(const struct judgement *judgement, const struct objec
     const uint32_t queues = 1 << SQ_STEP_APPEND | 1 << SQ_STEP_TAKE;
     const bool has_takes = (object->kinds >> SQ_STEP_TAKE & 1) != 0;
     if (judgement->options->is_searched || judgement->options->order != SEARCH_BY_TIME ||
-        !object->is_single || object->is_joined) {
+        !object->is_single || object->is_joined || judgement->chronicle->initials.count > 0) {
         return false;
     }
     if ((object->kinds & ~registers) == 0) {
@@ -589,7 +589,8 @@ static bool is_refuted(const struct judgement *judgement)
 {
     static const char *const judges[] = {"bank", "counter", "set", "log", "queue"};
     struct finding *finding = judgement->finding;
-    const bool has_start = judgement->options->initial == CHRONICLE_NIL;
+    const bool has_start =
+        judgement->options->initial == CHRONICLE_NIL && !judgement->chronicle->has_strings;
     const bool has_time = judgement->options->order == SEARCH_BY_TIME;
     for (uint32_t i = 0; has_start && has_time && i < ARRAY_COUNT(judges); i++) {
         struct finding other;

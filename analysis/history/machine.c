@@ -162,6 +162,12 @@ static bool is_set(const struct machine *machine, uint32_t key)
     return machine->habits[key] == (1 << SQ_STEP_INCLUDE | 1 << SQ_STEP_LIST);
 }
 
+/* A string key without appends is an ordinary register. */
+static bool is_string(const struct machine *machine, uint32_t key)
+{
+    return machine->chronicle->has_strings && (machine->habits[key] >> SQ_STEP_ADD & 1) != 0;
+}
+
 /* Do elements stay where they came in? */
 static bool is_lasting(const struct machine *machine, uint32_t key)
 {
@@ -375,12 +381,17 @@ void machine_init(struct machine *machine, const struct chronicle *chronicle,
     vec_init(&machine->changes, sizeof(struct change), ITEMS_MAX);
     map_init(&machine->element_at);
     read_steps(machine, operations);
+    prefixes_init(&machine->prefixes, chronicle);
     uint32_t total = 0;
     for (uint32_t i = 0; i < key_count; i++) {
         struct machine_cell *cell = &machine->cells[i];
         const uint32_t room = cell->end;
         *cell = (struct machine_cell){.value = initial, .first = total, .end = total};
         total += room;
+        if (is_string(machine, i)) {
+            const struct chronicle_step put = {.key = i, .value = initial};
+            cell->value = prefixes_append(&machine->prefixes, &put, PREFIXES_EMPTY);
+        }
     }
     for (uint32_t i = 0; i < chronicle->initials.count; i++) {
         const struct chronicle_initial *known = vec_at(&chronicle->initials, i);
@@ -401,6 +412,7 @@ void machine_release(struct machine *machine)
     free(machine->items);
     vec_release(&machine->elements);
     vec_release(&machine->powers);
+    prefixes_release(&machine->prefixes);
     vec_release(&machine->changes);
     map_release(&machine->element_at);
 }
@@ -553,11 +565,27 @@ static bool scan_fits(const struct machine *machine, const struct chronicle_step
     return found == step->count;
 }
 
+static bool do_string(struct machine *machine, uint32_t index, bool is_told)
+{
+    const struct chronicle_step *step = step_at(machine, index);
+    const int64_t state = machine->cells[step->key].value;
+    if (step->kind == SQ_STEP_READ) {
+        return !is_told || state == prefixes_of_step(&machine->prefixes, index);
+    }
+    return set_value(machine, step->key,
+                     step->kind == SQ_STEP_WRITE
+                         ? prefixes_of_step(&machine->prefixes, index)
+                         : prefixes_append(&machine->prefixes, step, state));
+}
+
 bool machine_do(struct machine *machine, uint32_t index, bool is_answered)
 {
     const struct chronicle_step *step = step_at(machine, index);
     const int64_t value = machine_plain(machine->cells[step->key].value);
     const bool is_told = is_answered && step->count != CHRONICLE_UNKNOWN;
+    if (is_string(machine, step->key)) {
+        return do_string(machine, index, is_told);
+    }
     switch ((enum sq_step_kind)step->kind) {
     case SQ_STEP_READ:
         return !is_told ||
@@ -594,6 +622,10 @@ void machine_print(struct text *text, const struct machine *machine, uint32_t ke
     const struct machine_cell *cell = &machine->cells[key];
     const uint32_t lists =
         1 << SQ_STEP_APPEND | 1 << SQ_STEP_INCLUDE | 1 << SQ_STEP_LIST | 1 << SQ_STEP_TAKE;
+    if (is_string(machine, key)) {
+        prefixes_print(text, &machine->prefixes, cell->value);
+        return;
+    }
     if ((machine->habits[key] & lists) == 0) {
         chronicle_print_value(text, machine->chronicle, cell->value);
         return;

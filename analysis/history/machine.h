@@ -9,6 +9,7 @@
 #define SQUALL_ANALYSIS_MACHINE_H
 
 #include "analysis/history/chronicle.h"
+#include "analysis/history/prefixes.h"
 
 struct machine_cell {
     int64_t value;  /* CHRONICLE_NIL: none */
@@ -36,9 +37,10 @@ struct machine {
     bool has_learned;    /* what was seen of lists counts */
     struct vec elements; /* struct element: what lists may hold */
     struct map element_at;
-    struct vec powers;  /* uint64_t */
-    struct vec changes; /* struct change: to be undone */
-    uint64_t print;     /* stands for what all keys hold, by its difference from the start */
+    struct prefixes prefixes; /* a string key with appends holds one of its states as its value */
+    struct vec powers;        /* uint64_t */
+    struct vec changes;       /* struct change: to be undone */
+    uint64_t print;           /* stands for what all keys hold, by its difference from the start */
 };
 
 /* Every key begins with this value and an empty list. Steps of `operations`, indices in the

@@ -189,6 +189,14 @@ static void number_versions(struct versions *versions)
         number_steps(versions, i);
     }
     find_unclear_kinds(versions);
+    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
+        const struct chronicle_initial *initial = vec_at(&chronicle->initials, i);
+        versions->keys[initial->key].is_unclear = true;
+        if (versions->unclear.length == 0) {
+            print_key(&versions->unclear, versions, initial->key);
+            text_add(&versions->unclear, " has an initial value");
+        }
+    }
 }
 
 /* --------------------------------------------------------------------------------------- lists */

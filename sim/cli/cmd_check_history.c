@@ -3,9 +3,12 @@
  * squall check-history: was a promise kept in a history of operations, whoever recorded it? */
 #include "sim/cli/cli.h"
 
+#include "analysis/history/balances.h"
 #include "analysis/history/edn.h"
 #include "analysis/history/elements.h"
+#include "analysis/history/gaps.h"
 #include "analysis/history/jepsen.h"
+#include "analysis/history/offsets.h"
 #include "analysis/history/sequential.h"
 #include "analysis/history/stronger.h"
 #include "analysis/history/transactions.h"
@@ -23,12 +26,13 @@ static const char doc[] =
     "  multi-register          txn [[read KEY VALUE] ...], or read {KEY VALUE ...}\n"
     "  mutex                   acquire, release\n"
     "  append, set, counter    append, add, read\n"
-    "  queue                   enqueue, dequeue\n"
+    "  queue                   enqueue, dequeue, drain\n"
     "  list-append             txn [[append KEY VALUE] [r KEY [VALUE ...]]]\n"
     "  rw-register             txn [[w KEY VALUE] [r KEY VALUE]]\n"
     "  bank                    transfer {from KEY, to KEY, amount NUMBER}, read {KEY BALANCE ...}\n"
     "  log                     send [[send KEY VALUE]], poll [[poll {KEY [[OFFSET VALUE] ...]}]]\n"
     "  unique-ids              generate\n"
+    "  kv                      get, put, append, on strings\n"
     "A single value may be [KEY VALUE]; each key is then an object of its own.\n\n"
     "Linearizable and sequential are decided by a search for an order, up to a budget; promises of "
     "transactions by the cycles of dependencies that break them, for registers and lists; those of "
@@ -38,14 +42,14 @@ static const char doc[] =
     "set, counter, queue, bank, log and unique-ids, by what became of each: lost, there twice or "
     "from nowhere, or a wrong sum.\n\n"
     "Exit status 0: the promise was kept; 1: it was broken; 2: the history cannot be read; 3: "
-    "undecided, or nothing was compared.";
+    "undecided, or evidence is missing: nothing was read, or no update succeeded.";
 
 enum { KEY_INITIAL = 256, KEY_BUDGET, KEY_STRICT, KEY_FORMAT };
 
 static const struct argp_option options[] = {
     {"model", 'm', "MODEL", 0,
      "what was tested: register, cas-register, multi-register, mutex, append, set, counter, queue, "
-     "list-append, rw-register, bank, log or unique-ids",
+     "list-append, rw-register, bank, log, unique-ids or kv",
      0},
     {"consistency", 'c', "PROMISE", 0,
      "linearizable (default), strict-serializable (default for list-append and rw-register), "
@@ -113,6 +117,13 @@ static void parse_promise(struct argp_state *state, const char *text)
 static elements_judge judge_of(enum jepsen_model model)
 {
     return elements_find(model == JEPSEN_APPEND ? "log" : jepsen_model_name(model));
+}
+
+/* False for the models of lists and ids. */
+static bool has_initial_value(enum jepsen_model model)
+{
+    return model != JEPSEN_APPEND && model != JEPSEN_SET && model != JEPSEN_QUEUE &&
+           model != JEPSEN_LIST_APPEND && model != JEPSEN_LOG && model != JEPSEN_UNIQUE_IDS;
 }
 
 /* Fills in what follows from the model, and refuses what does not go with it. */
@@ -199,6 +210,25 @@ struct judged {
     int status;
 };
 
+/* Turns a pass into UNKNOWN if the history lacks evidence. A violation outranks that. */
+static void require_evidence(struct judged *judged, int64_t initial)
+{
+    const struct arguments *arguments = judged->arguments;
+    const struct gaps_options needs = {
+        .initial = initial,
+        .needs_each_key = arguments->model == JEPSEN_SET || arguments->model == JEPSEN_QUEUE,
+        .needs_read_back = arguments->road == ROAD_ELEMENTS,
+    };
+    struct text gap;
+    text_init(&gap);
+    if (judged->finding.verdict == FINDING_NONE && gaps_find(judged->chronicle, &needs, &gap)) {
+        judged->finding.verdict = FINDING_UNKNOWN;
+        text_clear(&judged->finding.text);
+        text_add(&judged->finding.text, text_of(&gap));
+    }
+    text_release(&gap);
+}
+
 static void judge(struct judged *judged, int64_t initial)
 {
     const struct arguments *arguments = judged->arguments;
@@ -231,6 +261,7 @@ static void judge(struct judged *judged, int64_t initial)
         judge_of(arguments->model)(chronicle, finding);
         break;
     }
+    require_evidence(judged, initial);
     judged->status = finding->verdict == FINDING_VIOLATED ? EXIT_CHECK_FAILED
                      : finding->verdict == FINDING_UNKNOWN || finding->compared == 0 ? EXIT_UNKNOWN
                                                                                      : EXIT_HELD;
@@ -333,6 +364,49 @@ static void print_json(const struct judged *judged)
 /* --------------------------------------------------------------------------------------- reading
  */
 
+static void warn_of_time(const char *file, const struct jepsen_source *source, struct diag *diag)
+{
+    const struct edn_place at = edn_place_of(source->text, source->backwards_at);
+    diag_warn(
+        diag, (struct spec_place){file, at.line, at.column}, 1,
+        "time goes backwards in line %" PRIu32 " (%" PRIu64 " %s in all); records are taken in the "
+        "order of the file. Sort them by time if the file joins several logs",
+        at.line, source->backwards_count, source->backwards_count == 1 ? "record" : "records");
+}
+
+/* Options that the model has no use for. They stay accepted, because scripts may pass them. */
+static void warn_of_options(const char *file, const struct arguments *arguments, struct diag *diag)
+{
+    const enum jepsen_model model = arguments->model;
+    const struct spec_place place = {file, 0, 0};
+    if (arguments->initial != NULL && !has_initial_value(model)) {
+        diag_warn(diag, place, 0, "--initial has no effect on --model %s, which begins empty",
+                  jepsen_model_name(model));
+    }
+    if (arguments->is_strict_fail && model != JEPSEN_CAS_REGISTER && model != JEPSEN_MUTEX &&
+        model != JEPSEN_BANK) {
+        diag_warn(diag, place, 0,
+                  "--strict-fail has no effect on --model %s, which has no conditional update",
+                  jepsen_model_name(model));
+    }
+}
+
+/* Without --initial all accounts begin at 0. That is a usage error if no read agrees with it. */
+static bool check_funds(const char *file, const struct arguments *arguments,
+                        const struct chronicle *chronicle, struct diag *diag)
+{
+    int64_t total = 0;
+    if (arguments->model != JEPSEN_BANK || arguments->initial != NULL ||
+        !balances_have_funds(chronicle, &total)) {
+        return true;
+    }
+    return diag_error(diag, (struct spec_place){file, 0, 0}, 0,
+                      "the first read has a total of %" PRId64
+                      ", but accounts begin at 0 by default. Give the "
+                      "initial balances, such as --initial '{0 %" PRId64 "}'",
+                      total, total);
+}
+
 static bool read_history(const char *file, const struct arguments *arguments,
                          struct chronicle *chronicle, struct diag *diag)
 {
@@ -344,8 +418,13 @@ static bool read_history(const char *file, const struct arguments *arguments,
         struct jepsen_source source = {.text = text_of(&content),
                                        .size = content.length,
                                        .model = arguments->model,
-                                       .is_nil_unknown = arguments->initial != NULL};
+                                       .is_nil_unknown = arguments->initial != NULL &&
+                                                         has_initial_value(arguments->model) &&
+                                                         arguments->model != JEPSEN_BANK};
         is_fine = jepsen_read(chronicle, &source, &err);
+        if (source.backwards_count > 0) {
+            warn_of_time(file, &source, diag);
+        }
         if (!is_fine) {
             const struct edn_place at = edn_place_of(source.text, source.wrong_at);
             diag_add_source(diag, file, source.text, source.size);
@@ -353,7 +432,11 @@ static bool read_history(const char *file, const struct arguments *arguments,
         }
     }
     text_release(&content);
-    return is_fine;
+    warn_of_options(file, arguments, diag);
+    if (is_fine && arguments->model == JEPSEN_LOG) {
+        offsets_renumber(chronicle);
+    }
+    return is_fine && check_funds(file, arguments, chronicle, diag);
 }
 
 int cmd_check_history(int argc, char **argv)

@@ -33,7 +33,7 @@ TEST(chronicle, a_run_becomes_a_chronicle_whose_words_say_what_was_answered)
     read.outcome = SQ_OUTCOME_OK;
     read.complete_order = 2;
     record_on_complete(&chronicle, &read);
-    CHECK_TEXT(told(&chronicle, 0, &text), "#0 (client 3): read key 7 -> []");
+    CHECK_TEXT(told(&chronicle, 0, &text), "#0 (client 3): read key 7 -> nil");
     CHECK_TEXT(told(&chronicle, 1, &text), "#1 (client 0): append 5 to key 1, list key 2");
     const uint64_t words[] = {1, 4, 2, 8, 9};
     both.outcome = SQ_OUTCOME_OK;

@@ -42,7 +42,7 @@ TEST(edn, values_are_read_as_clojure_and_json_write_them)
         {"{:a \"\\u00e4\\ud83d\\ude00\\t;\\\\\"}",
          "{:a \"\xc3\xa4\xf0\x9f\x98\x80\\u0009;\\\\\"}\n"},
         {"{\"a\":[1,null,true,-0.5e3,\"x:\\/\"]}\r\n{\"b\":{}}",
-         "{\"a\" [1 nil true -0.5e3 \"x:/\"]}\n{\"b\" {}}\n"},
+         "{\"a\" [1 nil true -500 \"x:/\"]}\n{\"b\" {}}\n"},
         {"[ { \"a\" : 1 } , { } ]", "{\"a\" 1}\n{}\n"},
     };
     struct text out;
@@ -192,4 +192,36 @@ TEST(edn, changed_and_cut_texts_are_read_or_refused)
     text_release(&out);
     text_release(&json);
     text_release(&edn);
+}
+
+TEST(edn, equal_values_have_one_text)
+{
+    static const struct {
+        const char *record;
+        bool is_equal;
+    } cases[] = {
+        {"{:a {:x 1 :y {:p 2 :q 3}} :b {:y {:q 3 :p 2} :x 1}}", true},
+        {"{:a {:x 1 :y 2} :b {:x 2 :y 1}}", false},
+        {"{:a [#{1 20 3}] :b [#{3 1 20}]}", true},
+        {"{:a [1 2] :b [2 1]}", false},
+        {"{:a 1 :b 1.0}", false},
+        {"{:a 1.50 :b 15e-1}", true},
+        {"{\"a\":1,\"b\":1.0}", true},
+        {"{\"a\":[100,0],\"b\":[1E+2,-0.0]}", true},
+        {"{\"a\":0.00125,\"b\":12.50e-4}", true},
+        {"{\"a\":1e30,\"b\":1000000000000000000000000000000}", true},
+        {"{\"a\":9007199254740993,\"b\":9007199254740992.0}", false},
+        {"{\"a\":0.1,\"b\":-0.1}", false},
+        {"{\"a\":1,\"b\":\"1\"}", false},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        struct edn_reader reader;
+        struct err err = {0};
+        REQUIRE(edn_open(&reader, cases[i].record, strlen(cases[i].record), &err));
+        const struct edn *record = edn_next(&reader, &err);
+        REQUIRE(record != NULL);
+        unit_check_equal(edn_equal(edn_member(record, "a"), edn_member(record, "b")),
+                         cases[i].is_equal, cases[i].record, __FILE__, __LINE__);
+        edn_release(&reader);
+    }
 }

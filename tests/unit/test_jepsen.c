@@ -52,7 +52,7 @@ TEST(jepsen, an_operation_is_an_invocation_and_its_completion)
                       "{:process 3 :type :invoke :f :read}\n"
                       "{:process 3 :type :ok :f :read :value \"a\"}\n",
                       &out),
-               "+0-2 #7 (client 0): read -> []\n"
+               "+0-2 #7 (client 0): read -> nil\n"
                "?1 #2 (client 1): write 3\n"
                "-3-5 #4 (client 0): change from 0 to \"a\"\n"
                "?6 #7 (client 2): read\n"
@@ -91,11 +91,11 @@ TEST(jepsen, each_model_speaks_the_words_of_its_tests)
         {JEPSEN_LIST_APPEND, ":value [[:append 5 1] [:r 6 nil]]",
          ":value [[:append 5 1] [:r 6 [2 3]]]", "append 1 to key 5, list key 6 -> [2 3]"},
         {JEPSEN_RW_REGISTER, ":f :txn :value [[:w :x 1] [:r :y nil]]",
-         ":f :txn :value [[:w :x 1] [:r :y nil]]", "write 1 to key :x, read key :y -> []"},
+         ":f :txn :value [[:w :x 1] [:r :y nil]]", "write 1 to key :x, read key :y -> nil"},
         {JEPSEN_MULTI_REGISTER, ":f :txn :value [[:read 0 nil]]", ":f :txn :value [[:read 0 7]]",
          "read key 0 -> 7"},
         {JEPSEN_MULTI_REGISTER, ":f :read", ":f :read :value {:x 1 :y nil}",
-         "read key :x -> 1, read key :y -> []"},
+         "read key :x -> 1, read key :y -> nil"},
         {JEPSEN_BANK, ":f :transfer :value {:from 0 :to 1 :amount 5}",
          ":f :transfer :value {:from 0 :to 1 :amount 5 :overdraft true}",
          "add -5 to key 0, add 5 to key 1"},
@@ -144,7 +144,7 @@ TEST(jepsen, what_is_no_history_is_named_with_its_place)
         {JEPSEN_REGISTER, "{:process 0}", "1:1: 'type' is invoke, ok, fail or info"},
         {JEPSEN_REGISTER, "{:process 0, :type :done}",
          "1:20: 'type' is invoke, ok, fail or info, not :done"},
-        {JEPSEN_REGISTER, "{:process -1}", "1:11: a process is a number, 0 .. 4294967294"},
+        {JEPSEN_REGISTER, "{:process -1}", "1:11: a process is a name, or a number of 0 or more"},
         {JEPSEN_REGISTER, "{:process 4 :type :ok}",
          "1:1: process 4 completes what it did not invoke"},
         {JEPSEN_REGISTER, OPERATION("\"f\":\"read\"") "\n" OPERATION("\"f\":\"read\""),
@@ -178,4 +178,100 @@ TEST(jepsen, what_is_no_history_is_named_with_its_place)
         CHECK_TEXT(retell(cases[i].model, cases[i].text, &out), cases[i].told);
     }
     text_release(&out);
+}
+
+TEST(jepsen, a_completion_must_repeat_the_request_of_its_invocation)
+{
+    static const struct {
+        const char *invoked;
+        const char *completed;
+        enum jepsen_model model;
+        bool matches;
+    } cases[] = {
+        {":f :write :value 1", ":f :read :value 1", JEPSEN_REGISTER, false},
+        {":f :write :value 1", ":f :write :value 2", JEPSEN_REGISTER, false},
+        {":f :write :value [:x 1]", ":f :write :value [:y 1]", JEPSEN_REGISTER, false},
+        {":f :read :value [:x nil]", ":f :read :value [:y 1]", JEPSEN_REGISTER, false},
+        {":f :read :value [:x nil]", ":f :read :value 1", JEPSEN_REGISTER, false},
+        {":f :read :value 3", ":f :read :value 4", JEPSEN_REGISTER, true},
+        {":f :write :value nil", ":f :write :value 4", JEPSEN_REGISTER, true},
+        {":f :cas :value [1 2]", ":f :cas :value [1 3]", JEPSEN_CAS_REGISTER, false},
+        {":f :get :key 1", ":f :get :key 2 :value \"\"", JEPSEN_KV, false},
+        {":f :get :key 1 :value \"\"", ":value \"a\"", JEPSEN_KV, true},
+        {":value [[:r 1 nil] [:append 1 2]]", ":value [[:r 1 []]]", JEPSEN_LIST_APPEND, false},
+        {":value [[:r 1 nil]]", ":value [[:r 1 []] [:append 1 2]]", JEPSEN_LIST_APPEND, false},
+        {":value [[:append 1 2]]", ":value [[:append 1 3]]", JEPSEN_LIST_APPEND, false},
+        {":value [[:r 1 nil]]", ":value [[:r 2 []]]", JEPSEN_LIST_APPEND, false},
+        {":value [[:r 1 []]]", ":value [[:r 1 [5]]]", JEPSEN_LIST_APPEND, true},
+        {":value [[:r 1 nil] [:w 1 2]]", ":value [[:w 1 2] [:r 1 2]]", JEPSEN_RW_REGISTER, false},
+        {":f :write :value {1 2 3 4}", ":f :write :value {3 4 1 2}", JEPSEN_MULTI_REGISTER, true},
+        {":f :write :value {1 2 3 4}", ":f :write :value {1 2}", JEPSEN_MULTI_REGISTER, false},
+        {":f :read :value {0 nil 1 nil}", ":f :read :value {0 5}", JEPSEN_BANK, false},
+        {":f :transfer :value {:from 0 :to 1 :amount 5}",
+         ":f :transfer :value {:from 0 :to 1 :amount 4}", JEPSEN_BANK, false},
+        {":f :send :value [[:send 1 2]]", ":f :send :value [[:send 1 [2 3]]]", JEPSEN_LOG, false},
+        {":f :txn :value [[:send 1 2] [:poll]]", ":f :txn :value [[:poll {}]]", JEPSEN_LOG, false},
+    };
+    struct text out;
+    struct text history;
+    text_init(&out);
+    text_init(&history);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        text_clear(&history);
+        text_printf(&history, "{:process 0 :type :invoke %s}\n{:process 0 :type :ok %s}",
+                    cases[i].invoked, cases[i].completed);
+        const char *told = retell(cases[i].model, text_of(&history), &out);
+        const char *wanted =
+            cases[i].matches ? "+0-1 #0" : "does not match its invocation in line 1";
+        unit_check_equal(strstr(told, wanted) != NULL, true, text_of(&history), __FILE__, __LINE__);
+    }
+    text_release(&history);
+    text_release(&out);
+}
+
+TEST(jepsen, named_processes_are_clients_and_only_the_nemesis_is_skipped)
+{
+    struct text out;
+    text_init(&out);
+    CHECK_TEXT(retell(JEPSEN_REGISTER,
+                      "{:process \"a\" :type :invoke :f :write :key 7 :value 1}\n"
+                      "{:process \"nemesis\" :type :info :f :start}\n"
+                      "{:process :b :type :invoke :f :read :key 7}\n"
+                      "{:process 9000000000 :type :invoke :f :read}\n"
+                      "{:process :b :type :ok :value 1}\n"
+                      "{:process \"a\" :type :ok :f :write :value 1}\n",
+                      &out),
+               "+0-4 #0 (client \"a\"): write 1 to key 7\n"
+               "+1-3 #2 (client :b): read key 7 -> 1\n"
+               "?2 #3 (client 9000000000): read\n");
+    text_release(&out);
+}
+
+TEST(jepsen, a_drain_is_a_series_of_dequeues)
+{
+#define DRAIN(process, rest) "{:process " #process " :f :drain :type " rest "}"
+#define ENQUEUE(value)                                                                             \
+    "{:process 9 :f :enqueue :type :invoke :value " #value "}{:process 9 :type :ok}"
+    struct text out;
+    text_init(&out);
+    CHECK_TEXT(retell(JEPSEN_QUEUE, DRAIN(0, ":invoke") DRAIN(0, ":ok :value [1 2]"), &out),
+               "+0-1 #0 (client 0): take -> 1\n"
+               "+2-3 #0 (client 0): take -> 2\n"
+               "+4-5 #0 (client 0): take -> nil\n");
+    CHECK_TEXT(retell(JEPSEN_QUEUE,
+                      DRAIN(0, ":invoke :value [:q nil]") DRAIN(1, ":invoke")
+                          DRAIN(0, ":ok :value [:q [1]]") DRAIN(1, ":fail"),
+                      &out),
+               "+0-3 #0 (client 0): take key :q -> 1\n"
+               "+1-4 #0 (client 0): take key :q -> nil\n"
+               "-2-5 #1 (client 1): take\n");
+    CHECK_TEXT(
+        retell(JEPSEN_QUEUE, ENQUEUE(1) ENQUEUE(2) DRAIN(0, ":invoke") DRAIN(0, ":info"), &out),
+        "+0-1 #0 (client 9): append 1\n"
+        "+2-3 #2 (client 9): append 2\n"
+        "?4 #4 (client 0): take\n"
+        "?5 #4 (client 0): take\n");
+    text_release(&out);
+#undef ENQUEUE
+#undef DRAIN
 }

@@ -83,8 +83,9 @@ static void complete(struct chronicle *chronicle, struct chronicle_operation *op
         const bool is_reading = is_list || step->kind == SQ_STEP_READ ||
                                 step->kind == SQ_STEP_TAKE || step->kind == SQ_STEP_ID ||
                                 model == JEPSEN_LOG;
-        chronicle_set_results(chronicle, step, results,
-                              is_reading ? (uint32_t)rng_below(rng, is_list ? 4 : 2) : 0);
+        const uint32_t count = is_reading ? (uint32_t)rng_below(rng, is_list ? 4 : 2) : 0;
+        const bool is_sum = is_reading && (model == JEPSEN_BANK || model == JEPSEN_COUNTER);
+        chronicle_set_results(chronicle, step, results, is_sum ? 1 : count);
     }
 }
 
@@ -164,7 +165,7 @@ TEST(jepsen_write, a_history_is_read_back_as_it_was_written)
     for (uint32_t i = 0; i < 300; i++) {
         const enum jepsen_model model = (enum jepsen_model)(i % JEPSEN_MODEL_COUNT);
         struct rng rng = rng_stream(i, "", 0, "history");
-        if (model != JEPSEN_MUTEX) {
+        if (model != JEPSEN_MUTEX && model != JEPSEN_KV) {
             chronicle_clear(&chronicle);
             fill(&chronicle, model, &rng);
             CHECK(jepsen_tells(&chronicle, model));
@@ -187,7 +188,7 @@ TEST(jepsen_write, changed_and_cut_histories_are_read_or_refused)
         const enum jepsen_model model = (enum jepsen_model)(i % JEPSEN_MODEL_COUNT);
         struct rng rng = rng_stream(i, "", 0, "damage");
         struct err err;
-        if (model == JEPSEN_MUTEX) {
+        if (model == JEPSEN_MUTEX || model == JEPSEN_KV) {
             continue;
         }
         chronicle_clear(&chronicle);
@@ -244,6 +245,24 @@ TEST(jepsen_write, records_are_those_of_jepsen)
     chronicle_add_step(&chronicle, SQ_STEP_SCAN, 7, 2, 0);
     CHECK(!jepsen_choose(&chronicle, &model, &err));
     CHECK_TEXT(err.text, "no model of Jepsen's has words for all operations: 'scan key 7'");
+    chronicle_release(&chronicle);
+}
+
+TEST(jepsen_write, an_untouched_account_or_counter_reads_as_zero)
+{
+    struct chronicle chronicle;
+    chronicle_init(&chronicle);
+    struct chronicle_operation *read = chronicle_add(&chronicle, 0, 0);
+    chronicle_set_results(&chronicle, chronicle_add_step(&chronicle, SQ_STEP_READ, 7, 0, 0), NULL,
+                          0);
+    read->outcome = SQ_OUTCOME_OK;
+    read->finish = 1;
+    char *bank = written(&chronicle, JEPSEN_BANK, false);
+    char *counter = written(&chronicle, JEPSEN_COUNTER, false);
+    CHECK(strstr(bank, ":ok, :f :read, :value {7 0}") != NULL);
+    CHECK(strstr(counter, ":ok, :f :read, :value [7 0]") != NULL);
+    free(bank);
+    free(counter);
     chronicle_release(&chronicle);
 }
 
