@@ -75,6 +75,10 @@ bool outputs_open(struct outputs *outputs, struct err *err)
         if (output->format->write == NULL) {
             outputs->text = output->stream;
         }
+        if (output->format->write == NULL && output->path != NULL) { /* stdout has its guard */
+            outputs->guard = (struct guard){.target = output->stream};
+            outputs->text = guard_open(&outputs->guard, _IONBF);
+        }
     }
     return true;
 }
@@ -160,6 +164,9 @@ bool outputs_write(struct outputs *outputs, const struct outcome *outcomes, uint
 
 void outputs_release(struct outputs *outputs)
 {
+    if (outputs->guard.target != NULL) {
+        (void)fclose(outputs->text); /* it is unbuffered */
+    }
     for (uint32_t i = 0; i < outputs->count; i++) {
         outfile_discard(&outputs->items[i].file);
     }

@@ -11,6 +11,7 @@
 #define SQUALL_REPORTS_OUTPUTS_H
 
 #include "reports/formats.h"
+#include "sim/base/guard.h"
 #include "sim/base/outfile.h"
 
 #include <stdio.h>
@@ -28,6 +29,7 @@ struct outputs {
     struct output items[OUTPUTS_MAX + 1]; /* text comes by itself */
     uint32_t count;
     FILE *text; /* not NULL between outputs_open and outputs_write */
+    struct guard guard; /* of `text`, when that goes to a file */
 };
 
 /* Takes the argument of one --format, which must outlive `outputs`. False: it is wrong. */
