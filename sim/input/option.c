@@ -350,6 +350,34 @@ static void check_effect(const struct subject *subject)
     diag_end(diag, outer);
 }
 
+/* -------------------------------------------------------------------------------- files */
+
+/* The names of the option `files` are relative to the node's directory, and must stay in it. */
+static void check_file_names(const struct subject *subject)
+{
+    struct build *build = subject->build;
+    const struct sq_option *option = &subject->group->model->options[subject->option];
+    const struct yaml_node *files = view_node(subject->view, option->name);
+    if (option->type != SQ_OPTION_MAP || strcmp(option->name, "files") != 0 || files == NULL ||
+        files->kind != YAML_MAPPING || build->diag->ignores_demands) {
+        return;
+    }
+    for (uint32_t i = 0; i < files->count; i++) {
+        const struct yaml_node *name = files->keys[i];
+        if (strstr(arena_printf(build->arena, "/%s/", name->text), "/../") != NULL) {
+            diag_error(build->diag, name->place, 1,
+                       "files: '%s' could lead out of the node's directory; write a name without "
+                       "'..'",
+                       name->text);
+        } else if (name->text[0] == '/') {
+            diag_warn(build->diag, name->place, 1,
+                      "files: the program cannot read '%s', because files are created in the "
+                      "node's directory; write a relative name",
+                      name->text);
+        }
+    }
+}
+
 void option_check(struct build *build, struct view view, const struct spec_group *group)
 {
     const struct sq_model *model = group->model;
@@ -366,6 +394,7 @@ void option_check(struct build *build, struct view view, const struct spec_group
         }
         check_ranges(&subject);
         check_effect(&subject);
+        check_file_names(&subject);
         if (model->options[index].type == SQ_OPTION_GROUP) {
             check_target(&subject);
         }
