@@ -38,6 +38,8 @@ void result_init(struct run_result *result)
     vec_init(&result->calls, sizeof(struct result_call), RESULT_CALLS_MAX);
     vec_init(&result->moments, sizeof(struct result_moment), RESULT_MOMENTS_MAX);
     vec_init(&result->regions, sizeof(struct result_region), RESULT_REGIONS_MAX);
+    vec_init(&result->notes, sizeof(struct result_note), RESULT_NOTES_MAX);
+    vec_init(&result->inputs, 1, RESULT_INPUT_BYTES_MAX);
     vec_init(&result->metrics, sizeof(struct result_metric), RESULT_METRICS_MAX);
     vec_init(&result->gauges, sizeof(struct result_gauge), RESULT_GAUGES_MAX);
     vec_init(&result->gauge_windows, sizeof(struct result_gauge_window), RESULT_GAUGE_WINDOWS_MAX);
@@ -61,6 +63,8 @@ void result_release(struct run_result *result)
     vec_release(&result->calls);
     vec_release(&result->moments);
     vec_release(&result->regions);
+    vec_release(&result->notes);
+    vec_release(&result->inputs);
     vec_release(&result->gauges);
     vec_release(&result->gauge_windows);
 }
@@ -85,6 +89,8 @@ void result_clear(struct run_result *result)
     vec_clear(&result->calls);
     vec_clear(&result->moments);
     vec_clear(&result->regions);
+    vec_clear(&result->notes);
+    vec_clear(&result->inputs);
     vec_clear(&result->gauges);
     vec_clear(&result->gauge_windows);
     histogram_clear(&result->latency);
@@ -97,6 +103,40 @@ void result_set_error(struct run_result *result, uint64_t seed, const char *reas
     result->seed = seed;
     result->verdict = VERDICT_ERROR;
     result_copy_text(result->reason, sizeof(result->reason), reason);
+}
+
+/* An input is one byte for its kind, its state, its path and a NUL. */
+void result_add_input(struct run_result *result, const struct result_input *input)
+{
+    *(uint8_t *)vec_push(&result->inputs) = (uint8_t)input->kind;
+    vec_append_all(&result->inputs, &input->state, sizeof(input->state));
+    vec_append_all(&result->inputs, input->path, (uint32_t)strlen(input->path) + 1);
+}
+
+bool result_next_input(const struct run_result *result, uint32_t *at, struct result_input *input)
+{
+    const uint32_t head = 1 + sizeof(input->state);
+    if (*at + head >= result->inputs.count) {
+        return false;
+    }
+    const char *bytes = vec_at(&result->inputs, *at);
+    const char *end = memchr(bytes + head, '\0', result->inputs.count - *at - head);
+    if (end == NULL || (uint8_t)bytes[0] >= SQ_INPUT_COUNT) {
+        return false;
+    }
+    *input = (struct result_input){.kind = (enum sq_input)bytes[0], .path = bytes + head};
+    memcpy(&input->state, bytes + 1, sizeof(input->state));
+    *at += (uint32_t)(end - bytes) + 1;
+    return true;
+}
+
+const char *note_kind_name(enum sq_note kind)
+{
+    static const char *const names[] = {"refused-call", "refused-connection", "refused-lookup",
+                                        "rejected-tell", "server-error"};
+    static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
+    ASSERT((unsigned)kind < SQ_NOTE_COUNT);
+    return names[kind];
 }
 
 struct result_check *result_check_row(struct run_result *result, const char *name)

@@ -206,6 +206,22 @@ struct result_call {
     uint64_t ok; /* answered with SQ_OK before their time-out */
 };
 
+/* How often a node reported one kind of note about one subject (sq_trace_ops.note). */
+struct result_note {
+    enum sq_note kind;
+    uint64_t count;
+    char node[RESULT_NAME_SIZE];
+    char subject[RESULT_TARGET_SIZE];
+    char text[RESULT_WORDS_SIZE]; /* of the first one */
+};
+
+/* A file of the host that the run has read or looked for (sim/campaign/inputs.h). */
+struct result_input {
+    enum sq_input kind;
+    uint64_t state; /* differs when the contents do */
+    const char *path;
+};
+
 /* What clients that stand in a region saw, as the fields of the same name below say. */
 struct result_region {
     char name[RESULT_NAME_SIZE];
@@ -358,6 +374,8 @@ struct run_result {
     struct vec calls;         /* struct result_call, in order of the spec */
     struct vec moments; /* struct result_moment: what led to the first violation, when asked for */
     struct vec regions; /* struct result_region, those with clients, in order of the spec */
+    struct vec notes;   /* struct result_note, in order of appearance */
+    struct vec inputs;  /* bytes, see result_add_input; they depend on the host */
     struct histogram latency;    /* of OK operations that count, ns */
     struct histogram visibility; /* by how much reads came too early, ns (visibility.h) */
 };
@@ -378,6 +396,8 @@ struct run_result {
 #define RESULT_EPISODES_MAX      65536
 #define RESULT_CALLS_MAX         (1u << 17)
 #define RESULT_REGIONS_MAX       64
+#define RESULT_NOTES_MAX         65536
+#define RESULT_INPUT_BYTES_MAX   (1u << 28)
 #define RESULT_MOMENTS_MAX       256
 #define RESULT_GAUGES_MAX        256
 #define RESULT_GAUGE_WINDOWS_MAX (1u << 20)
@@ -393,6 +413,12 @@ void result_set_error(struct run_result *result, uint64_t seed, const char *reas
 struct result_check *result_check_row(struct run_result *result, const char *name);
 /* Adds a number of the run, once for each name; a NaN is none. */
 void result_add_metric(struct run_result *result, const char *name, double value);
+/* Copies the input into the result. */
+void result_add_input(struct run_result *result, const struct result_input *input);
+/* Iterates over the inputs; *at starts at 0. The path points into the result. */
+bool result_next_input(const struct run_result *result, uint32_t *at, struct result_input *input);
+/* "refused-call", "refused-lookup", ...: as in results.sqlite and in a scenario's `accept`. */
+const char *note_kind_name(enum sq_note kind);
 /* Marks the rows of the checks that `violations` are of; one that has none yet, such as a model's
  * own invariant, gets one. */
 void result_mark_violated(struct run_result *result);

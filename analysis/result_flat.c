@@ -343,6 +343,23 @@ static void put_regions(struct vec *out, const struct run_result *result)
     }
 }
 
+static void put_notes(struct vec *out, const struct run_result *result)
+{
+    put_u64(out, result->notes.count);
+    for (uint32_t i = 0; i < result->notes.count; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        put_u64(out, (uint64_t)note->kind);
+        put_u64(out, note->count);
+        put_text(out, note->node);
+        put_text(out, note->subject);
+        put_text(out, note->text);
+    }
+    put_u64(out, result->inputs.count);
+    if (result->inputs.count > 0) {
+        put_bytes(out, result->inputs.items, result->inputs.count);
+    }
+}
+
 void result_encode(const struct run_result *result, struct vec *out)
 {
     ASSERT(result != NULL);
@@ -354,6 +371,7 @@ void result_encode(const struct run_result *result, struct vec *out)
     put_vectors(out, result);
     put_histogram(out, &result->latency);
     put_histogram(out, &result->visibility);
+    put_notes(out, result);
     put_regions(out, result);
     put_moments(out, result);
     uint64_t size = (uint64_t)(out->count - start) + CHECKSUM_SIZE;
@@ -725,6 +743,25 @@ static void get_regions(struct reader *reader, struct run_result *result)
     }
 }
 
+static void get_notes(struct reader *reader, struct run_result *result)
+{
+    const uint64_t count = get_up_to(reader, RESULT_NOTES_MAX);
+    for (uint64_t i = 0; i < count && !reader->is_bad; i++) {
+        struct result_note *note = vec_push(&result->notes);
+        note->kind = (enum sq_note)get_up_to(reader, SQ_NOTE_COUNT - 1);
+        note->count = get_u64(reader);
+        get_text(reader, note->node, sizeof(note->node));
+        get_text(reader, note->subject, sizeof(note->subject));
+        get_text(reader, note->text, sizeof(note->text));
+    }
+    const uint64_t size = get_up_to(reader, RESULT_INPUT_BYTES_MAX);
+    reader->is_bad = reader->is_bad || size > reader->size - reader->at;
+    if (!reader->is_bad && size > 0) {
+        vec_append_all(&result->inputs, reader->data + reader->at, (uint32_t)size);
+        reader->at += size;
+    }
+}
+
 size_t result_encoded_size(const void *header)
 {
     const uint8_t *bytes = header;
@@ -756,6 +793,7 @@ bool result_decode(struct run_result *result, const void *data, size_t size, str
     get_vectors(&reader, result);
     get_histogram(&reader, &result->latency);
     get_histogram(&reader, &result->visibility);
+    get_notes(&reader, result);
     get_regions(&reader, result);
     get_moments(&reader, result);
     if (reader.is_bad || reader.at != reader.size) {

@@ -24,6 +24,9 @@ struct models_limit {
 };
 extern const struct models_limit models_limits[];
 
+/* Removes what the nodes of killed workers have left on the host. */
+void models_clean_up(void);
+
 #define MODEL(name) extern const struct sq_model name;
 #include "models.def"
 #undef MODEL

@@ -74,6 +74,7 @@ struct world *world_new(void)
     disk_pool_init(&world->disk_pool);
     history_init(&world->history, world);
     zipf_cache_init(&world->zipf);
+    notes_init(&world->notes);
     world->net = net_new(world, &(struct net_ends){deliver, port_of, on_broken});
     world->nodes = calloc(NODE_SET_MAX, sizeof(*world->nodes));
     ASSERT(world->nodes != NULL);
@@ -114,6 +115,7 @@ void world_free(struct world *world)
     free(world->nodes);
     net_free(world->net);
     zipf_cache_release(&world->zipf);
+    notes_release(&world->notes);
     history_release(&world->history);
     fiber_pool_release(&world->fibers);
     disk_pool_release(&world->disk_pool);
@@ -194,6 +196,7 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
     sched_reset(&world->sched);
     trace_reset(&world->trace);
     history_reset(&world->history);
+    notes_clear(&world->notes);
     arena_reset(&world->arena);
     world->arena.is_lasting = spec->node_count >= AHEAD_NODES_MIN; /* in large pages */
     world->disk_pool.arena.is_lasting = world->arena.is_lasting;

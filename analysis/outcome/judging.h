@@ -127,6 +127,8 @@ void judge_unmet(struct judging *judging);
  * file has it; NULL: none. */
 void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unmet *unmet,
                    const char *seed);
+/* notes.c: refused calls and errors that nodes reported. */
+void judge_notes(struct judging *judging);
 /* changes.c: what got worse or better since the baseline, if there is one. */
 void judge_baseline(struct judging *judging);
 /* explored.c: how many runs there may be, how many were seen, and what may not have been. */

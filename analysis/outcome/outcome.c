@@ -651,6 +651,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_faults(&judging);
     judge_calls(&judging);
     judge_unmet(&judging);
+    judge_notes(&judging);
     judge_baseline(&judging);
     judge_explored(&judging);
     claim_seeds(&judging);

@@ -9,6 +9,7 @@
  * Not here: whether the runs are enough. */
 #include "analysis/results/merge.h"
 
+#include "analysis/results/input_rows.h"
 #include "analysis/results/store.h"
 #include "analysis/results/summing.h"
 #include "analysis/results/sums.h"
@@ -127,7 +128,8 @@ static const char ids_sql[] =
     "INSERT INTO temp.id SELECT r.run_id, coalesce(m.run_id, id_here(r.cell_id, r.seed)), m.run_id "
     "IS NULL FROM other.run r LEFT JOIN main.run m ON m.cell_id=r.cell_id AND m.seed=r.seed WHERE "
     "m.run_id IS NOT NULL OR (r.cell_id IN " ASKED_CELLS
-    " AND r.seed NOT IN (SELECT seed FROM temp.strange)) ORDER BY r.run_id;";
+    " AND r.seed NOT IN (SELECT seed FROM temp.strange)) ORDER BY r.run_id;"
+    "DELETE FROM temp.id WHERE there IN temp.outdated;";
 
 /* Names first: what runs say of themselves are hashes of them. */
 static const char names_sql[] =
@@ -246,7 +248,7 @@ static bool copy_runs(struct results *results, struct err *err)
         "SELECT m.name, group_concat(iif(i.name='run_id', '', ',\"' || i.name || '\"'), ''), "
         "EXISTS(SELECT 1 FROM other.sqlite_schema o WHERE o.name=m.name AND o.sql=m.sql) FROM "
         "main.sqlite_schema m, pragma_table_info(m.name) i WHERE m.type='table' AND m.name NOT IN "
-        "('run_cost','recheck') "
+        "('run_cost','recheck') AND m.name IN (SELECT name FROM other.sqlite_schema) "
         "GROUP BY m.name HAVING max(i.name='run_id') ORDER BY m.name<>'run', m.name";
     struct copying copying = {.is_whole = false};
     int64_t moved = 0;
@@ -270,7 +272,8 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
     int64_t added = 0;
     int64_t there = 0;
     if (!store_begin(results, err) || !store_execute(results, plan_sql, "write", err) ||
-        !find_strange(results, merge, err) || !store_execute(results, ids_sql, "write", err) ||
+        !input_rows_merge(results, err) || !find_strange(results, merge, err) ||
+        !store_execute(results, ids_sql, "write", err) ||
         !store_integer(results, "SELECT total(is_new) FROM temp.id", &added, err) ||
         !store_integer(results, "SELECT total(NOT is_new) FROM temp.id", &there, err) ||
         !copy_runs(results, err) || !store_execute(results, shards_sql, "write", err) ||
@@ -364,9 +367,6 @@ bool merge_drop(struct results *results, int64_t cell_id,
                 uint64_t *dropped, struct err *err)
 {
     struct dropping dropping = {is_needed, context, 0};
-    uint64_t vague = 0;
-    char where[48];
-    struct text sql;
     if (!store_begin(results, err) ||
         !store_execute(results,
                        "CREATE TEMP TABLE IF NOT EXISTS surplus(run_id INTEGER PRIMARY KEY); "
@@ -382,20 +382,5 @@ bool merge_drop(struct results *results, int64_t cell_id,
     if (dropping.count == 0) {
         return true;
     }
-    text_init(&sql);
-    text_printf(&sql,
-                "DELETE FROM main.run WHERE run_id IN (SELECT run_id FROM temp.surplus);"
-                "DELETE FROM main.hist WHERE cell_id=%1$" PRId64 ";"
-                "UPDATE main.check_count SET runs=0, violated=0, known=0, unknown=0, comparisons=0 "
-                "WHERE cell_id=%1$" PRId64 ";"
-                "UPDATE main.probe SET hits=0, first_seed=NULL WHERE cell_id=%1$" PRId64 ";"
-                "UPDATE main.call_count SET runs=0, measured_us=0, sent=0, ok=0 WHERE "
-                "cell_id=%1$" PRId64,
-                cell_id);
-    snprintf(where, sizeof(where), "r.cell_id=%" PRId64, cell_id);
-    const struct summing_options all = {.where = where, .has_calls = true};
-    const bool is_fine = sums_flush(results, err) && store_delete(results, text_of(&sql), err) &&
-                         summing_add(results, &all, &vague, err) && sums_flush(results, err);
-    text_release(&sql);
-    return is_fine;
+    return summing_drop(results, cell_id, "SELECT run_id FROM temp.surplus", err);
 }

@@ -113,6 +113,7 @@ static bool has_all_tables(struct results *results)
         "cell_replay",  "window_good",     "gauge",         "estimate", "fleet_service",
         "episode",      "fleet_estimator", "cell_identity", "claim",    "call_count",
         "fault_effect", "doubt",           "unanswered",    "region",   "story",
+        "note",         "input",           "run_input",
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(later); i++) {
         if (!store_has_table(results, later[i])) {

@@ -291,3 +291,14 @@ CREATE TABLE IF NOT EXISTS story(
 CREATE TABLE IF NOT EXISTS unanswered(
   run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, status TEXT NOT NULL, n INTEGER NOT NULL,
   PRIMARY KEY(run_id,status)) STRICT, WITHOUT ROWID;
+-- refused calls and errors that the nodes of a run reported, with the text of the first one; never hashed
+CREATE TABLE IF NOT EXISTS note(
+  run_id INTEGER NOT NULL REFERENCES run ON DELETE CASCADE, ord INTEGER NOT NULL, kind TEXT NOT NULL,
+  node TEXT NOT NULL, subject TEXT NOT NULL, text TEXT NOT NULL, n INTEGER NOT NULL,
+  PRIMARY KEY(run_id,ord)) STRICT, WITHOUT ROWID;
+-- files of the host that programs have read or looked for; a run is reused while each has the same state. Never hashed
+CREATE TABLE IF NOT EXISTS input(
+  set_id INTEGER NOT NULL, kind TEXT NOT NULL, path TEXT NOT NULL, state INTEGER NOT NULL,
+  PRIMARY KEY(set_id,kind,path)) STRICT, WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS run_input(
+  run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, set_id INTEGER NOT NULL) STRICT;

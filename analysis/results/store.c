@@ -208,6 +208,7 @@ bool store_stand_in(struct results *results, struct err *err)
     } younger[] = {
         {"doubt", "run_id, ord, invariant, message"},
         {"unanswered", "run_id, status, n"},
+        {"note", "run_id, ord, kind, node, subject, text, n"},
         {"region", "run_id, ord, name, offered, attempts, ok, cut_off, up_ns, measured_ns, "
                    "recovered, recovery_ns, latency"},
         {"fault_effect", "run_id, ord, name, began, passed, changed, reach"},

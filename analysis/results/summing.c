@@ -5,7 +5,10 @@
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"
 #include "sim/base/base.h"
+#include "sim/base/text.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -131,6 +134,29 @@ bool summing_add(struct results *results, const struct summing_options *options,
     vec_release(&summing.names.checks);
     vec_release(&summing.names.probes);
     vec_release(&summing.names.calls);
+    text_release(&sql);
+    return is_fine;
+}
+
+bool summing_drop(struct results *results, int64_t cell_id, const char *runs, struct err *err)
+{
+    uint64_t vague = 0;
+    char where[48];
+    struct text sql;
+    text_init(&sql);
+    text_printf(&sql,
+                "DELETE FROM main.run WHERE run_id IN (%2$s);"
+                "DELETE FROM main.hist WHERE cell_id=%1$" PRId64 ";"
+                "UPDATE main.check_count SET runs=0, violated=0, known=0, unknown=0, comparisons=0 "
+                "WHERE cell_id=%1$" PRId64 ";"
+                "UPDATE main.probe SET hits=0, first_seed=NULL WHERE cell_id=%1$" PRId64 ";"
+                "UPDATE main.call_count SET runs=0, measured_us=0, sent=0, ok=0 WHERE "
+                "cell_id=%1$" PRId64,
+                cell_id, runs);
+    snprintf(where, sizeof(where), "r.cell_id=%" PRId64, cell_id);
+    const struct summing_options all = {.where = where, .has_calls = true};
+    const bool is_fine = sums_flush(results, err) && store_delete(results, text_of(&sql), err) &&
+                         summing_add(results, &all, &vague, err) && sums_flush(results, err);
     text_release(&sql);
     return is_fine;
 }

@@ -15,5 +15,7 @@ struct summing_options {
  * the sums. */
 bool summing_add(struct results *results, const struct summing_options *options, uint64_t *vague,
                  struct err *err);
+/* Deletes the runs of a cell whose ids the SQL query `runs` selects, and sums up the rest again. */
+bool summing_drop(struct results *results, int64_t cell_id, const char *runs, struct err *err);
 
 #endif

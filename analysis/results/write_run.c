@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * What came out of one run: its row, and those that refer to it. */
+#include "analysis/results/input_rows.h"
 #include "analysis/results/results.h"
 #include "analysis/results/share.h"
 #include "analysis/results/store.h"
@@ -238,6 +239,29 @@ static bool add_unanswered(struct results *results, int64_t run_id, const struct
     return is_fine;
 }
 
+static bool add_notes(struct results *results, int64_t run_id, const struct run_result *result,
+                      struct err *err)
+{
+    bool is_fine = true;
+    for (uint32_t i = 0; i < result->notes.count && is_fine; i++) {
+        const struct result_note *note = vec_at(&result->notes, i);
+        sqlite3_stmt *statement =
+            store_write(results, "INSERT INTO note VALUES(?1,?2,?3,?4,?5,?6,?7)", err);
+        if (statement == NULL) {
+            return false;
+        }
+        bind_integer(statement, 1, run_id);
+        bind_integer(statement, 2, i);
+        bind_text(statement, 3, note_kind_name(note->kind));
+        bind_text(statement, 4, note->node);
+        bind_text(statement, 5, note->subject);
+        bind_text(statement, 6, note->text);
+        bind_count(statement, 7, note->count);
+        is_fine = store_finish(results, statement, err);
+    }
+    return is_fine;
+}
+
 /* {"38010880": 3}: the lower ends of the bins and what is in them. */
 static void add_latency(struct text *text, const struct histogram *latency)
 {
@@ -465,7 +489,8 @@ bool results_add_run(struct results *results, int64_t cell_id, const struct run_
         !add_violations(results, run_id, result, false, &ord, err) ||
         !add_violations(results, run_id, result, true, &ord, err) ||
         !add_doubts(results, run_id, result, err) || !add_metrics(results, run_id, result, err) ||
-        !add_unanswered(results, run_id, result, err) ||
+        !add_unanswered(results, run_id, result, err) || !add_notes(results, run_id, result, err) ||
+        !input_rows_add(results, run_id, result, err) ||
         !add_regions(results, run_id, result, err) || !add_windows(results, run_id, result, err) ||
         !add_faults(results, run_id, result, err) || !add_effects(results, run_id, result, err) ||
         !add_gauges(results, run_id, result, err) ||

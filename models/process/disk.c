@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +19,8 @@
 #include <unistd.h>
 
 #define FOLDERS_OPEN 16
+#define PATH_LENGTH  160 /* of a node's directory */
+#define REMOVALS_MAX 3   /* a program that is being killed may still create a file */
 
 /* As the system says it. */
 static int32_t error_of(enum sq_status status)
@@ -42,26 +45,30 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
 static void remove_tree(const char *folder)
 {
     struct stat status;
-    if (lstat(folder, &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == getuid()) {
+    for (int i = 0; i < REMOVALS_MAX && lstat(folder, &status) == 0 && S_ISDIR(status.st_mode) &&
+                    status.st_uid == getuid();
+         i++) {
         nftw(folder, remove_entry, FOLDERS_OPEN, FTW_DEPTH | FTW_PHYS);
     }
 }
 
-/* Folders of a squall that was killed before it could remove them. */
-void disk_clean(void)
+/* Removes the directories of dead processes, and those of `own` unless it is 0. */
+static void clean(long own)
 {
-    DIR *folder = opendir("/tmp");
+    DIR *folder = opendir(find_temporary_directory());
     const struct dirent *entry = folder == NULL ? NULL : readdir(folder);
     while (entry != NULL) {
         static const char stem[] = "squall."; /* then ten digits of its process, and five more */
-        char path[PAGE_NAME + 8];
+        char path[PATH_SIZE + PAGE_NAME];
+        const char *name = entry->d_name;
         const size_t start = strlen(stem);
-        const bool is_ours = strncmp(entry->d_name, stem, start) == 0 &&
-                             strspn(entry->d_name + start, "0123456789") == 10 &&
-                             strlen(entry->d_name) == start + 16;
-        const long owner = is_ours ? strtol(entry->d_name + start, NULL, 10) : 0;
-        if (owner > 0 && kill((pid_t)owner, 0) != 0 && errno == ESRCH) {
-            snprintf(path, sizeof(path), "/tmp/%s", entry->d_name);
+        const bool is_ours = strncmp(name, stem, start) == 0 &&
+                             strspn(name + start, "0123456789") == 10 && name[start + 10] == '.' &&
+                             strspn(name + start + 11, "0123456789") == 5 &&
+                             name[start + 16 + strspn(name + start + 16, "_")] == '\0';
+        const long owner = is_ours ? strtol(name + start, NULL, 10) : 0;
+        if (owner > 0 && (owner == own || (kill((pid_t)owner, 0) != 0 && errno == ESRCH))) {
+            snprintf(path, sizeof(path), "%s/%s", find_temporary_directory(), name);
             remove_tree(path);
         }
         entry = readdir(folder);
@@ -71,12 +78,47 @@ void disk_clean(void)
     }
 }
 
-static bool make_folder(struct process *process)
+void disk_clean(void)
 {
-    snprintf(process->folder, sizeof(process->folder), "/tmp/squall.%010ld.%05u", (long)getpid(),
-             process->env->self);
+    clean(0);
+}
+
+void disk_clean_own(void)
+{
+    clean(getpid());
+}
+
+static _Noreturn void fail_directory(struct process *process, int error)
+{
+    char what[PAGE_NAME];
+    snprintf(what, sizeof(what), "cannot write its directory in '%.120s' (set TMPDIR to change it)",
+             find_temporary_directory());
+    note_host_error(process, what, strerror(error));
+}
+
+/* A program can learn the real path, and the sizes of its writes enter the digest. So the path is
+ * padded to the same length wherever the temporary directory is. */
+static void make_folder(struct process *process)
+{
+    char parent[PATH_MAX];
+    char path[PATH_MAX + PATH_LENGTH];
+    if (realpath(find_temporary_directory(), parent) == NULL) {
+        fail_directory(process, errno);
+    }
+    int length = snprintf(path, sizeof(path), "%s/squall.%010ld.%05u",
+                          parent[1] == '\0' ? "" : parent, (long)getpid(), process->env->self);
+    while (length < PATH_LENGTH) {
+        path[length++] = '_';
+    }
+    path[length] = '\0';
+    if (length >= PAGE_NAME) {
+        fail_directory(process, ENAMETOOLONG);
+    }
+    memcpy(process->folder, path, (size_t)length + 1);
     remove_tree(process->folder);
-    return mkdir(process->folder, 0700) == 0;
+    if (mkdir(process->folder, 0700) != 0) {
+        fail_directory(process, errno);
+    }
 }
 
 void disk_release(struct process *process)
@@ -86,19 +128,27 @@ void disk_release(struct process *process)
     }
 }
 
+/* Is the error caused by the names on the simulated disk, and not by the host? */
+static bool is_bad_name(int error)
+{
+    return error == ENOTDIR || error == EISDIR || error == ENAMETOOLONG;
+}
+
 /* Makes the folders above a file. */
-static void make_parents(char *path, size_t from)
+static void make_parents(struct process *process, char *path, size_t from)
 {
     for (char *at = path + from; *at != '\0'; at++) {
         if (*at == '/') {
             *at = '\0';
-            mkdir(path, 0700);
+            if (mkdir(path, 0700) != 0 && errno != EEXIST && !is_bad_name(errno)) {
+                fail_directory(process, errno);
+            }
             *at = '/';
         }
     }
 }
 
-static bool copy_out(struct process *process, const char *name, int target)
+static void copy_out(struct process *process, const char *name, int target)
 {
     struct sq_env *env = process->env;
     static char chunk[PAGE_CHUNK];
@@ -107,8 +157,9 @@ static bool copy_out(struct process *process, const char *name, int target)
     enum sq_status status = env->disk->open(env, name, 0, &file);
     for (uint64_t at = 0; status == SQ_OK && got > 0; at += got) {
         status = env->disk->read(env, file, chunk, sizeof(chunk), at, &got);
-        if (status == SQ_OK && write(target, chunk, got) != (ssize_t)got) {
-            return false;
+        const ssize_t wrote = status == SQ_OK ? write(target, chunk, got) : 0;
+        if (status == SQ_OK && wrote != (ssize_t)got) {
+            fail_directory(process, wrote < 0 ? errno : ENOSPC);
         }
     }
     uint64_t size = 0;
@@ -119,7 +170,6 @@ static bool copy_out(struct process *process, const char *name, int target)
     if (file != 0) {
         env->disk->close(env, file);
     }
-    return true;
 }
 
 /* As of the start of this process. */
@@ -136,14 +186,20 @@ static bool restore_file(struct process *process, const char *name)
     char path[PATH_SIZE + PAGE_NAME];
     const size_t length = strlen(process->folder);
     snprintf(path, sizeof(path), "%s/%s", process->folder, name);
-    make_parents(path, length + 1);
+    if (strstr(path + length, "/../") != NULL) { /* a stored scenario is not validated again */
+        return false;
+    }
+    make_parents(process, path, length + 1);
     const int target = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
-    const bool is_fine = target >= 0 && copy_out(process, name, target);
+    if (target < 0 && !is_bad_name(errno)) {
+        fail_directory(process, errno);
+    }
     if (target >= 0) {
+        copy_out(process, name, target);
         close(target);
         date(process, path);
     }
-    return is_fine;
+    return target >= 0;
 }
 
 /* -------------------------------------------------------------------------------- the simulated
@@ -172,7 +228,8 @@ bool disk_restore(struct process *process)
     if (env->incarnation == 1 && files->number > 0) {
         env->disk->sync_dir(env);
     }
-    bool is_fine = make_folder(process);
+    make_folder(process);
+    bool is_fine = true;
     for (uint32_t i = 0; is_fine && env->disk->list(env, i) != NULL; i++) {
         char own[PAGE_NAME];
         snprintf(own, sizeof(own), "%s", env->disk->list(env, i));
@@ -180,7 +237,8 @@ bool disk_restore(struct process *process)
     }
     date(process, process->folder);
     if (!is_fine) {
-        env->trace->always(env, false, "process.runs", "its folder below /tmp cannot be filled");
+        env->trace->always(env, false, "process.runs",
+                           "a name on its disk cannot be a file in its directory");
     }
     return is_fine;
 }

@@ -40,6 +40,12 @@ static bool find_file(const char *name, char path[PATH_SIZE])
     return is_found && stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
+const char *find_temporary_directory(void)
+{
+    const char *directory = getenv("TMPDIR");
+    return directory != NULL && directory[0] != '\0' ? directory : "/tmp";
+}
+
 /* Go's linker leaves a note of its name, and a C linker that comes after it puts others beside it.
  */
 static bool is_of_go(int file, const Elf64_Phdr *segment)

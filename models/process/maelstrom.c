@@ -416,6 +416,23 @@ static enum sq_status status_of_error(const struct asked *asked, const char *bod
     return status == SQ_E_PRECONDITION ? SQ_E_ABORT : status;
 }
 
+/* Errors that point to a bug or a wrong setup, unlike conflicts and timeouts. */
+static void note_error(struct sq_env *env, enum sq_status status, const char *body)
+{
+    const char *why = json_find(body, "text");
+    char code[24];
+    char text[256];
+    if (status == SQ_E_NOT_SUPPORTED || status == SQ_E_MALFORMED || status == SQ_E_CRASH ||
+        status == SQ_E_ABORT) {
+        const size_t size = why == NULL ? 0 : json_length(why);
+        snprintf(code, sizeof(code), "%" PRIu64, json_number(json_find(body, "code")));
+        snprintf(text, sizeof(text), "the node replied with error %s%s%.*s", code,
+                 why == NULL ? "" : " ", size < SHOWN_MAX ? (int)size : SHOWN_MAX,
+                 why == NULL ? "" : why);
+        env->trace->note(env, SQ_NOTE_SERVER_ERROR, code, text);
+    }
+}
+
 /* Checks the invariant process.replies. */
 static bool check_reply(struct process *process, const struct asked *asked, const char *body)
 {
@@ -446,6 +463,9 @@ static void answer(struct process *process, const struct asked *asked, const cha
     enum sq_status status = is_error                            ? status_of_error(asked, body)
                             : check_reply(process, asked, body) ? SQ_OK
                                                                 : SQ_E_CRASH; /* outcome unknown */
+    if (is_error) {
+        note_error(env, status, body);
+    }
     results.count = 1;
     if (status == SQ_E_KEY_NOT_FOUND && is_read) {
         status = SQ_OK; /* no value */
@@ -509,6 +529,21 @@ static void hear_client(struct process *process, const char *line, size_t size)
     }
 }
 
+static void note_undelivered(struct sq_env *env, const char *to, const char *line)
+{
+    char name[64];
+    char text[256];
+    if (to != NULL && to[0] == '"' && json_length(to) >= 2) {
+        snprintf(name, sizeof(name), "%.*s", (int)json_length(to) - 2, to + 1);
+        snprintf(text, sizeof(text), "the destination `%s` of a message is no node or service",
+                 name);
+        env->trace->note(env, SQ_NOTE_REFUSED_LOOKUP, name, text);
+    } else {
+        snprintf(text, sizeof(text), "a line on stdout is no message (first: `%.100s`)", line);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "write (stdout)", text);
+    }
+}
+
 static void hear_line(struct process *process, const char *line, size_t size)
 {
     const char *to = json_find(line, "dest");
@@ -525,6 +560,7 @@ static void hear_line(struct process *process, const char *line, size_t size)
     } else if (!service_request(process, line)) {
         env->trace->log(env, "refused, as there is nobody of that name: %.200s", line);
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
+        note_undelivered(env, to, line);
     }
 }
 

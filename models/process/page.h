@@ -13,11 +13,12 @@
 #ifndef SQUALL_MODELS_PROCESS_PAGE_H
 #define SQUALL_MODELS_PROCESS_PAGE_H
 
+#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
-#define PAGE_VERSION 2
+#define PAGE_VERSION 3
 #define PAGE_FILE    "SQUALL_NODE" /* the variable that names the descriptor of the memory */
 #define PAGE_PAD     "SQUALL_PAD"  /* fills the environment up, so that stacks begin alike */
 #define PAGE_THREADS 256
@@ -128,9 +129,25 @@ enum page_record_kind {
     RECORD_CLOSE,   /* nobody has the socket any more */
     RECORD_DISK,    /* the thread asks the disk */
     RECORD_LOG,     /* data: a text that a program prints */
-    RECORD_REFUSED, /* data: what a program wanted and does not get */
+    RECORD_REFUSED, /* socket: the call's number; word: enum page_refusal; data: its argument */
+    RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
     RECORD_CALL,    /* socket: its number; data: struct page_call */
     RECORD_EXIT,    /* the first program has ended; word: its status */
+};
+
+/* Why a call was refused. */
+enum page_refusal {
+    REFUSAL_CONNECT, /* to an address outside the group */
+    REFUSAL_LOOKUP,  /* of a name outside the group */
+    REFUSAL_RESOLVE, /* by gethostbyname, which knows no node */
+    REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
+    REFUSAL_PROGRAM,
+    REFUSAL_WRITE,  /* to a file outside the node's directory */
+    REFUSAL_MAP,    /* a writable shared mapping of a file */
+    REFUSAL_CHANGE, /* any other change outside the node's directory */
+    REFUSAL_HIDDEN, /* a file in /proc or /sys */
+    REFUSAL_UNSUPPORTED,
+    REFUSAL_COUNT,
 };
 
 struct page_record {
@@ -179,6 +196,11 @@ struct page {
     uint32_t is_listing;  /* squall wants to hear of each call */
     uint32_t reporting;   /* the thread that goes on when squall has read the outbox, + 1 */
     uint32_t has_console; /* the first socket is standard input and output */
+    uint32_t call;        /* the number of the system call that was trapped last */
+    uint32_t has_begun;   /* the library has been set up in the program */
+    int32_t host_errno;   /* the host failed a call for lack of a resource; 0: it has not */
+    int32_t host_signal;  /* a signal from outside ended a child of the program; 0: none */
+    uint64_t raised;      /* bit i: a program of this node has sent signal i + 1 */
     char folder[PAGE_NAME];
     char names[4096]; /* of all nodes, each with its NUL, in the order of their addresses */
     struct page_thread thread[PAGE_THREADS];
@@ -205,6 +227,15 @@ static inline bool page_take(page_turn *turn)
     __atomic_compare_exchange_n(turn, &found, TURN_AWAITED, false, __ATOMIC_SEQ_CST,
                                 __ATOMIC_SEQ_CST);
     return false;
+}
+
+/* Did the host or an operator send the signal that ended a process? */
+static inline bool page_is_host_signal(const struct page *page, int signal)
+{
+    const bool is_external = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
+                             signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU ||
+                             signal == SIGXFSZ;
+    return is_external && (page->raised >> (signal - 1) & 1) == 0;
 }
 
 static inline uint64_t page_draw(uint64_t *state)

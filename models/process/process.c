@@ -128,7 +128,7 @@ static void timer(struct sq_env *env, uint64_t tag)
     program_run(process_of(env));
 }
 
-static void signal(struct sq_env *env, const char *name, int64_t value)
+static void on_signal(struct sq_env *env, const char *name, int64_t value)
 {
     (void)name;
     redis_tell(process_of(env), value);
@@ -161,7 +161,7 @@ const struct sq_model model_process = {
     .deliver = deliver,
     .request = request,
     .timer = timer,
-    .signal = signal,
+    .signal = on_signal,
     .signals = signals,
     .signal_count = sizeof(signals) / sizeof(signals[0]),
     .roles = 1 << SQ_ROLE_NONE | 1 << SQ_ROLE_FOLLOWER | 1 << SQ_ROLE_LEADER,

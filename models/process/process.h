@@ -66,6 +66,7 @@ struct process {
     size_t line_length;
     char last_line[256]; /* the latest one that was not empty */
     bool is_running;
+    char script_directory[PATH_SIZE]; /* of a Python script, until it is first listed; else "" */
     char end[96]; /* how it ended; "": it runs */
 };
 
@@ -90,6 +91,20 @@ bool program_start(struct process *process);
 void program_run(struct process *process);
 void program_end(struct process *process);
 
+/* The name of a system call that the library answers. */
+const char *program_call_name(uint32_t number);
+
+/* --------------------------------------------------------------------------------------- notes.c
+ */
+
+/* Handle a RECORD_REFUSED and a RECORD_INPUT. */
+void note_refusal(struct process *process, const struct page_record *record, const char *data);
+void note_input(struct process *process, const struct page_record *record, const char *path);
+/* Prepares note_input for the words of a command line, which end with NULL. */
+void note_command(struct process *process, const char *program, char *const *words);
+/* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
+_Noreturn void note_host_error(struct process *process, const char *what, const char *why);
+
 /* ---------------------------------------------------------------------------------------- find.c
  */
 
@@ -102,6 +117,8 @@ struct program {
 
 /* NULL: it can be run; else why not. The text is good until the next call. */
 const char *find_program(const char *name, struct program *program);
+/* TMPDIR, or /tmp. */
+const char *find_temporary_directory(void);
 /* Of the program, its interpreter, their libraries, and files that the command names. */
 uint64_t hash_command(const struct sq_value *command);
 
@@ -130,6 +147,8 @@ void stream_describe(const void *data, size_t size, char *text, size_t room);
 bool disk_restore(struct process *process);
 /* Takes away the folders of squalls that are gone. */
 void disk_clean(void);
+/* Removes the directories of this process's nodes as well, before it ends. */
+void disk_clean_own(void);
 /* Takes the folder away. */
 void disk_release(struct process *process);
 /* A thread has asked. */

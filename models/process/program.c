@@ -272,8 +272,7 @@ bool program_start(struct process *process)
     const char *wrong = library == NULL ? "squall-node.so is not beside squall"
                                         : find_program(env->options[OPTION_COMMAND].text, &program);
     if (wrong != NULL) {
-        env->trace->always(env, false, "process.runs", wrong);
-        return false;
+        note_host_error(process, "cannot start the program", wrong);
     }
     const int memory = memfd_create("squall-node", 0);
     struct page *page =
@@ -281,21 +280,24 @@ bool program_start(struct process *process)
             ? MAP_FAILED
             : mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
     if (page == MAP_FAILED) {
-        env->trace->always(env, false, "process.runs", "there is no memory to share with it");
-        close(memory);
-        return false;
+        note_host_error(process, "cannot map the memory that it shares with squall",
+                        strerror(errno));
     }
     process->page = page;
     fill_page(process, page);
     add_words(process, &start, &program);
     add_variables(process, &start, library);
+    note_command(process, program.path, start.words);
     stay_on_processor();
     struct launch launch = {process, &program, &start, memory};
     char *stack = env->mem->alloc(env, STACK_SIZE);
     process->pid = clone(become, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
+    if (process->pid < 0) {
+        note_host_error(process, "cannot start the program", strerror(errno));
+    }
     env->mem->free(env, stack);
     close(memory);
-    return process->pid > 0;
+    return true;
 }
 
 void program_end(struct process *process)
@@ -317,6 +319,21 @@ void program_end(struct process *process)
 /* ----------------------------------------------------------------------------------------- turns
  */
 
+/* Does not return if the host has failed the program: what it did since then is no finding. */
+static void check_host(struct process *process)
+{
+    const struct page *page = process->page;
+    char text[64];
+    if (page->host_errno != 0) {
+        note_host_error(process, "the host failed a system call of the program",
+                        strerror(page->host_errno));
+    }
+    if (page->host_signal != 0) {
+        snprintf(text, sizeof(text), "SIG%s from outside", sigabbrev_np(page->host_signal));
+        note_host_error(process, "the program was killed", text);
+    }
+}
+
 /* Has the program gone without a word? A signal has ended it. */
 static bool has_died(struct process *process)
 {
@@ -324,6 +341,13 @@ static bool has_died(struct process *process)
     if (waitid(P_PID, (id_t)process->pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
         info.si_pid == 0) {
         return false;
+    }
+    if (info.si_code != CLD_EXITED && page_is_host_signal(process->page, info.si_status)) {
+        process->page->host_signal = info.si_status;
+    }
+    if (info.si_code == CLD_EXITED && info.si_status >= 125 && process->page->has_begun == 0) {
+        note_host_error(process, "cannot start the program",
+                        "a shared library is missing, memory is short, or seccomp is unavailable");
     }
     snprintf(process->end, sizeof(process->end), "%s %d",
              info.si_code == CLD_EXITED ? "ended with status" : "was ended by signal",
@@ -418,21 +442,19 @@ static void say(struct process *process, const char *data, size_t size)
     }
 }
 
-static void refuse(struct process *process, const char *data, size_t size)
-{
-    const struct sq_env *env = process->env;
-    env->trace->log(process->env, "refused %.*s", (int)size, data);
-    env->trace->see(process->env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
-}
-
-/* As strace(1) would have it. */
-static void tell_call(struct process *process, uint32_t number, const void *data)
+const char *program_call_name(uint32_t number)
 {
     static const char *const names[] = {
 #define CALL(name, answer) [SYS_##name] = #name,
 #include "preload/calls.def"
 #undef CALL
     };
+    return number < sizeof(names) / sizeof(names[0]) && names[number] != NULL ? names[number] : "?";
+}
+
+/* As strace(1) would have it. */
+static void tell_call(struct process *process, uint32_t number, const void *data)
+{
     struct page_call told;
     char text[320];
     memcpy(&told, data, sizeof(told));
@@ -442,7 +464,7 @@ static void tell_call(struct process *process, uint32_t number, const void *data
         }
     }
     snprintf(text, sizeof(text), "%s(%" PRId64 ", 0x%" PRIx64 ", %" PRId64 ") = %" PRId64 "%s%.*s",
-             names[number], told.word[0], told.word[1], told.word[2], told.result,
+             program_call_name(number), told.word[0], told.word[1], told.word[2], told.result,
              told.size > 0 ? "  " : "", (int)told.size, told.text);
     process->env->trace->detail(process->env, text);
 }
@@ -457,7 +479,10 @@ static void read_record(struct process *process, const struct page_record *recor
         say(process, data, record->size);
         return;
     case RECORD_REFUSED:
-        refuse(process, data, record->size);
+        note_refusal(process, record, data);
+        return;
+    case RECORD_INPUT:
+        note_input(process, record, data);
         return;
     case RECORD_CALL:
         tell_call(process, record->socket, data);
@@ -546,6 +571,7 @@ void program_run(struct process *process)
     page->is_listing = env->trace->detail(env, NULL) ? 1 : 0;
     for (uint32_t next = pick(page); next != PAGE_THREADS; next = pick(page)) {
         const bool is_alive = give_turn(process, next);
+        check_host(process);
         read_outbox(process);
         if (!is_alive || process->end[0] != '\0') {
             leave(process);

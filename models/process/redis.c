@@ -35,6 +35,7 @@ struct awaited {
     enum expected expected;
     bool is_followed; /* by how many replicas have it, which decides */
     struct sq_reply_to reply_to;
+    const char *command; /* EXPECT_WORDS: that of the option `tell` */
 };
 
 struct client {
@@ -372,6 +373,7 @@ void redis_tell(struct process *process, int64_t which)
     }
     put(&writing, "\r\n", 2);
     expect(&writing, EXPECT_WORDS, false);
+    writing.client->last->command = command;
 }
 
 /* --------------------------------------------------------------------------------------- answers
@@ -485,6 +487,25 @@ static void set_role(struct process *process, const struct awaited *awaited, enu
     }
 }
 
+/* An error that squall has no status for, or any error of a `tell`. */
+static void note_error(struct process *process, const struct answer *answered, const char *command)
+{
+    struct sq_env *env = process->env;
+    const int size = (int)(answered->size < 180 ? answered->size : 180);
+    const char *more = (size_t)size < answered->size ? "..." : "";
+    char code[32];
+    char text[256];
+    snprintf(code, sizeof(code), "%.*s", (int)strcspn(answered->text, " \r\n"), answered->text);
+    if (command != NULL) {
+        snprintf(text, sizeof(text), "the server rejected `%.40s` with `%.*s%s`", command, size,
+                 answered->text, more);
+    } else {
+        snprintf(text, sizeof(text), "the server replied `%.*s%s`", size, answered->text, more);
+    }
+    env->trace->note(env, command != NULL ? SQ_NOTE_REJECTED_SIGNAL : SQ_NOTE_SERVER_ERROR, code,
+                     text);
+}
+
 static void on_answer(struct process *process, struct client *client, const struct answer *answered,
                       const uint64_t *words)
 {
@@ -497,6 +518,9 @@ static void on_answer(struct process *process, struct client *client, const stru
     if (status == SQ_E_ABORT || awaited->expected == EXPECT_WORDS) {
         env->trace->log(env, "answers %.*s", (int)(answered->size < 200 ? answered->size : 200),
                         answered->text);
+    }
+    if (is_error && (status == SQ_E_ABORT || awaited->expected == EXPECT_WORDS)) {
+        note_error(process, answered, awaited->command);
     }
     if (awaited->expected == EXPECT_WORDS) {
         env->mem->free(env, awaited);

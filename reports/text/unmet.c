@@ -21,7 +21,9 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     const char *label = outcome->cells[claim->cell].label;
     struct text text;
     text_init(&text);
-    text_printf(&text, "    %s %s", text_has_symbols() ? "?" : "?   ", claim->name);
+    const bool is_listed_only = claim->status == EXIT_HELD && !claim->is_open;
+    text_printf(&text, "    %-*s %s", text_has_symbols() ? 1 : 4, is_listed_only ? "-" : "?",
+                claim->name);
     if (claim->line > 0) {
         text_printf(&text, "   line %u", claim->line);
     }

@@ -12,6 +12,7 @@
 #include "sim/base/hash.h"
 #include "sim/campaign/machine.h"
 #include "sim/campaign/identity.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/interrupt.h"
 #include "sim/campaign/pool.h"
 #include "sim/campaign/progress.h"
@@ -219,6 +220,7 @@ static bool register_cells(struct campaign *campaign, const struct pool_options 
     enum proof_outcome outcome = PROOF_FAILED;
     while (outcome == PROOF_FAILED) {
         if (!find_cells(campaign, err) ||
+            !inputs_drop_stale(campaign->results, campaign->plan, campaign->found, err) ||
             !proof_run(campaign->results, pool, campaign->found, &outcome, difference, err) ||
             (outcome == PROOF_FAILED && !give_up_cells(campaign, difference, err))) {
             return false;

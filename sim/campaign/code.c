@@ -90,7 +90,7 @@ static bool is_library(const struct link_map *object, const char *version)
     return false;
 }
 
-static uint64_t hash_file(const char *path)
+uint64_t code_hash_file(const char *path)
 {
     char chunk[16384];
     uint64_t hash = 0;
@@ -129,7 +129,7 @@ static uint64_t hash_code(const void *address, const char *version)
         const struct link_map *object = own.items[i];
         if (is_library(object, is_plugin ? NULL : version) ||
             (is_plugin && !has(&program, object))) {
-            hash = hash_mix(hash, hash_file(object->l_name));
+            hash = hash_mix(hash, code_hash_file(object->l_name));
         }
     }
     return hash;

@@ -13,5 +13,7 @@
 /* The same for the same bytes, wherever the files are. Reads them: keep it. */
 uint64_t code_hash(const struct sq_model *model);
 uint64_t code_hash_of_checker(const struct sq_checker *checker);
+/* Of any file's contents; 0 if it is empty or cannot be read. */
+uint64_t code_hash_file(const char *path);
 
 #endif

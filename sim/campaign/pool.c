@@ -22,9 +22,11 @@
 #include "sim/campaign/pool.h"
 
 #include "analysis/result_flat.h"
+#include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/campaign/catalog.h"
 #include "sim/campaign/held.h"
 #include "sim/campaign/machine.h"
 #include "sim/campaign/patience.h"
@@ -450,6 +452,17 @@ static bool turn(struct pool *pool, struct err *err)
     return true;
 }
 
+/* A worker that was killed has not removed the directories of its programs. */
+static void clean_up(const struct plan *plan)
+{
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        if (catalog_runs_programs(&plan->cells[i].spec)) {
+            models_clean_up();
+            return;
+        }
+    }
+}
+
 bool pool_run(const struct pool_options *options, struct err *err)
 {
     ASSERT(options->jobs >= 1);
@@ -486,6 +499,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
         text_release(&worker->input);
         vec_release(&worker->seen);
     }
+    clean_up(options->plan);
     vec_release(&pool->again);
     held_release(&pool->held);
     result_release(&pool->result);

@@ -14,6 +14,7 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/fleet.h"
 #include "sim/host/heap.h"
+#include "sim/host/node.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -214,6 +215,18 @@ static void add_calls(const struct world *world, struct run_result *result)
     }
 }
 
+static void add_notes(const struct world *world, struct run_result *result)
+{
+    for (uint32_t i = 0; i < world->notes.items.count; i++) {
+        const struct note *note = vec_at(&world->notes.items, i);
+        struct result_note *row = vec_push(&result->notes);
+        *row = (struct result_note){.kind = note->kind, .count = note->count};
+        result_copy_text(row->node, sizeof(row->node), world->nodes[note->node].env.name);
+        result_copy_text(row->subject, sizeof(row->subject), note->subject);
+        result_copy_text(row->text, sizeof(row->text), note->text);
+    }
+}
+
 /* struct ordering_again */
 static bool run_again(void *context, uint64_t order, const struct sq_observer *observer)
 {
@@ -251,6 +264,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     };
     judge_finish(runner->judge, &end, result);
     add_calls(world, result);
+    add_notes(world, result);
     runner->cell = NULL;
 }
 

@@ -14,8 +14,10 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/campaign/arms.h"
+#include "sim/campaign/catalog.h"
 #include "sim/campaign/death.h"
 #include "sim/campaign/episodes.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/machine.h"
 #include "sim/campaign/runner.h"
 #include "sim/campaign/socket.h"
@@ -96,6 +98,7 @@ struct work {
     struct arms arms;
     struct episodes episodes;
     struct mouth mouth;
+    struct inputs inputs;
     const struct cell *cell; /* of the order in progress */
     uint64_t seed;
     bool is_told; /* the run is made to tell what led to its failure */
@@ -141,6 +144,7 @@ static void end(struct work *work, int64_t spent_ns, struct run_result *result)
     watch(JUDGE_S * NS_PER_S);
     runner_finish(&work->runner, real_cpu_ns() - started_ns, result);
     watch(0);
+    inputs_add(&work->inputs, &work->runner.world->notes.inputs);
 }
 
 /* From the beginning to the end. */
@@ -186,7 +190,8 @@ static bool stand_before(struct work *work, int64_t at_ns)
     forget_operations(work);
     world_run(world, at_ns - 1, UINT64_MAX);
     world->cpu_spent_ns = real_cpu_ns() - started_ns;
-    return world->end == WORLD_RUNNING && world_event(world) >= WORTH_EVENTS;
+    return world->end == WORLD_RUNNING && world_event(world) >= WORTH_EVENTS &&
+           !catalog_runs_programs(world->spec); /* fork does not copy a node's processes */
 }
 
 /* Does the run that stands differ from that of the order in nothing but the chance to come? */
@@ -276,6 +281,7 @@ static void run_order(struct work *work, const struct order *order, struct run_r
         order->keep_windows ? JUDGE_WINDOWS_ALL : work->options->windows;
     judge_keep_windows(judge, spec->metastability.is_asked ? JUDGE_WINDOWS_ALL : keep);
     work->mouth.number = order->number;
+    inputs_begin(&work->inputs);
     work->arms.control_key = work->cell->control_key;
     arms_begin(&work->arms, spec, work->seed, run_arm, work);
     judge_on_violation(judge, on_violation, &work->mouth);
@@ -283,6 +289,7 @@ static void run_order(struct work *work, const struct order *order, struct run_r
     judge_on_violation(judge, NULL, NULL);
     arms_run(&work->arms, spec, result, run_arm, work);
     episodes_run(&work->episodes, work->cell, order->seed, result, run_episode, work);
+    inputs_finish(&work->inputs, result);
     bool is_kept = keep == JUDGE_WINDOWS_ALL ||
                    (keep == JUDGE_WINDOWS_FAILING && result->verdict != VERDICT_PASS);
     if (!is_kept) {
@@ -362,6 +369,7 @@ static struct work *work_new(const struct pool_options *options, int socket)
     death_watch(NULL);
     runner_init(&work->runner, options->sets, options->set_count);
     arms_init(&work->arms);
+    inputs_init(&work->inputs);
     episodes_init(&work->episodes, &work->runner);
     result_init(&work->mouth.early);
     vec_init(&work->mouth.bytes, 1, UINT32_MAX);

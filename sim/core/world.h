@@ -10,6 +10,7 @@
 #include "sim/client/load.h"
 #include "sim/client/stub.h"
 #include "sim/core/fiber.h"
+#include "sim/core/notes.h"
 #include "sim/core/sched.h"
 #include "sim/core/trace.h"
 #include "sim/host/disk.h"
@@ -70,6 +71,7 @@ struct world {
     int64_t cpu_spent_ns; /* for time.cpuLimit: by earlier pieces of this run */
     int64_t (*cpu_clock_ns)(
         void); /* the real processor clock, for time.cpuLimit; NULL: not watched */
+    struct notes notes;
 };
 
 static inline int64_t world_now(const struct world *world)

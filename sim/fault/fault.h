@@ -25,8 +25,9 @@ struct fault_event {
     const char *name; /* PROBE; FSYNC: of the file */
 };
 void fault_hear(struct fault_set *set, const struct node *node, struct fault_event event);
-/* Nothing comes of this signal, which a node has just been told. */
-void fault_refuse(struct fault_set *set, const char *signal);
+/* Nothing comes of this signal, which a node has just been told.
+ * Returns the name of the fault; NULL: no fault has this signal. */
+const char *fault_refuse(struct fault_set *set, const char *signal);
 /* What the seed has drawn: "kill, swarm-loss 12%; spares n1, n3, n5". */
 void fault_tell_swarm(const struct fault_set *set, struct text *out);
 /* Boots a node that is down, unless its host is off or an active fault holds it down. */

@@ -260,7 +260,7 @@ static void tell_signal(struct fault_process *process, struct node *node, int64_
     }
 }
 
-void fault_refuse(struct fault_set *set, const char *signal)
+const char *fault_refuse(struct fault_set *set, const char *signal)
 {
     uint32_t i = 0;
     while (i < set->count && set->processes[i].fault->signal != signal) {
@@ -269,6 +269,7 @@ void fault_refuse(struct fault_set *set, const char *signal)
     if (i < set->count && set->processes[i].count->changed > 0) {
         set->processes[i].count->changed--;
     }
+    return i < set->count ? set->processes[i].fault->name : NULL;
 }
 
 void strike_signal(struct fault_process *process, struct node *node)

@@ -7,6 +7,7 @@
 #include "sim/client/request.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
+#include "sim/host/env_notes.h"
 #include "sim/host/node.h"
 #include "sim/spec/model.h"
 
@@ -863,7 +864,8 @@ static bool trace_detail(struct sq_env *env, const char *text)
 }
 
 static const struct sq_trace_ops trace_ops = {
-    trace_see, trace_role, trace_always, trace_sometimes, trace_log, trace_refuse, trace_detail};
+    trace_see,    trace_role,   trace_always, trace_sometimes, trace_log,
+    trace_refuse, trace_detail, env_note,     env_input,       env_host_error};
 
 void env_init(struct node *node)
 {

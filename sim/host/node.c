@@ -339,6 +339,7 @@ static void handle(struct node *node, struct item *item)
         item->run(&node->env, item->argument);
         break;
     case ITEM_SIGNAL:
+        node->last_signal = item->name;
         if (model->signal != NULL) {
             model->signal(&node->env, item->name, item->value);
         }

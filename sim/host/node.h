@@ -114,6 +114,7 @@ struct node {
     struct item *inbox_first;
     struct item *inbox_last;
     struct item *current; /* on the main fiber, or waiting for the processor */
+    const char *last_signal; /* the name of the latest signal that it handled in this run */
     struct task *main;
     struct task *running;
     struct task *ready_first;

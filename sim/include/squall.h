@@ -33,7 +33,8 @@ extern "C" {
 
 /* Raised with whatever is added below: a plug-in runs in the squall that it was built with the
  * header of and in later ones, and an older one, which lacks what the plug-in may use, refuses it.
- *     16: sq_observer.on_held and .on_role; calls of sq_trace_ops.always that hold are counted
+ *     16: sq_observer.on_held and .on_role; calls of sq_trace_ops.always that hold are counted;
+ *         sq_trace_ops.note, .input and .host_error
  *     15: sq_fiber_ops.rest
  *     14: SQ_OPTION_LIST, SQ_OPTION_MAP; sq_model.end, .broken, .refuse and .code,
  *         sq_fiber_ops.fail
@@ -405,6 +406,24 @@ enum sq_see {
         SQ_SEE_COUNT
 };
 
+/* What sq_trace_ops.note reports, and its subject. */
+enum sq_note {
+    SQ_NOTE_REFUSED_CALL,       /* the name of the call */
+    SQ_NOTE_REFUSED_CONNECTION, /* the address */
+    SQ_NOTE_REFUSED_LOOKUP,     /* the host name */
+    SQ_NOTE_REJECTED_SIGNAL,    /* ignored: it is the fault that sent the node's latest signal */
+    SQ_NOTE_SERVER_ERROR,       /* the error code */
+    SQ_NOTE_COUNT
+};
+
+/* Which aspect of a path on the host a run depends on (sq_trace_ops.input). */
+enum sq_input {
+    SQ_INPUT_FILE,           /* whether it exists, and the contents if it is a file */
+    SQ_INPUT_LISTING,        /* the names in a directory */
+    SQ_INPUT_PYTHON_MODULES, /* the names in a directory that Python can import */
+    SQ_INPUT_COUNT
+};
+
 struct sq_trace_ops {
     /* Feeds the white-box checkers. `text` may be NULL; it is copied. Costs a few ns. */
     void (*see)(struct sq_env *env, enum sq_see what, uint64_t a, uint64_t b, uint64_t c,
@@ -424,6 +443,16 @@ struct sq_trace_ops {
     /* A line of what a library says of itself step by step. False: nobody reads that in this run,
      * so the library need not say it; `text` may be NULL, to ask only. */
     bool (*detail)(struct sq_env *env, const char *text);
+    /* Lists something in the summary, with the node, a count and the first text. A refused
+     * connection or lookup and a rejected signal make the campaign unknown, unless the scenario
+     * accepts them. Notes are not part of the digest. */
+    void (*note)(struct sq_env *env, enum sq_note kind, const char *subject, const char *text);
+    /* The run depends on this absolute path of the host. A stored run is rerun once the path has
+     * changed. Inputs are not part of the digest. */
+    void (*input)(struct sq_env *env, enum sq_input kind, const char *path);
+    /* The host lacks a resource, so the run is void. Does not return. Nothing is stored; a campaign
+     * tries the run once more, and then exits with status 5. */
+    void (*host_error)(struct sq_env *env, const char *text);
 };
 
 /* ------------------------------------------------------------------------------------- the node */

@@ -78,4 +78,205 @@ expect 1 'process.replies: .*it has no id' -- \
     store none --set system.options.workload=unique-ids --set 'load.app.workload={type: unique-ids}' \
     --set 'checks=[{always: unique-ids}]'
 
+# ---------------------------------------------------------------------------------------------- refused calls
+# Each argument is Python code. Afterwards the program serves RESP, and replies to each command with `reply`.
+cat >node.py <<'END'
+import _socket as net, os, sys
+reply = b'+OK\r\n'
+for code in sys.argv[1:]:
+    try:
+        exec(code)
+    except OSError:
+        pass
+listener = net.socket()
+listener.bind(('', 6379))
+listener.listen()
+client = listener._accept()[0]
+while os.read(client, 4096):
+    os.write(client, reply)
+END
+cat >node.yaml <<'END'
+squall: 2
+name: node
+time: {warmup: 0s, limit: 1s}
+system: {model: process, nodes: 1, options: {command: [python3, -S, ./node.py], protocol: none}}
+load: {app: {rate: 5/s}}
+checks: [{always: process.runs}]
+seeds: 1
+END
+
+# node CODE [OPTION...]
+node()
+{
+    code=$1
+    shift
+    squall run node.yaml --allow-processes -j1 --set "system.options.command=[python3, -S, ./node.py, \"$code\"]" "$@"
+}
+
+lookup="net.getaddrinfo(b'primary', 1)"
+expect 3 'refused-lookup: primary' 'n1: host .primary. is unknown, 1 time$' -- node "$lookup"
+expect 3 'refused-lookup: primary' -- squall gate out/node
+expect 3 'refused-lookup: primary' -- node "$lookup" --set 'accept=[refused-lookup: other]'
+expect 0 'host .primary. is unknown.*accepted' -- node "$lookup" --set 'accept=[refused-lookup: primary]'
+expect 0 '!refused-lookup' -- node "net.getaddrinfo(b'primary', 1, flags=net.AI_NUMERICHOST)"
+node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 1/2 --out lookups >/dev/null 2>&1
+node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 2/2 --out lookups >/dev/null 2>&1
+expect 0 -- squall merge lookups
+expect 3 'n1, n2: host .primary. is unknown, 4 times in 2 of 2 runs' -- squall gate lookups
+# 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
+expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
+expect 0 'refused-call: socket \(IPv6\)' 'n1: not simulated, 1 time' -- node 'net.socket(net.AF_INET6)'
+expect 0 'refused-call: symlink' -- node "os.symlink('a', 'b')"
+expect 0 "refused-call: mkdir \(outside the node's directory\)" "first for .$work/new" -- node "os.mkdir('$work/new')"
+
+# tell REPLY [OPTION...]: the load is refused at once, so the operator's is the only connection.
+tell()
+{
+    reply=$1
+    shift
+    node "reply = b'$reply' + bytes([13, 10])" --set 'system.options.tell=[FAILOVER NOW]' \
+        --set 'faults=[{name: promote, kind: AppChaos, signal: tell, value: 1, at: 500ms}]' "$@"
+}
+expect 0 '!rejected' -- tell +OK
+expect 3 'rejected-tell: promote' 'n1: the server rejected .FAILOVER NOW. with .ERR syntax error' -- \
+    tell '-ERR syntax error'
+expect 0 'ERR syntax error.*accepted' -- tell '-ERR syntax error' --set 'accept=[rejected-tell: promote]'
+node "reply = b'-DENIED protected mode' + bytes([13, 10])" --set system.options.protocol=redis \
+    --set system.options.connections=1 >denied.txt 2>&1
+holds "the server's first error is shown" grep -q 'n1: the server replied .DENIED protected mode' denied.txt
+node "sys.exit(chr(27) + '[31mfatal')" --format text=outcome.txt >/dev/null 2>&1
+holds 'escape sequences are text in a file' grep -qF '\x1b[31mfatal' outcome.txt
+
+# ---------------------------------------------------------------------------------------------- reuse of stored runs
+echo 'is_fine = True' >logic.py
+imports='import logic; assert logic.is_fine'
+expect 0 '!has changed' -- node "$imports" --out reuse
+cp "$log" first.txt
+echo 'Unrelated files do not count.' >notes.txt
+touch logic.py
+expect 0 '!has changed' -- node "$imports" --out reuse
+holds 'the run is reused' [ "$(rows reuse/results.sqlite 'SELECT sum(runs) FROM shard')" = 1 ]
+echo 'is_fine = 1==1' >logic.py
+expect 0 "logic.py' has changed; rerunning 1 stored run" -- node "$imports" --out reuse
+holds 'inputs enter no digest' [ "$(digest_of "$log")" = "$(digest_of first.txt)" ]
+expect 0 '!NONDETERMINISM' -- node "$imports" --out later --baseline reuse
+echo 'is_fine = False' >logic.py
+expect 1 '!NONDETERMINISM' 'stored by other code' -- squall replay node.yaml --allow-processes --seed 1 --out reuse \
+    --set "system.options.command=[python3, -S, ./node.py, \"$imports\"]"
+expect 1 'AssertionError' -- node "$imports" --out reuse
+
+# appears FILE CODE: the code fails once the file exists.
+appears()
+{
+    expect 0 -- node "$2" --out appears
+    echo 'raise SystemExit' >"$1"
+    expect 1 'has changed' -- node "$2" --out appears
+}
+mkdir conf.d
+appears opened.conf "open('$work/opened.conf'); sys.exit()"
+appears seen.conf "assert not os.path.exists('$work/seen.conf')"
+appears conf.d/new.conf "assert not os.listdir('$work/conf.d')"
+appears optional.py "import importlib.util as u; assert not u.find_spec('optional')"
+
+# Shards merge although their inputs differ, and a rerun shard replaces its merged runs.
+shard()
+{
+    node "$imports" --seeds 1..2 --shard "$1/2" --out parts >/dev/null 2>&1
+}
+echo 'is_fine = True' >logic.py
+shard 1
+echo 'is_fine = 1==1' >logic.py
+shard 2
+expect 0 -- squall merge parts
+echo 'is_fine = False' >logic.py
+shard 1
+shard 2
+expect 0 '2 runs added' -- squall merge parts
+expect 1 '2 runs do not pass' '!NONDETERMINISM' -- squall gate parts
+
+# ---------------------------------------------------------------------------------------------- host errors
+has_no_runs()
+{
+    holds "$1 stores nothing" [ "$(rows host/results.sqlite 'SELECT count(*) FROM run')" = 0 ]
+}
+
+with_tmpdir()
+(
+    export TMPDIR="$1"
+    shift
+    node "$@"
+)
+
+with_memory()
+(
+    # shellcheck disable=SC3045 # dash and bash have it
+    ulimit -v "$1"
+    shift
+    node "$@"
+)
+
+# program_of PID: waits for a program of the campaign with this process id, and prints its id.
+program_of()
+{
+    until pgrep -P "$(pgrep -d, -P "$1")" 2>/dev/null || ! kill -0 "$1" 2>/dev/null; do
+        sleep 0.05
+    done
+}
+
+mkdir temporary a-longer-name-of-a-temporary-directory
+where="print(os.path.realpath(os.getcwd()), flush=True)"
+expect 5 "n1: cannot write its directory in '$work/absent'" -- with_tmpdir "$work/absent" "$where" --out host
+has_no_runs 'a missing TMPDIR'
+expect 0 -- with_tmpdir temporary "assert '/temporary/squall.' in os.path.realpath(os.getcwd())"
+with_tmpdir temporary "$where" --out short >short.txt
+with_tmpdir a-longer-name-of-a-temporary-directory "$where" --out long >long.txt
+holds 'TMPDIR changes no digest' [ "$(digest_of short.txt)" = "$(digest_of long.txt)" ]
+mkdir small
+if mount -t tmpfs -o size=64k none small 2>/dev/null; then
+    expect 5 'No space left on device' -- with_tmpdir small "open('f', 'wb', 0).write(bytes(200000))" --out host
+    mount -o remount,ro small
+    expect 5 'Read-only file system' -- with_tmpdir small pass --out host
+    has_no_runs 'a full or read-only TMPDIR'
+fi
+# A sanitizer reserves more address space than any limit allows.
+if ! grep -q __asan_init "$squall_path"; then
+    expect 5 'n1: the host failed a system call of the program: Cannot allocate memory' -- \
+        with_memory 8000000 'bytes(9 << 30)' --out host
+    has_no_runs 'a memory limit'
+fi
+expect 1 'was ended by signal 9' -- node 'os.kill(os.getpid(), 9)'
+
+busy="import time; [time.sleep(0.001) for _ in iter(int, 1)]"
+TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \
+    --set "system.options.command=[python3, -S, ./node.py, \"$busy\"]" >killed.txt 2>&1 &
+campaign=$!
+first=$(program_of $campaign)
+kill -KILL "$first"
+while second=$(program_of $campaign) && [ "$second" = "$first" ]; do sleep 0.05; done
+kill -KILL "$second"
+wait $campaign
+holds 'SIGKILL from outside is a host error' [ $? -eq 5 ]
+holds 'the message names the signal' grep -q 'tried twice: n1: the program was killed: SIGKILL from outside' killed.txt
+has_no_runs 'SIGKILL from outside'
+
+TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \
+    --set "system.options.command=[python3, -S, ./node.py, \"$busy\"]" >/dev/null 2>&1 &
+campaign=$!
+program_of $campaign >/dev/null
+holds 'the node has a directory in TMPDIR' [ -n "$(ls temporary)" ]
+kill -INT $campaign
+wait $campaign
+holds 'an interrupted campaign removes it' [ -z "$(ls temporary)" ]
+
+# ---------------------------------------------------------------------------------------------- the option `files`
+echo precious >mine.txt
+for name in ../mine.txt a/../../mine.txt /../mine.txt; do
+    expect 2 "files: '$name' could lead out of the node's directory" -- \
+        with_tmpdir "$work" pass --set "system.options.files={\"$name\": overwritten}"
+done
+holds 'the file outside is intact' grep -q precious mine.txt
+sed 's|protocol: none|files: {../mine.txt: x}|' node.yaml >outside.yaml
+expect 2 'outside.yaml:4:.*could lead out' -- squall check outside.yaml
+expect 0 -- node "assert open('a/b..c').read() == 'x'" --set 'system.options.files={a/b..c: x}'
+
 finish

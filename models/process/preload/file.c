@@ -120,6 +120,29 @@ static bool find_name(long directory, const char *path, char name[PAGE_NAME])
     return true;
 }
 
+void file_report_input(long directory, const char *path, bool is_listed)
+{
+    char whole[2 * 4096];
+    char name[PAGE_NAME];
+    if (path[0] == '\0' || find_name(directory, path, name)) {
+        return;
+    }
+    size_t length = path[0] == '/' ? 0 : place_of(directory, whole, 4096);
+    if (path[0] != '/') {
+        whole[length++] = '/';
+    }
+    const size_t rest = strnlen(path, 4095);
+    memcpy(whole + length, path, rest);
+    length += rest;
+    whole[length] = '\0';
+    if (!begins(whole, "/proc/") && !begins(whole, "/sys/") && !begins(whole, "/dev/")) {
+        report(&(struct page_record){.kind = RECORD_INPUT,
+                                     .size = (uint32_t)length + 1,
+                                     .word = is_listed ? 1 : 0},
+               whole);
+    }
+}
+
 /* ------------------------------------------------------------------------------------- the disk */
 
 static struct page_disk *ask_of(enum page_request request, const char *name)
@@ -203,10 +226,11 @@ static long write_part(long file, const char *data, size_t size, int64_t offset)
     if (result <= 0) {
         return result;
     }
-    result = offset >= 0 ? REAL(SYS_pwrite64, file, WORD(data), result, at)
-                         : REAL(SYS_write, file, WORD(data), result);
+    const long wrote = offset >= 0 ? REAL(SYS_pwrite64, file, WORD(data), result, at)
+                                   : REAL(SYS_write, file, WORD(data), result);
+    host_checked(wrote >= 0 && wrote < result ? -ENOSPC : wrote);
     date(file, NULL);
-    return result;
+    return wrote;
 }
 
 /* Up to `size` bytes, fewer only at the end of the file. */
@@ -395,12 +419,16 @@ long call_preadv(const long *word)
 /* Like the calls without a 2, which have no flags, and where -1 is no place. */
 long call_preadv2(const long *word)
 {
-    return word[5] != 0 ? -EOPNOTSUPP : word[3] == -1 ? call_readv(word) : call_preadv(word);
+    return word[5] != 0    ? refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
+           : word[3] == -1 ? call_readv(word)
+                           : call_preadv(word);
 }
 
 long call_pwritev2(const long *word)
 {
-    return word[5] != 0 ? -EOPNOTSUPP : word[3] == -1 ? call_writev(word) : call_pwritev(word);
+    return word[5] != 0    ? refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
+           : word[3] == -1 ? call_writev(word)
+                           : call_pwritev(word);
 }
 
 /* From a file into a socket. */
@@ -425,11 +453,9 @@ long call_sendfile(const long *word)
 long call_mmap(const long *word)
 {
     if (descriptor_of(word[4])->kind == FILE_NODE && (word[2] & PROT_WRITE) != 0) {
-        report_refused("to write through memory to the file ",
-                       names[descriptor_of(word[4])->index].text);
-        return -ENODEV;
+        return refuse(REFUSAL_MAP, names[descriptor_of(word[4])->index].text, ENODEV);
     }
-    return REAL(SYS_mmap, word[0], word[1], word[2], word[3], word[4], word[5]);
+    return host_checked(REAL(SYS_mmap, word[0], word[1], word[2], word[3], word[4], word[5]));
 }
 
 /* ------------------------------------------------------------------------------------- opening */
@@ -497,6 +523,16 @@ static bool is_of_machine(const char *path)
     return i == sizeof(own) / sizeof(own[0]);
 }
 
+static long open_input(long directory, const char *path, long flags, long mode)
+{
+    struct stat status;
+    const long file = REAL(SYS_openat, directory, WORD(path), flags, mode);
+    const bool is_listed = file >= 0 && (flags & O_PATH) == 0 &&
+                           REAL(SYS_fstat, file, WORD(&status)) == 0 && S_ISDIR(status.st_mode);
+    file_report_input(directory, path, is_listed);
+    return host_checked(file);
+}
+
 static long open_file(long directory, const char *path, long flags, long mode)
 {
     char name[PAGE_NAME];
@@ -510,23 +546,22 @@ static long open_file(long directory, const char *path, long flags, long mode)
         return file;
     }
     if (is_of_machine(path)) {
-        return -ENOENT;
+        return refuse(REFUSAL_HIDDEN, path, ENOENT);
     }
     if (is_write && (flags & O_TMPFILE) == O_TMPFILE) {
-        return -EOPNOTSUPP;
+        return refuse(REFUSAL_UNSUPPORTED, "O_TMPFILE", EOPNOTSUPP);
     }
     const bool is_own = find_name(directory, path, name);
     if (is_own && !is_write) {
         return open_to_read(REAL(SYS_openat, directory, WORD(path), flags, mode), name);
     }
     if (!is_write || is_text(path, "/dev/null")) {
-        return REAL(SYS_openat, directory, WORD(path), flags, mode);
+        return open_input(directory, path, flags, mode);
     }
     if (!is_own) {
-        report_refused("to write the file ", path);
-        return -EACCES;
+        return refuse(REFUSAL_WRITE, path, EACCES);
     }
-    const long file = REAL(SYS_openat, directory, WORD(path), flags, mode);
+    const long file = host_checked(REAL(SYS_openat, directory, WORD(path), flags, mode));
     return file < 0 ? file : keep_name(file, name, flags);
 }
 
@@ -582,24 +617,24 @@ long call_ftruncate(const long *word)
     const struct descriptor *descriptor = descriptor_of(word[0]);
     const bool is_on_disk = descriptor->kind == FILE_NODE && !names[descriptor->index].is_gone;
     const long result = is_on_disk ? resize(names[descriptor->index].text, word[1]) : 0;
-    return result < 0 ? result : REAL(SYS_ftruncate, word[0], word[1]);
+    return result < 0 ? result : host_checked(REAL(SYS_ftruncate, word[0], word[1]));
 }
 
 long call_truncate(const long *word)
 {
     char name[PAGE_NAME];
     if (!find_name(AT_FDCWD, POINTER(const char, word[0]), name)) {
-        return -EACCES;
+        return refuse(REFUSAL_CHANGE, POINTER(const char, word[0]), EACCES);
     }
     const long result = resize(name, word[1]);
-    return result < 0 ? result : REAL(SYS_truncate, word[0], word[1]);
+    return result < 0 ? result : host_checked(REAL(SYS_truncate, word[0], word[1]));
 }
 
 long call_fallocate(const long *word)
 {
     const int64_t size = word[2] + word[3];
     if (word[1] != 0) {
-        return -EOPNOTSUPP;
+        return refuse(REFUSAL_UNSUPPORTED, "a mode other than 0", EOPNOTSUPP);
     }
     return size > end_of(word[0]) ? call_ftruncate((const long[]){word[0], size}) : 0;
 }
@@ -626,11 +661,13 @@ static long rename_file(const long *word)
 {
     char from[PAGE_NAME];
     char to[PAGE_NAME];
-    if (!find_name(word[0], POINTER(const char, word[1]), from) ||
-        !find_name(word[2], POINTER(const char, word[3]), to)) {
-        return -EACCES;
+    if (!find_name(word[0], POINTER(const char, word[1]), from)) {
+        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
     }
-    const long result = REAL(SYS_renameat, word[0], word[1], word[2], word[3]);
+    if (!find_name(word[2], POINTER(const char, word[3]), to)) {
+        return refuse(REFUSAL_CHANGE, POINTER(const char, word[3]), EACCES);
+    }
+    const long result = host_checked(REAL(SYS_renameat, word[0], word[1], word[2], word[3]));
     if (result < 0) {
         return result;
     }
@@ -656,9 +693,9 @@ long call_unlinkat(const long *word)
 {
     char name[PAGE_NAME];
     if (!find_name(word[0], POINTER(const char, word[1]), name)) {
-        return -EACCES;
+        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
     }
-    const long result = REAL(SYS_unlinkat, word[0], word[1], word[2]);
+    const long result = host_checked(REAL(SYS_unlinkat, word[0], word[1], word[2]));
     if (result >= 0) {
         date_folder_of(name);
     }
@@ -683,9 +720,9 @@ long call_mkdirat(const long *word)
 {
     char name[PAGE_NAME];
     if (!find_name(word[0], POINTER(const char, word[1]), name)) {
-        return -EACCES;
+        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
     }
-    const long result = REAL(SYS_mkdirat, word[0], word[1], word[2]);
+    const long result = host_checked(REAL(SYS_mkdirat, word[0], word[1], word[2]));
     if (result >= 0) {
         date_folder_of(name);
         date(word[0], POINTER(const char, word[1]));
@@ -701,7 +738,7 @@ long call_mkdir(const long *word)
 long call_link(const long *word)
 {
     (void)word;
-    return -EPERM;
+    return refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
 /* Programs write it into their files. */
@@ -730,13 +767,18 @@ static bool is_own(long directory, long path)
     return find_name(directory, path != 0 ? POINTER(const char, path) : "", name);
 }
 
+static long refuse_change(long path)
+{
+    return refuse(REFUSAL_CHANGE, path != 0 ? POINTER(const char, path) : "", EPERM);
+}
+
 #define OWN(name, directory, path)                                                                 \
     call call_##name;                                                                              \
     long call_##name(const long *word)                                                             \
     {                                                                                              \
         return is_own(directory, path)                                                             \
                    ? REAL(SYS_##name, word[0], word[1], word[2], word[3], word[4])                 \
-                   : -EPERM;                                                                       \
+                   : refuse_change(path);                                                          \
     }
 OWN(chmod, AT_FDCWD, word[0])
 OWN(chown, AT_FDCWD, word[0])
@@ -761,12 +803,12 @@ long call_nothing(const long *word)
 long call_denied(const long *word)
 {
     (void)word;
-    return -EPERM;
+    return refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
 /* What the library cannot follow: programs do without it. */
 long call_forbidden(const long *word)
 {
     (void)word;
-    return -ENOSYS;
+    return refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
 }

@@ -114,7 +114,7 @@ long call_yield(const long *word)
 long call_no_timer(const long *word)
 {
     (void)word;
-    return -ENOSYS;
+    return refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
 }
 
 /* -------------------------------------------------------------------------------------- chance */

@@ -85,6 +85,7 @@ int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict at
     if (result != 0) {
         page->thread[slot].state = THREAD_FREE;
         threads_starting--;
+        page->host_errno = result == EAGAIN ? result : page->host_errno;
     }
     return result;
 }
@@ -122,7 +123,7 @@ pid_t own_fork(void)
     }
     const long copy = REAL(SYS_mmap, 0, DESCRIPTORS_SIZE, PROT_READ | PROT_WRITE,
                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (copy < 0) {
+    if (host_checked(copy) < 0) {
         errno = ENOMEM;
         return -1;
     }
@@ -131,6 +132,7 @@ pid_t own_fork(void)
     memcpy(child_descriptors, descriptors, DESCRIPTORS_SIZE);
     const pid_t pid = real();
     if (pid <= 0) {
+        page->host_errno = pid < 0 ? errno : page->host_errno;
         return pid;
     }
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
@@ -236,6 +238,18 @@ static bool is_running(uint32_t process)
     return false;
 }
 
+/* Tells squall if a signal from outside, such as the OOM killer's, has ended the child. */
+static void check_death(const struct child *child)
+{
+    siginfo_t info = {.si_pid = 0};
+    if (child->pid != 0 &&
+        REAL(SYS_waitid, P_PID, child->pid, WORD(&info), WEXITED | WNOHANG | WNOWAIT, 0) == 0 &&
+        info.si_pid != 0 && info.si_code != CLD_EXITED &&
+        page_is_host_signal(page, info.si_status)) {
+        page->host_signal = info.si_status;
+    }
+}
+
 void life_bury(void)
 {
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
@@ -243,6 +257,7 @@ void life_bury(void)
         if (child->descriptors == NULL || is_running(child->process)) {
             continue;
         }
+        check_death(child);
         for (uint32_t file = 0; file < FILES; file++) {
             if (child->descriptors[file].kind == FILE_SOCKET) {
                 socket_drop(child->descriptors[file].index);
@@ -281,6 +296,9 @@ static struct child *wait_for(long pid, long options, long *result)
             return NULL;
         }
         child = find_dead(pid, &has_one);
+    }
+    if (child != NULL) {
+        check_death(child);
     }
     return child;
 }
@@ -325,8 +343,8 @@ long call_waitid(const long *word)
 
 long call_execve(const long *word)
 {
-    report_refused("to run the program ", POINTER(const char, word[0]));
-    return -EACCES;
+    const long path = page->call == SYS_execveat ? word[1] : word[0];
+    return refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
 }
 
 /* ------------------------------------------------------------------------------------- signals */
@@ -350,6 +368,7 @@ static long send_to(struct page_thread *thread, long signal)
     if (signal == 0) {
         return 0;
     }
+    page->raised |= UINT64_C(1) << ((signal - 1) & 63);
     if (signal == SIGKILL && thread->process != thread_self()->process) {
         end_process(thread);
         return 0;

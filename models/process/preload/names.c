@@ -53,6 +53,10 @@ int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t
 int own_getaddrinfo(const char *restrict name, const char *restrict service,
                     const struct addrinfo *restrict hints, struct addrinfo **restrict result)
     AS(getaddrinfo);
+struct hostent *own_gethostbyname(const char *name) AS(gethostbyname);
+struct hostent *own_gethostbyname2(const char *name, int family) AS(gethostbyname2);
+int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
+                        struct hostent **found, int *why) AS(gethostbyname_r);
 int own_posix_spawn(pid_t *restrict pid, const char *restrict path,
                     const posix_spawn_file_actions_t *actions,
                     const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
@@ -278,7 +282,41 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     const int error =
         real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
     if (error == EAI_NONAME && self >= 0) {
-        report_refused("to find the machine ", name);
+        const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
+        refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
+    }
+    return error;
+}
+
+/* The older lookups go to DNS, whose socket is refused. Their failure is reported as a lookup. */
+static void check_lookup(const char *name, const struct hostent *found)
+{
+    if (found == NULL && page != NULL && self >= 0) {
+        refuse(REFUSAL_RESOLVE, name, 0);
+    }
+}
+
+struct hostent *own_gethostbyname(const char *name)
+{
+    struct hostent *found = REAL_OF(own_gethostbyname, "gethostbyname")(name);
+    check_lookup(name, found);
+    return found;
+}
+
+struct hostent *own_gethostbyname2(const char *name, int family)
+{
+    struct hostent *found = REAL_OF(own_gethostbyname2, "gethostbyname2")(name, family);
+    check_lookup(name, found);
+    return found;
+}
+
+int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
+                        struct hostent **found, int *why)
+{
+    const int error =
+        REAL_OF(own_gethostbyname_r, "gethostbyname_r")(name, entry, buffer, size, found, why);
+    if (error != ERANGE) { /* the caller tries again with a larger buffer */
+        check_lookup(name, *found);
     }
     return error;
 }
@@ -313,7 +351,8 @@ void names_begin(void)
 static int refuse_program(const char *name)
 {
     if (page != NULL && self >= 0) {
-        report_refused("to run the program ", name);
+        page->call = SYS_execve;
+        refuse(REFUSAL_PROGRAM, name, EACCES);
     }
     errno = EACCES;
     return EACCES;

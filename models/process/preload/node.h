@@ -82,7 +82,11 @@ void turn_enter(int slot);
 void turn_begin(struct page *memory);
 /* Adds to what squall reads; all of `data` or nothing. */
 void report(const struct page_record *record, const void *data);
-void report_refused(const char *what, const char *name);
+/* Reports that the present call is refused, and returns -error. `argument` may be "". */
+long refuse(enum page_refusal reason, const char *argument, int error);
+/* Returns the result of a real call. If the host lacked a resource for it, squall ends the run
+ * with a host error before it looks at anything else that the program did. */
+long host_checked(long result);
 
 /* --------------------------------------------------------------------------------- descriptors */
 
@@ -140,6 +144,8 @@ short socket_ready(uint32_t index);
 void socket_drop(uint32_t index);
 
 long file_write(long file, const struct iovec *parts, int count, int64_t offset);
+/* Reports a path that the program has read or looked for, unless it is the node's own. */
+void file_report_input(long directory, const char *path, bool is_listed);
 void file_drop(uint32_t index);
 void file_keep(uint32_t index);
 

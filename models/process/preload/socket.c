@@ -57,7 +57,11 @@ static long describe(uint32_t index, long flags)
 long call_socket(const long *word)
 {
     if (word[0] != AF_INET || (word[1] & 15) != SOCK_STREAM) {
-        return -EAFNOSUPPORT;
+        const char *kind = word[0] == AF_INET    ? "UDP or raw"
+                           : word[0] == AF_INET6 ? "IPv6"
+                           : word[0] == AF_UNIX  ? "Unix domain"
+                                                 : "not IPv4";
+        return refuse(REFUSAL_UNSUPPORTED, kind, EAFNOSUPPORT);
     }
     return describe(page_socket_new(page, SOCKET_NEW), word[1]);
 }
@@ -127,7 +131,7 @@ static void refuse_address(uint32_t address, uint32_t port)
             part = address >> 8 * i & 255;
         }
     }
-    report_refused("to connect to ", text + at);
+    refuse(REFUSAL_CONNECT, text + at, ENETUNREACH);
 }
 
 static long await_connection(struct page_socket *socket)
@@ -147,7 +151,7 @@ long call_connect(const long *word)
     struct page_socket *socket = socket_of(word[0]);
     const struct sockaddr_in *to = POINTER(const struct sockaddr_in, word[1]);
     if (socket == NULL || to->sin_family != AF_INET) {
-        return socket == NULL ? -EACCES : -EAFNOSUPPORT;
+        return refuse(REFUSAL_UNSUPPORTED, "not IPv4", socket == NULL ? EACCES : EAFNOSUPPORT);
     }
     if (socket->state != SOCKET_NEW) {
         return socket->state == SOCKET_CONNECTS ? -EALREADY : -EISCONN;

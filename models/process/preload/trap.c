@@ -6,6 +6,7 @@
 #include "node.h"
 
 #include <fcntl.h>
+#include <link.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -13,14 +14,16 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <ucontext.h>
 #include <unistd.h>
 
-#define CODE_MAX 300
+#define CODE_MAX    300
+#define NUMBERS_MAX 1024 /* of system calls */
 /* Then another thread may run: some, like those of a JVM that compile, are waited for by nobody. */
 #define CALLS_IN_A_ROW 64
-#define MAPPING_SIZE   4 /* what add_mapping adds */
+#define MAPPING_SIZE   7 /* what add_status and add_mapping add */
 #define TRAPS                                                                                      \
     (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) | UINT64_C(1) << (PAGE_LOOK - 1))
 #define STACK_SIZE    (1U << 18)
@@ -122,6 +125,7 @@ long answer(long number, const struct words *words)
     }
     const uint32_t running = page->running;
     page->running = 0;
+    page->call = (uint32_t)number;
     const long result = calls[number](words->word);
     const bool is_long = ++page->calls % CALLS_IN_A_ROW == 0;
     page->history =
@@ -136,19 +140,81 @@ long answer(long number, const struct words *words)
     return result;
 }
 
+/* -------------------------------------------------------------------------------- watched calls
+ * The kernel answers these, and they are not part of the digest. They are trapped only to see which
+ * files a program looks for and, under a memory limit, whether it hits the limit. */
+
+static bool has_memory_limit;
+
+/* Which argument is the path? -1: the call does not look at one. */
+static int path_argument(long number)
+{
+    switch (number) {
+    case SYS_stat:
+    case SYS_lstat:
+    case SYS_access:
+    case SYS_readlink:
+        return 0;
+    case SYS_newfstatat:
+    case SYS_statx:
+    case SYS_faccessat:
+    case SYS_faccessat2:
+    case SYS_readlinkat:
+        return 1;
+    default:
+        return -1;
+    }
+}
+
+static long watch_path(long number, const struct words *words)
+{
+    const long result = real_call(number, words);
+    const int argument = path_argument(number);
+    const char *path = POINTER(const char, words->word[argument]);
+    if (page != NULL && self >= 0 && path != NULL && result != -EFAULT) {
+        const uint32_t running = page->running;
+        page->running = 0;
+        file_report_input(argument == 0 ? AT_FDCWD : words->word[0], path, false);
+        page->running = running;
+    }
+    return result;
+}
+
+static bool is_allocation(long number, const struct words *words)
+{
+    return number == SYS_mremap ||
+           (number == SYS_mmap && (words->word[3] & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_SHARED);
+}
+
+/* mremap also fails with ENOMEM when a mapping that may not move has no room to grow. */
+static long watch_allocation(long number, const struct words *words)
+{
+    const long result = real_call(number, words);
+    const bool is_pinned = number == SYS_mremap && (words->word[3] & MREMAP_MAYMOVE) == 0;
+    return is_pinned ? result : host_checked(result);
+}
+
 /* ------------------------------------------------------------------------------------- the trap */
 
 static _Thread_local ucontext_t *interrupted;
 
 static void on_trap(int signal, siginfo_t *info, void *context)
 {
-    ucontext_t *outer = interrupted;
     ucontext_t *own = context;
     greg_t *registers = own->uc_mcontext.gregs;
     (void)signal;
-    interrupted = own;
     const struct words words = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
                                  registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
+    if (is_allocation(info->si_syscall, &words)) { /* inside malloc: no thread-local variable */
+        registers[REG_RAX] = watch_allocation(info->si_syscall, &words);
+        return;
+    }
+    if (path_argument(info->si_syscall) >= 0) {
+        registers[REG_RAX] = watch_path(info->si_syscall, &words);
+        return;
+    }
+    ucontext_t *outer = interrupted;
+    interrupted = own;
     /* A thread that is not here yet has signals as well. */
     registers[REG_RAX] = info->si_syscall == SYS_rt_sigprocmask ? call_sigprocmask(words.word)
                                                                 : answer(info->si_syscall, &words);
@@ -240,6 +306,24 @@ static void add(struct code *code, struct sock_filter item)
 #define LOAD(field)                                                                                \
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offsetof(struct seccomp_data, field))
 
+/* The C library's fstat is newfstatat without a path, which needs no trap. */
+static void add_status(struct code *code)
+{
+    add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_newfstatat, 0, 2));
+    add(code, (struct sock_filter)LOAD(args[3]));
+    add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, AT_EMPTY_PATH, 4, 5));
+}
+
+/* Is the call trapped whatever its arguments are? */
+static bool is_trapped(uint32_t number)
+{
+    if (number == SYS_mmap || number == SYS_mremap) {
+        return has_memory_limit;
+    }
+    return (number < call_count && calls[number] != NULL) ||
+           (path_argument(number) >= 0 && number != SYS_newfstatat);
+}
+
 /* Of those that map memory only what shares a file with others matters. */
 static void add_mapping(struct code *code, uint8_t distance)
 {
@@ -254,8 +338,8 @@ static void build(struct code *code)
     const uint64_t start = (uint64_t)(uintptr_t)real_start;
     const uint64_t stop = (uint64_t)(uintptr_t)real_stop;
     uint32_t left = 0;
-    for (uint32_t number = 0; number < call_count; number++) {
-        left += calls[number] != NULL && number != SYS_mmap ? 1 : 0;
+    for (uint32_t number = 0; number < NUMBERS_MAX; number++) {
+        left += is_trapped(number) ? 1 : 0;
     }
     add(code, (struct sock_filter)LOAD(arch));
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0));
@@ -263,13 +347,14 @@ static void build(struct code *code)
     add(code, (struct sock_filter)LOAD(nr));
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, FOREIGN_CALLS, 0, 1));
     add(code, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS));
-    for (uint32_t number = 0; number < call_count; number++) {
-        if (calls[number] != NULL && number != SYS_mmap) {
+    for (uint32_t number = 0; number < NUMBERS_MAX; number++) {
+        if (is_trapped(number)) {
             add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number,
                                                    (uint8_t)(left + MAPPING_SIZE), 0));
             left--;
         }
     }
+    add_status(code);
     add_mapping(code, 1);
     add(code, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
     add(code, (struct sock_filter)BPF_STMT(
@@ -284,6 +369,12 @@ static void build(struct code *code)
     add(code, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
 }
 
+static bool is_limited(int resource)
+{
+    struct rlimit limit;
+    return getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+}
+
 void trap_begin(void)
 {
     static struct code code;
@@ -295,6 +386,7 @@ void trap_begin(void)
                                    .sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK};
     static char memory[STACK_SIZE];
     const stack_t stack = {.ss_sp = memory, .ss_size = sizeof(memory)};
+    has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
     build(&code);
     const struct sock_fprog program = {code.count, code.items};
     if (sigaltstack(&stack, NULL) != 0 || sigaction(PAGE_LOOK, &look, NULL) != 0 ||
@@ -312,6 +404,16 @@ static void learn_console(const struct page *memory)
     descriptors[0].kind = memory->has_console != 0 ? FILE_SOCKET : FILE_NOTHING;
     descriptors[1].kind = memory->has_console != 0 ? FILE_SOCKET : FILE_LOG;
     descriptors[2].kind = FILE_LOG;
+}
+
+/* The dynamic linker loaded these before any call was trapped. */
+static int report_library(struct dl_phdr_info *object, size_t size, void *context)
+{
+    (void)size, (void)context;
+    if (object->dlpi_name[0] == '/' && strstr(object->dlpi_name, "/squall-node.so") == NULL) {
+        file_report_input(AT_FDCWD, object->dlpi_name, false);
+    }
+    return 0;
 }
 
 __attribute__((constructor)) static void begin(void)
@@ -334,5 +436,7 @@ __attribute__((constructor)) static void begin(void)
     life_begin();
     names_begin();
     trap_begin();
+    memory->has_begun = 1;
     turn_begin(memory);
+    dl_iterate_phdr(report_library, NULL);
 }

@@ -351,7 +351,7 @@ long call_futex(const long *word)
     case FUTEX_WAKE_OP:
         return wake_operation(word);
     default:
-        return -ENOSYS;
+        return refuse(REFUSAL_UNSUPPORTED, "priority inheritance", ENOSYS);
     }
 }
 
@@ -371,15 +371,23 @@ void report(const struct page_record *record, const void *data)
     page->outbox_size += size;
 }
 
-void report_refused(const char *what, const char *name)
+long refuse(enum page_refusal reason, const char *argument, int error)
 {
-    char text[PAGE_NAME];
-    uint32_t length = 0;
-    for (; *what != '\0' && length < sizeof(text) - 1; what++) {
-        text[length++] = *what;
+    report(&(struct page_record){.kind = RECORD_REFUSED,
+                                 .socket = page->call,
+                                 .size = (uint32_t)strnlen(argument, PAGE_NAME - 1),
+                                 .word = (uint32_t)reason},
+           argument);
+    return -error;
+}
+
+long host_checked(long result)
+{
+    const bool is_shortage = result == -ENOSPC || result == -EDQUOT || result == -EROFS ||
+                             result == -EIO || result == -ENFILE || result == -ENOMEM ||
+                             result == -EFBIG;
+    if (is_shortage && page != NULL) {
+        page->host_errno = (int32_t)-result;
     }
-    for (; *name != '\0' && length < sizeof(text) - 1; name++) {
-        text[length++] = *name;
-    }
-    report(&(struct page_record){.kind = RECORD_REFUSED, .size = length}, text);
+    return result;
 }

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Claims for the notes of runs (sq_trace_ops.note), one per cell, kind and subject. A refused
+ * connection, a refused lookup and a rejected signal are unmet requests. The other kinds are only
+ * listed, because programs probe for features that they can do without. */
+#include "analysis/outcome/judging.h"
+
+#include "sim/base/base.h"
+
+#include <string.h>
+
+/* cell, kind, subject, nodes, count, runs, seed, text */
+static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    struct arena *arena = &judging->outcome->arena;
+    const char *word = values[1].text;
+    const char *subject = values[2].text[0] != '\0' ? values[2].text : "(empty)";
+    const long long count = values[4].integer;
+    const char *runs =
+        judging->outcome->cells[cell].runs == 1
+            ? ""
+            : arena_printf(arena, " in %lld of %lld runs", (long long)values[5].integer,
+                           (long long)judging->outcome->cells[cell].runs);
+    const char *text = arena_printf(arena, "%s: %s, %lld %s%s", values[3].text, values[7].text,
+                                    count, count == 1 ? "time" : "times", runs);
+    for (uint32_t kind = 0; kind < SPEC_UNMET_KIND_COUNT; kind++) {
+        if (strcmp(word, spec_unmet_word((enum spec_unmet_kind)kind)) != 0) {
+            continue;
+        }
+        const struct spec_unmet unmet = {
+            .kind = (enum spec_unmet_kind)kind, .subject = subject, .text = text};
+        judging_unmet(judging, cell, &unmet, values[6].text);
+        const struct outcome_claim *claim = vec_at(&judging->claims, judging->claims.count - 1);
+        if (kind == SPEC_UNMET_REJECTED_TELL && claim->status == EXIT_HELD) {
+            judging_take_effect(judging, "fault", subject); /* accepted: it needs no effect */
+        }
+        return;
+    }
+    judging_claim(judging,
+                  (struct outcome_claim){.kind = OUTCOME_UNMET,
+                                         .cell = cell,
+                                         .topic = judging_text(judging, word),
+                                         .name = arena_printf(arena, "%s: %s", word, subject),
+                                         .observed = text,
+                                         .status = EXIT_HELD});
+}
+
+void judge_notes(struct judging *judging)
+{
+    /* With min() as the only such aggregate, SQLite takes `text` from the row of that minimum. */
+    judging_ask(
+        judging,
+        "WITH n AS (SELECT r.cell_id, r.seed, t.* FROM note t CROSS JOIN run r USING(run_id)), "
+        "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
+        "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
+        "GROUP BY 1, 2, 3) "
+        "SELECT cell_id, kind, subject, names, total, runs, substr(first, 1, 18), text FROM "
+        "(SELECT cell_id, kind, subject, sum(n) AS total, count(DISTINCT run_id) AS runs, "
+        "min(printf('%s%06d', seed, ord)) AS first, text FROM n GROUP BY 1, 2, 3) "
+        "JOIN nodes USING(cell_id, kind, subject) ORDER BY 1, 2, 3",
+        take_note);
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The tables `input` and `run_input`: the files of the host that each run has read. Runs that read
+ * the same files with the same contents share one set of rows. */
+#ifndef SQUALL_ANALYSIS_RESULTS_INPUT_ROWS_H
+#define SQUALL_ANALYSIS_RESULTS_INPUT_ROWS_H
+
+#include "analysis/result.h"
+#include "analysis/results/results.h"
+
+struct input_test {
+    bool (*has_changed)(void *context, const struct result_input *input);
+    void *context;
+};
+
+bool input_rows_add(struct results *results, int64_t run_id, const struct run_result *result,
+                    struct err *err);
+/* Has an input of the run changed? */
+bool input_rows_test(struct results *results, int64_t run_id, const struct input_test *test,
+                     bool *has_changed, struct err *err);
+/* Deletes the runs of a cell that have a changed input. With `needs_inputs`, it also deletes runs
+ * whose worker died before it could report them. */
+bool input_rows_drop(struct results *results, int64_t cell_id, const struct input_test *test,
+                     bool needs_inputs, uint64_t *dropped, struct err *err);
+/* Copies the sets of the attached file `other`, before its runs are merged. If both files have a
+ * run, and its digests differ because an input does, only the later run is kept: the earlier one
+ * is deleted here, or listed in temp.outdated if it is the other file's. */
+bool input_rows_merge(struct results *results, struct err *err);
+
+#endif

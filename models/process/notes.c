@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Passes on what the library saw a program do outside the simulation: refused calls, the files that
+ * it read, and failures of the host. */
+#include "process.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static const struct {
+    const char *action; /* for the trace: "refused ACTION ARGUMENT" */
+    const char *reason; /* for the summary */
+    bool is_counted;    /* by process.refused, which is part of the digest */
+} refusals[REFUSAL_COUNT] = {
+    [REFUSAL_CONNECT] = {"to connect to", NULL, true},
+    [REFUSAL_LOOKUP] = {"to find the machine", NULL, true},
+    [REFUSAL_RESOLVE] = {"to find the machine", NULL, false},
+    [REFUSAL_PARSE] = {"to find the machine", NULL, true},
+    [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
+    [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
+    [REFUSAL_MAP] = {"to write through memory to the file", "writable shared mapping", true},
+    [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
+    [REFUSAL_HIDDEN] = {"to read", "/proc and /sys are hidden", false},
+    [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
+};
+
+void note_refusal(struct process *process, const struct page_record *record, const char *data)
+{
+    struct sq_env *env = process->env;
+    const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
+    const char *call = program_call_name(record->socket);
+    char argument[PAGE_NAME];
+    char subject[PAGE_NAME + 64];
+    char text[PAGE_NAME + 96];
+    (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
+    if (reason == REFUSAL_UNSUPPORTED) {
+        const bool has_detail = argument[0] != '\0';
+        (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
+                       has_detail ? ")" : "");
+        env->trace->log(env, "refused %s %s", refusals[reason].action, subject);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
+        return;
+    }
+    env->trace->log(env, "refused %s %s", refusals[reason].action, argument);
+    if (refusals[reason].is_counted) {
+        env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
+    }
+    if (reason == REFUSAL_PARSE || (reason == REFUSAL_LOOKUP && argument[0] == '\0')) {
+        return; /* these fail on a real machine too */
+    }
+    if (reason == REFUSAL_CONNECT) {
+        (void)snprintf(text, sizeof(text), "address `%s` is not a node of its group", argument);
+        env->trace->note(env, SQ_NOTE_REFUSED_CONNECTION, argument, text);
+    } else if (reason == REFUSAL_LOOKUP || reason == REFUSAL_RESOLVE) {
+        (void)snprintf(text, sizeof(text), "host `%s` is unknown%s", argument,
+                       reason == REFUSAL_RESOLVE ? " to gethostbyname" : "");
+        env->trace->note(env, SQ_NOTE_REFUSED_LOOKUP, argument, text);
+    } else {
+        (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
+        (void)snprintf(text, sizeof(text), "first for `%s`", argument);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, text);
+    }
+}
+
+/* Python lists the script's directory once, to look for modules. Only modules count in that
+ * listing, or every new log or report next to the script would discard the stored runs. */
+void note_command(struct process *process, const char *program, char *const *words)
+{
+    const char *name = strrchr(program, '/');
+    if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0) {
+        return;
+    }
+    do {
+        words++;
+    } while (*words != NULL && (*words)[0] == '-');
+    if (*words != NULL && (*words)[0] == '/') {
+        (void)snprintf(process->script_directory, sizeof(process->script_directory), "%.*s",
+                       (int)(strrchr(*words, '/') - *words), *words);
+    }
+}
+
+void note_input(struct process *process, const struct page_record *record, const char *path)
+{
+    enum sq_input kind = record->word != 0 ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
+    if (kind == SQ_INPUT_LISTING && strcmp(path, process->script_directory) == 0) {
+        kind = SQ_INPUT_PYTHON_MODULES;
+        process->script_directory[0] = '\0';
+    }
+    process->env->trace->input(process->env, kind, path);
+}
+
+void note_host_error(struct process *process, const char *what, const char *why)
+{
+    char text[512];
+    (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
+    program_end(process);
+    disk_clean_own();
+    process->env->trace->host_error(process->env, text);
+    abort();
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What nodes report about a run besides its events: refused calls and errors (sq_trace_ops.note),
+ * and the files of the host that they read (sq_trace_ops.input). None of it enters the digest. */
+#ifndef SQUALL_CORE_NOTES_H
+#define SQUALL_CORE_NOTES_H
+
+#include "sim/base/map.h"
+#include "sim/base/vec.h"
+#include "squall.h"
+
+#define NOTES_PER_KIND     256 /* in a run; further subjects are counted under NOTES_OTHERS */
+#define NOTES_OTHERS       "(others)"
+#define NOTES_SUBJECT_SIZE 256
+#define NOTES_TEXT_SIZE    384
+
+struct note {
+    enum sq_note kind;
+    sq_node node;
+    uint64_t count;
+    char subject[NOTES_SUBJECT_SIZE];
+    char text[NOTES_TEXT_SIZE]; /* of the first one */
+};
+
+struct notes {
+    struct vec items;  /* struct note, one per kind, node and subject, in order of appearance */
+    struct vec inputs; /* char; per input: the digit of its enum sq_input, its path, and a NUL */
+    struct map known;  /* hash of a note or input -> index in `items` */
+    uint32_t counts[SQ_NOTE_COUNT];
+};
+
+void notes_init(struct notes *notes);
+void notes_release(struct notes *notes);
+void notes_clear(struct notes *notes);
+/* Texts are copied, and cut to fit. */
+void notes_add(struct notes *notes, enum sq_note kind, sq_node node, const char *subject,
+               const char *text);
+void notes_add_input(struct notes *notes, enum sq_input kind, const char *path);
+
+#endif

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * sq_trace_ops.note, .input and .host_error; squall.h has their contracts. */
+#ifndef SQUALL_SIM_ENV_NOTES_H
+#define SQUALL_SIM_ENV_NOTES_H
+
+#include "squall.h"
+
+void env_note(struct sq_env *env, enum sq_note kind, const char *subject, const char *text);
+void env_input(struct sq_env *env, enum sq_input kind, const char *path);
+void env_host_error(struct sq_env *env, const char *text);
+
+#endif
