@@ -218,7 +218,7 @@ static void add_calls(const struct world *world, struct run_result *result)
 static void add_notes(const struct world *world, struct run_result *result)
 {
     for (uint32_t i = 0; i < world->notes.items.count; i++) {
-        const struct note *note = vec_at(&world->notes.items, i);
+        const struct notes_item *note = vec_at(&world->notes.items, i);
         struct result_note *row = vec_push(&result->notes);
         *row = (struct result_note){.kind = note->kind, .count = note->count};
         result_copy_text(row->node, sizeof(row->node), world->nodes[note->node].env.name);

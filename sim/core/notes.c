@@ -11,7 +11,7 @@
 void notes_init(struct notes *notes)
 {
     *notes = (struct notes){.counts = {0}};
-    vec_init(&notes->items, sizeof(struct note), UINT32_MAX);
+    vec_init(&notes->items, sizeof(struct notes_item), UINT32_MAX);
     vec_init(&notes->inputs, 1, UINT32_MAX);
     map_init(&notes->known);
 }
@@ -46,13 +46,13 @@ void notes_add(struct notes *notes, enum sq_note kind, sq_node node, const char 
         index = map_find(&notes->known, key_of(kind, node, subject));
     }
     if (index != NULL) {
-        ((struct note *)vec_at(&notes->items, (uint32_t)*index))->count++;
+        ((struct notes_item *)vec_at(&notes->items, (uint32_t)*index))->count++;
         return;
     }
     map_put(&notes->known, key_of(kind, node, subject), notes->items.count);
     notes->counts[kind]++;
-    struct note *note = vec_push(&notes->items);
-    *note = (struct note){.kind = kind, .node = node, .count = 1};
+    struct notes_item *note = vec_push(&notes->items);
+    *note = (struct notes_item){.kind = kind, .node = node, .count = 1};
     (void)snprintf(note->subject, sizeof(note->subject), "%s", subject);
     (void)snprintf(note->text, sizeof(note->text), "%s", text);
 }

@@ -14,7 +14,7 @@
 #define NOTES_SUBJECT_SIZE 256
 #define NOTES_TEXT_SIZE    384
 
-struct note {
+struct notes_item {
     enum sq_note kind;
     sq_node node;
     uint64_t count;
@@ -23,7 +23,8 @@ struct note {
 };
 
 struct notes {
-    struct vec items;  /* struct note, one per kind, node and subject, in order of appearance */
+    struct vec
+        items; /* struct notes_item, one per kind, node and subject, in order of appearance */
     struct vec inputs; /* char; per input: the digit of its enum sq_input, its path, and a NUL */
     struct map known;  /* hash of a note or input -> index in `items` */
     uint32_t counts[SQ_NOTE_COUNT];
