@@ -43,9 +43,9 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SILENT] = {"maxSilentPeriods", SQ_OPTION_COUNT, "10", "0..1000000",
                        "that a node lets pass without a broadcast, as nothing is new; the next one "
                        "has one in any case"},
-    [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "30s", "1ms..<permdownPeriod",
-                     "without a word from a node until its people are no longer shown; Phoenix "
-                     "takes 2 * broadcastPeriod * maxSilentPeriods"},
+    [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "0s", "0s..<permdownPeriod",
+                     "without a word from a node until its people are no longer shown; 0s: 2 * "
+                     "broadcastPeriod * maxSilentPeriods, as in Phoenix"},
     [OPTION_PERMDOWN] = {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
                          "without a word from a node until it is forgotten for good"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
@@ -107,6 +107,17 @@ struct node {
 static int64_t option(const struct sq_env *env, uint32_t index)
 {
     return env->options[index].number;
+}
+
+/* Phoenix's default. It is never less than two broadcast periods, which is Phoenix's minimum. */
+static sq_time down_period(const struct sq_env *env)
+{
+    const int64_t periods = option(env, OPTION_SILENT) > 0 ? 2 * option(env, OPTION_SILENT) : 2;
+    const sq_time period = option(env, OPTION_BROADCAST);
+    if (option(env, OPTION_DOWN) > 0) {
+        return option(env, OPTION_DOWN);
+    }
+    return period > INT64_MAX / periods ? INT64_MAX : period * periods;
 }
 
 static struct replica *replica_of(const struct node *node, uint64_t process)
@@ -274,7 +285,7 @@ static void detect_downs(struct node *node)
         }
         if (silence > option(env, OPTION_PERMDOWN)) {
             forget(node, replica);
-        } else if (silence > option(env, OPTION_DOWN)) {
+        } else if (silence > down_period(env)) {
             set_status(node, replica, STATUS_DOWN);
         }
     }
