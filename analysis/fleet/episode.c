@@ -150,12 +150,6 @@ static void extend_loads(const struct run_spec *spec, struct arena *arena, struc
     }
 }
 
-/* Is it there as long as anybody looks? */
-static bool is_world(const struct run_spec *spec, const struct spec_fault *fault)
-{
-    return fault->has_at && fault->at_ns <= spec->warmup_ns && fault->has_no_end;
-}
-
 /* Leaves room for FAULTS more. */
 static void keep_faults(const struct run_spec *spec, struct arena *arena, struct run_spec *derived)
 {
@@ -163,7 +157,7 @@ static void keep_faults(const struct run_spec *spec, struct arena *arena, struct
         arena_alloc_array(arena, spec->fault_count + FAULTS, sizeof(*derived->faults));
     derived->fault_count = 0;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        if (is_world(spec, &spec->faults[i])) {
+        if (spec_fault_is_permanent(&spec->faults[i], spec->warmup_ns)) {
             derived->faults[derived->fault_count++] = spec->faults[i];
         }
     }

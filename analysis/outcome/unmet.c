@@ -1,24 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Claims for unmet requests (sim/spec/unmet.h). This is the only place that compares them with the
- * scenario's `accept` list. */
+ * Claims for unmet requests (sim/spec/unmet.h). */
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/text.h"
 
 #include <string.h>
-
-static bool is_accepted(const struct run_spec *spec, const struct spec_unmet *unmet)
-{
-    for (uint32_t i = 0; i < spec->accepted_count; i++) {
-        const struct spec_accept *entry = &spec->accepted[i];
-        if (entry->kind == unmet->kind && text_glob(entry->subject, unmet->subject)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* The entry of `accept` as YAML. */
 static const char *entry_of(struct judging *judging, const struct spec_unmet *unmet)
@@ -52,7 +41,7 @@ void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unm
         return;
     }
     struct arena *arena = &judging->outcome->arena;
-    const bool is_excused = is_accepted(judging->asked->cells[cell].spec, unmet);
+    const bool is_excused = spec_accepts(judging->asked->cells[cell].spec, unmet);
     judging_claim(
         judging,
         (struct outcome_claim){
@@ -75,12 +64,33 @@ void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unm
         });
 }
 
+static uint64_t key_of(const struct spec_unmet *unmet)
+{
+    return hash_mix(unmet->kind, hash_text(unmet->subject));
+}
+
+/* A sweep may compare an estimator that reads a key with one that does not, so an ignored key gets
+ * no claim if any cell reads it. */
 void judge_unmet(struct judging *judging)
 {
-    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
-        const struct run_spec *spec = judging->asked->cells[cell].spec;
+    const struct asked *asked = judging->asked;
+    struct map read;
+    map_init(&read);
+    for (uint32_t cell = 0; cell < asked->cell_count; cell++) {
+        const struct run_spec *spec = asked->cells[cell].spec;
         for (uint32_t i = 0; i < spec->unmet_count; i++) {
-            judging_unmet(judging, cell, &spec->unmet[i], NULL);
+            if (spec->unmet[i].kind == SPEC_UNMET_IGNORED_KEY && spec->unmet[i].text == NULL) {
+                map_put(&read, key_of(&spec->unmet[i]), 0);
+            }
         }
     }
+    for (uint32_t cell = 0; cell < asked->cell_count; cell++) {
+        const struct run_spec *spec = asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->unmet_count; i++) {
+            if (map_find(&read, key_of(&spec->unmet[i])) == NULL) {
+                judging_unmet(judging, cell, &spec->unmet[i], NULL);
+            }
+        }
+    }
+    map_release(&read);
 }

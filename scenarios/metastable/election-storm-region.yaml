@@ -25,7 +25,6 @@ load:
     rate: 10/s
     arrivals: poisson
     workload: {recordCount: 1000, requestDistribution: uniform, readProportion: 0%, updateProportion: 100%, valueSize: 1KiB}
-    client: {retry: {maxAttempts: 3}}
   burst:
     executor: constant-arrival-rate
     startTime: 12s

@@ -31,7 +31,6 @@ client:
     maxBackoff: 1s
     jitter: none
     retryOn: [overloaded]
-    budget: {type: none, capacity: 100, retryCost: 10, successCredit: 1}
 thresholds:
   "amplification{cell:maxAttempts=2}": ["value > 1.088", "value < 1.109"]
   "amplification{cell:maxAttempts=3}": ["value > 1.245", "value < 1.270"]

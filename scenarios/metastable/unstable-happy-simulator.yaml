@@ -40,7 +40,6 @@ client:
     maxAttempts: 5
     backoff: none
     retryOn: [timeout]
-    budget: {type: none, capacity: 10, retryCost: 1, timeoutCost: 1, successCredit: 0.1}
 metastability: {trigger: spike, probe: {kind: retries-off, for: 300s}, recovered: goodput >= 0.9 * offered, timeouts: 5%, for: 20s, within: 150s}
 expect: {verdicts: {unstable: [rate=9/s], stable: all}}
 seeds: 1..10

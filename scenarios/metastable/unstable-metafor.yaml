@@ -37,7 +37,6 @@ client:
     maxAttempts: 5
     backoff: none
     retryOn: [timeout]
-    budget: {type: none, capacity: 10, retryCost: 1, timeoutCost: 1, successCredit: 0.1}
 metastability: {trigger: spike, probe: {kind: retries-off, for: 120s}, recovered: goodput >= 0.8 * offered, timeouts: 20%, for: 10s, within: 200s}
 expect: {verdicts: {unstable: [rate=9.5/s], metastable: [rate=6.5/s], stable: [rate=1.9/s]}}
 seeds: 1..10

@@ -5,6 +5,7 @@
 
 #include "sim/input/idle.h"
 #include "sim/input/language.h"
+#include "sim/input/unmet.h"
 #include "sim/input/version.h"
 
 /* ------------------------------------------------------------------------------- the words */
@@ -310,5 +311,6 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_judging(&build);
     build_baseline(&build);
     build_accept(&build);
+    unmet_find(&build);
     return diag->count == 0;
 }

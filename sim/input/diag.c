@@ -242,16 +242,51 @@ bool diag_useless(struct diag *diag, struct spec_place place, uint32_t width, co
     return demand(diag, (struct diag_entry){.place = place, .width = width, .text = text}, true);
 }
 
-struct diag_thing *diag_begin(struct diag *diag, struct spec_place place)
+static struct diag_thing *thing_at(struct diag *diag, struct spec_place place, const char *topic)
 {
-    struct diag_thing *outer = diag->thing;
     const uint64_t file = place.file == NULL ? 0 : hash_text(place.file);
-    const uint64_t key = hash_mix(file, (uint64_t)place.line << 32 | place.column);
+    const uint64_t key =
+        hash_mix(hash_mix(file, hash_text(topic)), (uint64_t)place.line << 32 | place.column);
     if (map_find(&diag->things, key) == NULL) {
         map_put(&diag->things, key,
                 (uint64_t)(uintptr_t)arena_alloc(&diag->arena, sizeof(*diag->thing)));
     }
-    diag->thing = (struct diag_thing *)(uintptr_t)*map_find(&diag->things, key);
+    return (struct diag_thing *)(uintptr_t)*map_find(&diag->things, key);
+}
+
+void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, const char *topic,
+                 const char *text)
+{
+    ASSERT(topic[0] != '\0');
+    if (diag->ignores_effects || diag->ignores_demands) {
+        return;
+    }
+    struct diag_thing *thing = thing_at(diag, place, topic);
+    thing->is_advisory = true;
+    thing->has_effect |= text == NULL;
+    if (!thing->has_effect && thing->demand.text == NULL) {
+        thing->demand = keep(diag, (struct diag_entry){.place = place, .width = width, .text = text});
+    }
+}
+
+/* Adds the warning of diag_effect, unless it repeats the place or the text of another message. */
+static void advise(struct diag *diag, const struct diag_entry *entry)
+{
+    bool is_new = true;
+    for (uint32_t index = 0; index < diag->warnings_kept; index++) {
+        const struct diag_entry *other = &diag->warnings[index];
+        is_new = is_new && !is_same_place(other->place, entry->place) &&
+                 strcmp(other->text, entry->text) != 0;
+    }
+    if (is_new) {
+        diag_warn(diag, entry->place, entry->width, "%s", entry->text);
+    }
+}
+
+struct diag_thing *diag_begin(struct diag *diag, struct spec_place place)
+{
+    struct diag_thing *outer = diag->thing;
+    diag->thing = thing_at(diag, place, "");
     diag->thing->is_idle = false;
     return outer;
 }
@@ -270,8 +305,14 @@ void diag_settle(struct diag *diag)
     for (uint32_t at = 0; (item = map_next(&diag->things, &at)) != NULL;) {
         const struct diag_thing *thing = (const struct diag_thing *)(uintptr_t)item->value;
         const struct diag_entry *entry = &thing->demand;
-        if (!thing->has_effect && !diag->ignores_demands) {
+        if (!thing->has_effect && !thing->is_advisory && !diag->ignores_demands) {
             add(diag, !thing->is_useless && is_old(diag, entry->place.file), *entry);
+        }
+    }
+    for (uint32_t at = 0; diag->count == 0 && (item = map_next(&diag->things, &at)) != NULL;) {
+        const struct diag_thing *thing = (const struct diag_thing *)(uintptr_t)item->value;
+        if (!thing->has_effect && thing->is_advisory) {
+            advise(diag, &thing->demand);
         }
     }
     map_clear(&diag->things);

@@ -51,6 +51,7 @@ struct diag_thing {
     bool is_useless;          /* the demand is one of every version */
     bool is_idle;             /* has no effect in this cell */
     bool has_effect;          /* in some cell */
+    bool is_advisory;         /* of diag_effect */
 };
 
 struct diag {
@@ -66,6 +67,7 @@ struct diag {
     uint32_t warning_count;
     uint32_t version;     /* of the scenario: of all that stands in no file, such as overrides */
     bool ignores_demands; /* to be set for text that squall has kept itself */
+    bool ignores_effects; /* diag_effect does nothing: overrides may still change the cell */
     struct map things;    /* by place, of all cells since diag_settle: struct diag_thing * */
     struct diag_thing *thing; /* that is being read; NULL: none */
 };
@@ -103,6 +105,11 @@ typedef bool diag_report(struct diag *diag, struct spec_place place, uint32_t wi
  * an effect in this cell when nothing is demanded of it until then. */
 struct diag_thing *diag_begin(struct diag *diag, struct spec_place place);
 void diag_end(struct diag *diag, struct diag_thing *outer);
+/* Records whether a value has an effect in this cell: `text` is NULL if it has, and a warning if it
+ * has not. diag_settle prints the warning, in every version, if no cell had an effect. `topic`
+ * distinguishes several questions about one place. */
+void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, const char *topic,
+                 const char *text);
 /* All cells are read: adds what was demanded of things that have no effect in any, and forgets all
  * things. */
 void diag_settle(struct diag *diag);

@@ -365,3 +365,15 @@ bool preset_explain(const char *name, FILE *out, struct err *err)
     text_release(&text);
     return true;
 }
+
+const struct yaml_node *preset_tree(const struct yaml_node *root, const struct yaml_node *retry,
+                                    struct arena *arena)
+{
+    const struct yaml_node *name = yaml_find(retry, "preset");
+    const struct yaml_node *version = yaml_find(root, "presets");
+    const struct preset *preset =
+        preset_find(name != NULL && name->kind == YAML_SCALAR ? name->text : "none");
+    const bool is_first =
+        version != NULL && version->kind == YAML_SCALAR && strcmp(version->text, "1") == 0;
+    return preset == NULL ? NULL : yaml_parse_own(preset_keys(preset, is_first), arena);
+}

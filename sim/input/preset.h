@@ -7,6 +7,7 @@
 #define SQUALL_INPUT_PRESET_H
 
 #include "sim/base/err.h"
+#include "sim/input/yaml.h"
 
 #include <stdint.h>
 #include <stdio.h>
@@ -29,6 +30,10 @@ const struct preset *preset_at(uint32_t index);
 const struct preset *preset_find(const char *name);
 /* The keys, as they are now or as they were in version 1. */
 const char *preset_keys(const struct preset *preset, bool is_first);
+/* The client keys that the preset of this `retry` mapping (NULL: absent) supplies, in the version
+ * that the scenario `root` selects. NULL: it names no known one. */
+const struct yaml_node *preset_tree(const struct yaml_node *root, const struct yaml_node *retry,
+                                    struct arena *arena);
 /* `squall explain preset` (name NULL: all of them, a line each) and `preset.NAME`. */
 bool preset_explain(const char *name, FILE *out, struct err *err);
 

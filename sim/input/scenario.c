@@ -13,7 +13,9 @@
 #include "sim/base/units.h"
 #include "sim/input/access_log.h"
 #include "sim/input/build.h"
+#include "sim/input/discard.h"
 #include "sim/input/edit.h"
+#include "sim/input/effect.h"
 #include "sim/input/expand.h"
 #include "sim/input/samples.h"
 #include "sim/input/schema.h"
@@ -335,6 +337,24 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
     return tree;
 }
 
+/* Warns of what the settings discard on the way from `tree` to `last`. */
+static void check_discards(const struct yaml_node *tree, const struct yaml_node *last,
+                           const struct scenario_setting *settings, uint32_t count,
+                           struct diag *diag)
+{
+    struct arena arena;
+    arena_init(&arena);
+    for (uint32_t index = 0; index < count; index++) {
+        const struct scenario_setting *setting = &settings[index];
+        struct err err = {0};
+        const struct yaml_node *next = schema_set(setting->path, tree, setting->value, &arena, &err);
+        ASSERT(next != NULL);
+        discard_check(&(struct discard_step){setting, tree, next, last}, &arena, diag);
+        tree = next;
+    }
+    arena_release(&arena);
+}
+
 /* Expands and completes; errors go to the diag. */
 static const struct yaml_node *fill(const struct scenario *scenario, const struct yaml_node *tree,
                                     enum expand_mode mode, struct arena *arena, struct diag *diag)
@@ -383,8 +403,8 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     uint32_t before = diag->count;
     const struct yaml_node *tree = without(arena, scenario->tree, "sweep");
     tree = without(arena, tree, "zip");
-    tree = without(arena, tree, "seeds");
-    tree = apply(scenario, tree, settings, count, arena, diag);
+    const struct yaml_node *file = without(arena, tree, "seeds");
+    tree = apply(scenario, file, settings, count, arena, diag);
     if (tree == NULL) {
         return false;
     }
@@ -392,6 +412,10 @@ bool scenario_compile(const struct scenario *scenario, const struct scenario_set
     build_spec(whole, scenario->catalog, scenario->folder, arena, spec, diag);
     if (diag->count > before) {
         return false;
+    }
+    if (diag->count == 0 && !diag->ignores_effects && !diag->ignores_demands) {
+        check_discards(file, tree, settings, count, diag);
+        effect_check(&(struct effect_cell){tree, whole, spec}, diag);
     }
     struct arena scratch;
     arena_init(&scratch);
@@ -664,7 +688,9 @@ static struct scenario *finish(struct scenario *scenario, const struct yaml_node
         read_seeds(scenario, checked, diag);
         read_sweep(scenario, diag);
         read_zips(scenario, diag);
+        diag->ignores_effects = scenario->axis_count == 0;
         check_cells(scenario, diag);
+        diag->ignores_effects = false;
         if (scenario->axis_count == 0) {
             diag_settle(diag);
         }

@@ -9,6 +9,7 @@
 
 #include "sim/base/dist.h"
 #include "sim/base/node_set.h"
+#include "sim/base/text.h"
 #include "sim/spec/client.h"
 #include "sim/spec/fault.h"
 #include "sim/spec/fleet.h"
@@ -354,6 +355,24 @@ static inline bool spec_is_detector(const struct run_spec *spec, uint32_t load)
 {
     const struct spec_detector *detector = &spec->availability.detector;
     return detector->is_asked && detector->load == load;
+}
+
+/* Does the scenario's `accept` list cover the unmet request? */
+static inline bool spec_accepts(const struct run_spec *spec, const struct spec_unmet *unmet)
+{
+    for (uint32_t i = 0; i < spec->accepted_count; i++) {
+        const struct spec_accept *entry = &spec->accepted[i];
+        if (entry->kind == unmet->kind && text_glob(entry->subject, unmet->subject)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Is the fault active for the whole measured time? */
+static inline bool spec_fault_is_permanent(const struct spec_fault *fault, int64_t warmup_ns)
+{
+    return fault->has_at && fault->at_ns <= warmup_ns && fault->has_no_end;
 }
 
 /* Does a load share its keys out among copies of a group? */
