@@ -203,6 +203,7 @@ int files_open(struct sq_env *env, int directory, const char *path, int flags)
         return error;
     }
     if ((flags & O_TMPFILE) == O_TMPFILE) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "open (O_TMPFILE)", "not simulated");
         return -EOPNOTSUPP;
     }
     if (has_directory(env, file.name)) {

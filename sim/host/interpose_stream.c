@@ -287,5 +287,10 @@ int call_closedir(DIR *directory)
 /* There are no libraries on the disk of a node. */
 void *call_dlopen(const char *path, int flags)
 {
-    return node_hosted() == NULL ? REAL(dlopen)(path, flags) : NULL;
+    struct sq_env *env = node_hosted();
+    if (env == NULL) {
+        return REAL(dlopen)(path, flags);
+    }
+    env->trace->note(env, SQ_NOTE_REFUSED_CALL, "dlopen", "not simulated");
+    return NULL;
 }

@@ -335,6 +335,7 @@ static long futex(struct sq_env *env, const long *words)
         return waits_wake(env, address, (int)words[2]);
     }
     if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "futex", "this operation is not simulated");
         return say(ENOSYS);
     }
     if (*address != (int)words[2]) {

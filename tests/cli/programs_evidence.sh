@@ -129,7 +129,25 @@ expect 0 'refused-call: socket \(IPv6\)' 'n1: not simulated, 1 time' -- node 'ne
 expect 0 'refused-call: symlink' -- node "os.symlink('a', 'b')"
 expect 0 "refused-call: mkdir \(outside the node's directory\)" "first for .$work/new" -- node "os.mkdir('$work/new')"
 
-# tell REPLY [OPTION...]: the load is refused at once, so the operator's is the only connection.
+cat >opening.c <<'END'
+#include <dlfcn.h>
+#include <squall.h>
+static enum sq_status boot(struct sq_env *env)
+{
+    env->trace->always(env, dlopen("libm.so.6", RTLD_NOW) == NULL, "is.refused", NULL);
+    return SQ_OK;
+}
+const struct sq_model *squall_plugin_v1(void)
+{
+    static const struct sq_model model = {SQ_ABI_VERSION, sizeof model, "opening", "1", .boot = boot};
+    return &model;
+}
+END
+plugin -o opening.so opening.c
+expect 0 'refused-call: dlopen' 'n1: not simulated, 1 time' -- squall run node.yaml --out opening \
+    --set 'system={model: ./opening.so, nodes: 1}' --set 'checks=[{always: model.always}]'
+
+# tell REPLY [OPTION...]: with `protocol: none`, the command is all that the program receives.
 tell()
 {
     reply=$1
