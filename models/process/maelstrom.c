@@ -405,15 +405,12 @@ static enum sq_status status_of(uint64_t code)
     return SQ_E_TIMEOUT; /* other errors are indefinite */
 }
 
-/* Only a cas has a condition. For any other request "no such key" and "precondition failed" are
- * failures, except that a read may find no value. */
+/* For a cas, "no such key" means that its condition does not hold. */
 static enum sq_status status_of_error(const struct asked *asked, const char *body)
 {
     const enum sq_status status = status_of(json_number(json_find(body, "code")));
-    if (asked->steps == 1 && asked->step[0].kind == SQ_STEP_COMPARE) {
-        return status == SQ_E_KEY_NOT_FOUND ? SQ_E_PRECONDITION : status;
-    }
-    return status == SQ_E_PRECONDITION ? SQ_E_ABORT : status;
+    const bool is_cas = asked->steps == 1 && asked->step[0].kind == SQ_STEP_COMPARE;
+    return is_cas && status == SQ_E_KEY_NOT_FOUND ? SQ_E_PRECONDITION : status;
 }
 
 /* Errors that point to a bug or a wrong setup, unlike conflicts and timeouts. */

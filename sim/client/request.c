@@ -82,6 +82,18 @@ static void keep_words(struct history *history, uint64_t id, const struct stub_r
     }
 }
 
+/* Only a compare or a bounded add has a condition that may not hold. */
+static bool has_condition(const struct sq_operation *operation)
+{
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        const struct sq_step *step = &operation->steps[i];
+        if (step->kind == SQ_STEP_COMPARE || (step->kind == SQ_STEP_ADD && step->other == 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void request_complete(struct history *history, uint64_t id, const struct stub_result *result)
 {
     const struct sq_operation *operation = vec_at(&history->operations, (uint32_t)id);
@@ -96,6 +108,10 @@ void request_complete(struct history *history, uint64_t id, const struct stub_re
     }
     if (status == SQ_OK && operation->kind == SQ_KV_STEPS) {
         keep_words(history, id, result);
+    }
+    if (status == SQ_E_PRECONDITION && operation->kind == SQ_KV_STEPS &&
+        !has_condition(operation)) {
+        status = SQ_E_ABORT; /* or it would count as answered (sq_is_answered) */
     }
     enum sq_outcome outcome = SQ_OUTCOME_INFO;
     if (status == SQ_OK) {
