@@ -29,6 +29,8 @@ for scenario in scenarios/*/*.yaml; do
     *) campaign "$scenario" ;;
     esac
 done
+# One full-length run of every cell replays from its results file.
+count python3 tests/replays.py "$squall" out/soak/*/results.sqlite
 count python3 tests/theory/collapse.py "$squall"
 # How often equal builds are called worse or better, and whether a rare defect is found.
 count python3 tests/theory/baseline.py "$squall"

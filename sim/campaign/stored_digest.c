@@ -20,7 +20,7 @@
 #include <string.h>
 
 struct search {
-    const struct cell *cell;
+    const struct cell *cell; /* NULL: the rows are those of the right cell */
     const char *const *sets; /* what makes the stored scenario this cell */
     uint32_t set_count;
     struct stored_digest *stored;
@@ -53,7 +53,7 @@ static bool on_run(void *context, const struct results_row *row)
     const struct search *search = context;
     const struct results_value *values = row->values;
     if (strtoull(values[0].text, NULL, 16) == RUNNER_NO_DIGEST ||
-        !describes(values[1].text, search)) {
+        (search->cell != NULL && !describes(values[1].text, search))) {
         return true;
     }
     snprintf(search->stored->hex, sizeof(search->stored->hex), "%s", values[0].text);
@@ -87,6 +87,7 @@ static void write_sql(const struct stored_question *question, const char *which,
 bool stored_digest_find(struct results *results, const struct stored_question *question,
                         struct stored_digest *stored, struct err *err)
 {
+    static const char by_id[] = "c.cell_id=CAST(?1 AS INTEGER)";
     static const char by_label[] = "c.label=?1";
     /* Settings that stand on the replay line, one a line in ?1. */
     static const char by_settings[] =
@@ -111,15 +112,18 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     identity_code(&cell->spec, hex);
     snprintf(code, sizeof(code), "%s %d", hex, ENGINE_NUMBER);
     *stored = (struct stored_digest){0};
-    struct search search = {cell, cell->sets, cell->set_count, stored};
+    const bool is_known = question->cell_id != 0;
+    char id[24];
+    snprintf(id, sizeof(id), "%" PRId64, question->cell_id);
+    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored};
     const char *const part = question->episode != NULL ? question->episode
                              : question->arm != NULL   ? question->arm
                                                        : "";
-    const char *parameters[] = {cell->label, seed, build_version(), code, part};
+    const char *parameters[] = {is_known ? id : cell->label, seed, build_version(), code, part};
     bool is_fine = results_query_integer(
         results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
         &has_identities, err);
-    write_sql(question, by_label, has_identities != 0, &sql);
+    write_sql(question, is_known ? by_id : by_label, has_identities != 0, &sql);
     is_fine = is_fine && results_query(results, text_of(&sql), parameters, 5, on_run, &search, err);
     if (is_fine && stored->hex[0] == '\0' && question->set_count > 0) {
         text_clear(&sql);

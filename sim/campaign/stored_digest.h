@@ -9,6 +9,7 @@
 
 struct stored_question {
     const struct cell *cell;
+    int64_t cell_id;         /* the stored cell, where it is known; 0: search for it */
     const char *const *sets; /* of the command line: how cells of experiments are named */
     uint32_t set_count;
     uint64_t seed;

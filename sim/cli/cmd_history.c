@@ -133,10 +133,8 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
     char hex[17];
     struct err err = {0};
     struct stored_digest stored = {.is_ours = false};
-    const struct stored_question question = {.cell = failure->cell,
-                                             .sets = failure->sets,
-                                             .set_count = failure->set_count,
-                                             .seed = failure->seed};
+    const struct stored_question question = {
+        .cell = failure->cell, .cell_id = failure->cell_id, .seed = failure->seed};
     snprintf(hex, sizeof(hex), "%016" PRIx64, digest);
     struct results *results = results_open(path, RESULTS_READ, &err);
     const bool is_known =

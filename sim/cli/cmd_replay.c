@@ -51,6 +51,7 @@ static struct stored_digest find_stored(const struct replay_arguments *arguments
     episodes_label(&arguments->episode, arguments->episode_number, episode);
     const struct stored_question question = {
         .cell = &opened->plan.cells[arguments->cell],
+        .cell_id = arguments->cell_id,
         .sets = arguments->sets,
         .set_count = arguments->set_count,
         .seed = arguments->seed,
@@ -669,11 +670,7 @@ static int open_results(struct replay_arguments *arguments, struct opened *opene
         arguments->seed = failure.seed;
         arguments->out = arguments->scenario;
         arguments->command = failure.command;
-        ASSERT(failure.set_count <= ARRAY_COUNT(arguments->sets));
-        for (arguments->set_count = 0; arguments->set_count < failure.set_count;
-             arguments->set_count++) {
-            arguments->sets[arguments->set_count] = failure.sets[arguments->set_count];
-        }
+        arguments->cell_id = failure.cell_id;
     }
     return status;
 }

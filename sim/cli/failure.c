@@ -123,6 +123,7 @@ struct choice {
     const char *label; /* NULL: there is no such run */
     const char *file;
     const char *yaml;
+    int64_t cell_id;
     const char *params;   /* as cell.params_json */
     const char *command;  /* replays the cell from the scenario file; "": not stored */
     const char *settings; /* PATH=VALUE of each axis, one per line */
@@ -154,6 +155,7 @@ static bool take_run(void *context, const struct results_row *row)
     choice->is_failing = row->values[7].integer != 0;
     choice->is_experiment = row->values[8].integer != 0;
     choice->is_other_build = strcmp(row->values[9].text, build_version()) != 0;
+    choice->cell_id = row->values[10].integer;
     /* The command has one --set for each axis, and one for each override. */
     choice->has_overrides =
         count_parts(choice->command, " --set ") > count_parts(choice->settings, "\n");
@@ -172,7 +174,8 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
         "ORDER BY failing DESC, r.events, r.run_id LIMIT 1) "
         "SELECT b.seed, c.label, o.file, coalesce(o.yaml, s.yaml), c.params, p.command, (SELECT "
         "group_concat(name||'='||value||char(10), '') FROM cell_param WHERE cell_id=c.cell_id), "
-        "b.failing, o.yaml IS NULL, d.version FROM best b JOIN cell c USING(cell_id) JOIN scenario "
+        "b.failing, o.yaml IS NULL, d.version, c.cell_id FROM best b JOIN cell c USING(cell_id) "
+        "JOIN scenario "
         "s USING(scenario_id) JOIN build d USING(build_id) LEFT JOIN cell_replay p USING(cell_id) "
         "LEFT JOIN outcome o";
     char seed[32] = "";
@@ -235,7 +238,7 @@ static int open_choice(struct failure *failure, const struct choice *choice, con
     struct arena arena;
     arena_init(&arena);
     const char *settings = choice->is_experiment ? choice->settings : "";
-    struct plan_options stored = split_settings(settings, &arena);
+    const struct plan_options stored = split_settings(settings, &arena);
     const int status = open_stored_plan(&failure->opened, find_origin(path, choice->file, &arena),
                                         choice->yaml, &stored);
     arena_release(&arena);
@@ -252,9 +255,7 @@ static int open_choice(struct failure *failure, const struct choice *choice, con
             plan->cells[i].label = arena_strdup(&plan->arena, choice->label);
         }
     }
-    stored = split_settings(settings, &plan->arena);
-    failure->sets = stored.sets;
-    failure->set_count = stored.set_count;
+    failure->cell_id = choice->cell_id;
     failure->command =
         choice->command[0] != '\0' ? arena_strdup(&plan->arena, choice->command) : NULL;
     return EXIT_HELD;
@@ -370,7 +371,7 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
 {
     const struct plan_options plan_options = {.sets = asked->sets, .set_count = asked->set_count};
     struct choice choice = {.seed = asked->seed, .label = asked->label};
-    *failure = (struct failure){.sets = asked->sets, .set_count = asked->set_count};
+    *failure = (struct failure){0};
     arena_init(&choice.arena);
     int status = EXIT_HELD;
     bool has_seed = true;

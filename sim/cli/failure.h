@@ -42,8 +42,7 @@ struct failure {
     struct opened opened;
     const struct cell *cell;
     uint64_t seed;
-    const char *const *sets; /* the overrides that the plan was opened with */
-    uint32_t set_count;
+    int64_t cell_id;     /* in the results, if the scenario came from there; else 0 */
     const char *command; /* replays the stored cell from the scenario file; NULL: not known */
 };
 

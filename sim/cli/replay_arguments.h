@@ -11,6 +11,7 @@ struct replay_arguments {
     const char *scenario; /* or results: a folder or a file */
     const char *label;    /* of the cell; NULL: the first one */
     uint32_t cell;
+    int64_t cell_id; /* with results: the stored cell; else 0 */
     enum run_arm arm;
     bool has_arm;
     struct decompose_class episode;
