@@ -10,6 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/campaign/catalog.h"
 #include "sim/campaign/identity.h"
+#include "sim/campaign/inputs.h"
 #include "sim/campaign/machine.h"
 #include "sim/campaign/runner.h"
 #include "sim/core/engine.h"
@@ -24,6 +25,7 @@ struct search {
     const char *const *sets; /* what makes the stored scenario this cell */
     uint32_t set_count;
     struct stored_digest *stored;
+    int64_t run_id; /* of the run that was found */
 };
 
 /* Does the normalised scenario `yaml` have the runs of this very cell? */
@@ -50,7 +52,7 @@ static bool describes(const char *yaml, const struct search *search)
 
 static bool on_run(void *context, const struct results_row *row)
 {
-    const struct search *search = context;
+    struct search *search = context;
     const struct results_value *values = row->values;
     if (strtoull(values[0].text, NULL, 16) == RUNNER_NO_DIGEST ||
         (search->cell != NULL && !describes(values[1].text, search))) {
@@ -58,6 +60,7 @@ static bool on_run(void *context, const struct results_row *row)
     }
     snprintf(search->stored->hex, sizeof(search->stored->hex), "%s", values[0].text);
     search->stored->is_ours = values[2].integer != 0;
+    search->run_id = values[3].integer;
     return false;
 }
 
@@ -74,7 +77,8 @@ static void write_sql(const struct stored_question *question, const char *which,
                                                  : "?5=''";
     text_printf(
         sql,
-        "SELECT x.trace_hash, s.yaml, b.version=?3 AND %s AS ours FROM run r %s JOIN cell c "
+        "SELECT x.trace_hash, s.yaml, b.version=?3 AND %s AS ours, r.run_id FROM run r %s "
+        "JOIN cell c "
         "ON c.cell_id=r.cell_id JOIN scenario s USING(scenario_id) JOIN build b "
         "USING(build_id) WHERE r.seed=?2 AND r.verdict<>'error' AND %s AND %s "
         "ORDER BY ours DESC, r.run_id",
@@ -115,7 +119,7 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     const bool is_known = question->cell_id != 0;
     char id[24];
     snprintf(id, sizeof(id), "%" PRId64, question->cell_id);
-    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored};
+    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored, 0};
     const char *const part = question->episode != NULL ? question->episode
                              : question->arm != NULL   ? question->arm
                                                        : "";
@@ -133,6 +137,10 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
         search.set_count = question->set_count;
         is_fine = results_query(results, text_of(&sql), parameters, 5, on_run, &search, err);
     }
+    bool is_stale = false;
+    is_fine = is_fine &&
+              (!stored->is_ours || inputs_have_changed(results, search.run_id, &is_stale, err));
+    stored->is_ours = stored->is_ours && !is_stale;
     text_release(&settings);
     text_release(&sql);
     return is_fine;
