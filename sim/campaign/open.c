@@ -9,6 +9,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
+#include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/campaign/catalog.h"
 #include "sim/host/plugin.h"
@@ -153,6 +154,22 @@ static void prepare(const struct sq_model *model)
     }
 }
 
+/* Lists and maps of options name the files that a program runs or reads, by absolute paths. */
+static void protect_named_files(const struct spec_group *group)
+{
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        const enum sq_option_type type = group->model->options[i].type;
+        const bool has_texts = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
+        const char *text = group->options[i].text;
+        for (int64_t k = 0; has_texts && k < group->options[i].number; k++) {
+            if (text[0] == '/') {
+                outfile_protect(text);
+            }
+            text += strlen(text) + 1;
+        }
+    }
+}
+
 /* Only the models that will run: one that an override replaces may configure the same library. */
 static void prepare_models(const struct plan *plan)
 {
@@ -160,6 +177,7 @@ static void prepare_models(const struct plan *plan)
         const struct run_spec *spec = &plan->cells[i].spec;
         for (uint32_t j = 0; j < spec->group_count; j++) {
             prepare(spec->groups[j].model);
+            protect_named_files(&spec->groups[j]);
         }
     }
 }

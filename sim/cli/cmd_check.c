@@ -4,7 +4,7 @@
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
-#include "sim/base/outfile.h"
+#include "sim/cli/upgrade_files.h"
 #include "sim/input/schema.h"
 #include "sim/input/upgrade.h"
 #include "sim/input/version.h"
@@ -105,7 +105,8 @@ static void say_draft(uint32_t version, const char *file)
     }
 }
 
-static int upgrade(const struct scenario *scenario, bool is_in_place)
+/* Prints the upgraded text, or adds it to `batch` if that is not NULL. */
+static int upgrade(const struct scenario *scenario, struct upgrade_files *batch)
 {
     const char *file = scenario_file(scenario);
     struct text old;
@@ -121,12 +122,8 @@ static int upgrade(const struct scenario *scenario, bool is_in_place)
     } else if (is_fine) {
         is_fine = upgrade_text(file, text_of(&old), catalog_get(), &new, &err);
     }
-    const bool is_changed = is_fine && strcmp(text_of(&old), text_of(&new)) != 0;
-    if (is_in_place && is_changed) {
-        is_fine = outfile_write(file, OUTFILE_EDIT, new.data, new.length, &err);
-    }
-    if (is_fine && is_in_place) {
-        printf("%s: %s version %d\n", file, is_changed ? "upgraded to" : "is in", VERSION_NEWEST);
+    if (batch != NULL) {
+        upgrade_files_add(batch, file, is_fine ? text_of(&new) : NULL);
     } else if (is_fine) {
         fputs(text_of(&new), stdout);
     }
@@ -160,6 +157,9 @@ int cmd_check(int argc, char **argv)
     }
     catalog_run_nothing();
     int status = EXIT_HELD;
+    struct upgrade_files files;
+    struct upgrade_files *batch = arguments.is_in_place ? &files : NULL;
+    upgrade_files_init(&files);
     for (char **file = arguments.files; *file != NULL; file++) {
         struct opened opened;
         struct plan_options plan_options = {.sets = arguments.sets,
@@ -167,16 +167,21 @@ int cmd_check(int argc, char **argv)
         int one = open_plan(&opened, *file, &plan_options);
         status = exit_worse(status, one);
         if (one != EXIT_HELD) {
+            if (batch != NULL) {
+                upgrade_files_add(batch, *file, NULL);
+            }
             continue;
         }
         const uint32_t version = scenario_version(opened.scenario);
         say_draft(arguments.is_upgrade ? VERSION_NEWEST : version, *file);
         if (arguments.is_upgrade) {
-            status = exit_worse(status, upgrade(opened.scenario, arguments.is_in_place));
+            status = exit_worse(status, upgrade(opened.scenario, batch));
         } else {
             print_plan(&opened, *file, arguments.is_normalised);
         }
         close_plan(&opened);
     }
+    status = exit_worse(status, upgrade_files_write(&files));
+    upgrade_files_release(&files);
     return status;
 }

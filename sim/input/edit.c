@@ -3,7 +3,8 @@
  * Both trees are walked side by side; what they share is the same node and is skipped. Each
  * difference is a change of a range of bytes: a scalar is written anew in the quotes that it had,
  * an entry goes with the lines that only it is on, and a new one stands behind the last one of its
- * mapping, in the style of that.
+ * mapping, in the style of that. New text keeps the line endings of the file, and is JSON in a JSON
+ * file.
  *
  * Whether the layout allowed that is not reasoned about: the result is read again and must be the
  * tree that was asked for. */
@@ -26,6 +27,8 @@ struct change {
 struct edit {
     const char *text;
     size_t size;
+    const char *newline;
+    bool is_json;
     struct vec lines;   /* size_t: where each begins */
     struct vec changes; /* struct change */
     struct arena arena;
@@ -112,11 +115,43 @@ static void add_change(struct edit *edit, size_t start, size_t end, const char *
 
 /* ------------------------------------------------------------------------------- scalars */
 
+/* Booleans and decimal numbers. Any other scalar means the same in quotes. */
+static bool is_json_literal(const struct yaml_node *node)
+{
+    const char *at = node->text + (node->text[0] == '-' ? 1 : 0);
+    const size_t whole = strspn(at, "0123456789");
+    const size_t fraction = at[whole] == '.' ? strspn(at + whole + 1, "0123456789") : 0;
+    const bool is_number = whole > 0 && (whole == 1 || at[0] != '0') &&
+                           at[whole + (fraction > 0 ? fraction + 1 : 0)] == '\0';
+    return is_number || yaml_is_removal(node) || strcmp(node->text, "true") == 0 ||
+           strcmp(node->text, "false") == 0;
+}
+
+/* Recursive over trees that the parser bounded. */
+static void write_json(const struct yaml_node *node, struct text *out)
+{
+    if (node->kind == YAML_SCALAR) {
+        (is_json_literal(node) ? text_add : text_add_json)(out, node->text);
+        return;
+    }
+    const bool is_mapping = node->kind == YAML_MAPPING;
+    text_add(out, is_mapping ? "{" : "[");
+    for (uint32_t i = 0; i < node->count; i++) {
+        text_add(out, i > 0 ? ", " : "");
+        if (is_mapping) {
+            text_add_json(out, node->keys[i]->text);
+            text_add(out, ": ");
+        }
+        write_json(node->items[i], out);
+    }
+    text_add(out, is_mapping ? "}" : "]");
+}
+
 static const char *write_flow(struct edit *edit, const struct yaml_node *node)
 {
     struct text text;
     text_init(&text);
-    yaml_write_flow(node, &text);
+    (edit->is_json ? write_json : yaml_write_flow)(node, &text);
     const char *result = arena_strdup(&edit->arena, text_of(&text));
     text_release(&text);
     return result;
@@ -183,6 +218,30 @@ static void take_out(struct edit *edit, const struct yaml_node *parent, uint32_t
     }
 }
 
+/* What separates a new entry from `key`, a neighbour in a mapping in flow style. */
+static const char *comma_at(struct edit *edit, const struct yaml_node *key)
+{
+    const size_t line = offset_of(edit, key->place.line, 1);
+    const int indent = (int)strspn(edit->text + line, " \t");
+    return edit->is_json && line + (size_t)indent == start_of(edit, key)
+               ? arena_printf(&edit->arena, ",%s%.*s", edit->newline, indent, edit->text + line)
+               : ", ";
+}
+
+/* Puts a new entry before the first one. */
+static void put_first(struct edit *edit, const struct yaml_node *mapping,
+                      const struct yaml_node *key, const struct yaml_node *value)
+{
+    const struct yaml_node *first = mapping->keys[0];
+    const size_t at = start_of(edit, first);
+    const char *gap = is_flow(edit, mapping) ? comma_at(edit, first)
+                                             : arena_printf(&edit->arena, "%s%*s", edit->newline,
+                                                            (int)first->place.column - 1, "");
+    add_change(edit, at, at,
+               arena_printf(&edit->arena, "%s: %s%s", write_flow(edit, key),
+                            write_flow(edit, value), gap));
+}
+
 /* Puts a new entry behind the last one. */
 static void put_behind(struct edit *edit, const struct yaml_node *mapping,
                        const struct yaml_node *key, const struct yaml_node *value)
@@ -196,16 +255,19 @@ static void put_behind(struct edit *edit, const struct yaml_node *mapping,
     }
     size_t at = end_at(edit, mapping, mapping->count - 1);
     if (is_flow(edit, mapping)) {
-        add_change(edit, at, at, arena_printf(&edit->arena, ", %s", entry));
+        const char *comma = comma_at(edit, mapping->keys[mapping->count - 1]);
+        add_change(edit, at, at, arena_printf(&edit->arena, "%s%s", comma, entry));
         return;
     }
     const int indent = (int)mapping->keys[0]->place.column - 1;
     if (at > 0 && edit->text[at - 1] == '\n') { /* behind a text of several lines */
-        add_change(edit, at, at, arena_printf(&edit->arena, "%*s%s\n", indent, "", entry));
+        add_change(edit, at, at,
+                   arena_printf(&edit->arena, "%*s%s%s", indent, "", entry, edit->newline));
         return;
     }
     at += strcspn(edit->text + at, "\r\n");
-    add_change(edit, at, at, arena_printf(&edit->arena, "\n%*s%s", indent, "", entry));
+    add_change(edit, at, at,
+               arena_printf(&edit->arena, "%s%*s%s", edit->newline, indent, "", entry));
 }
 
 /* ------------------------------------------------------------------------------- trees */
@@ -241,7 +303,12 @@ static void compare_entries(struct edit *edit, const struct yaml_node *from,
         at++;
     }
     for (uint32_t i = 0; is_mapping && i < to->count; i++) {
-        if (to->keys[i]->place.line == 0) {
+        if (to->keys[i]->place.line != 0) {
+            continue;
+        }
+        if (i == 0 && to->count > 1 && to->keys[1]->place.line != 0) {
+            put_first(edit, from, to->keys[i], to->items[i]);
+        } else {
             put_behind(edit, from, to->keys[i], to->items[i]);
         }
     }
@@ -329,6 +396,10 @@ bool edit_text(const char *text, const struct yaml_node *from, const struct yaml
         vec_append(&edit.lines, &at);
         at += strcspn(text + at, "\n");
     }
+    const size_t first_end = strcspn(text, "\n");
+    edit.newline = first_end > 0 && text[first_end - 1] == '\r' ? "\r\n" : "\n";
+    edit.is_json = from->kind == YAML_MAPPING && from->count > 0 && is_flow(&edit, from) &&
+                   text[start_of(&edit, from->keys[0])] == '"';
     compare(&edit, from, to);
     const bool is_edited = apply(&edit, &result) && reads_as(&result, to);
     if (is_edited) {

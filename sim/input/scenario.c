@@ -35,6 +35,7 @@ struct scenario {
     struct arena arena;
     const char *file;
     const char *folder;
+    const char *base_text; /* replaces the content of the extended file; or NULL */
     const struct catalog *catalog;
     struct version version;         /* of the file, and of overrides */
     const struct yaml_node *own;    /* the file as parsed */
@@ -90,7 +91,10 @@ static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
         is_plain ? extends->text
                  : arena_printf(&scenario->arena, "%s/%s", scenario->folder, extends->text);
     uint32_t before = diag->count;
-    const struct yaml_node *base = yaml_load(path, &scenario->arena, diag);
+    const char *text = scenario->base_text;
+    const struct yaml_node *base =
+        text != NULL ? yaml_parse(path, text, strlen(text), &scenario->arena, diag)
+                     : yaml_load(path, &scenario->arena, diag);
     if (base == NULL || !check_root(base, diag)) {
         if (diag->count > before) {
             diag_error(diag, extends->place, extends->width, "cannot extend '%s'", path);
@@ -720,6 +724,17 @@ struct scenario *scenario_parse(const char *file, const char *text, size_t size,
     uint32_t before = diag->count;
     struct scenario *scenario = scenario_new(file, catalog);
     const struct yaml_node *tree = yaml_parse(scenario->file, text, size, &scenario->arena, diag);
+    return finish(scenario, tree, before, diag);
+}
+
+struct scenario *scenario_parse_over(const char *file, const char *text, const char *base_text,
+                                     const struct catalog *catalog, struct diag *diag)
+{
+    uint32_t before = diag->count;
+    struct scenario *scenario = scenario_new(file, catalog);
+    scenario->base_text = base_text;
+    const struct yaml_node *tree =
+        yaml_parse(scenario->file, text, strlen(text), &scenario->arena, diag);
     return finish(scenario, tree, before, diag);
 }
 

@@ -46,6 +46,9 @@ struct scenario *scenario_load(const char *path, const struct catalog *catalog, 
  * folder. */
 struct scenario *scenario_parse(const char *file, const char *text, size_t size,
                                 const struct catalog *catalog, struct diag *diag);
+/* The same with `base_text`, unless NULL, as the content of the file that it extends. */
+struct scenario *scenario_parse_over(const char *file, const char *text, const char *base_text,
+                                     const struct catalog *catalog, struct diag *diag);
 void scenario_free(struct scenario *scenario); /* NULL: nothing */
 
 const char *scenario_file(const struct scenario *scenario);

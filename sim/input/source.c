@@ -129,6 +129,49 @@ bool source_decode(const char *file, struct source *source, struct arena *arena,
     return true;
 }
 
+static void add_unit(struct text *out, uint32_t unit, bool is_little)
+{
+    const char bytes[] = {(char)(is_little ? unit : unit >> 8),
+                          (char)(is_little ? unit >> 8 : unit)};
+    text_add_bytes(out, bytes, sizeof(bytes));
+}
+
+static void encode_utf16(const char *text, bool is_little, struct text *out)
+{
+    for (const char *at = text; *at != '\0';) {
+        const size_t length = text_character(at);
+        ASSERT(length > 0);
+        uint32_t code = (unsigned char)*at++ & (length == 1 ? 0x7fu : 0x7fu >> length);
+        for (size_t i = 1; i < length; i++) {
+            code = code << 6 | ((unsigned char)*at++ & 0x3fu);
+        }
+        if (code >= 0x10000) {
+            add_unit(out, 0xd800 + ((code - 0x10000) >> 10), is_little);
+            code = 0xdc00 + (code & 0x3ff);
+        }
+        add_unit(out, code, is_little);
+    }
+}
+
+void source_encode_like(const char *file, const char *text, struct text *out)
+{
+    char head[4] = "";
+    struct source source = {head, 0};
+    FILE *in = fopen(file, "rb");
+    if (in != NULL) {
+        source.size = fread(head, 1, sizeof(head), in);
+        fclose(in);
+    }
+    const bool is_little = is_utf16(&source, true);
+    if (is_little || is_utf16(&source, false)) {
+        text_add_bytes(out, head, unit_at(head, is_little) == BYTE_ORDER_MARK ? 2 : 0);
+        encode_utf16(text, is_little, out);
+    } else {
+        text_add_bytes(out, head, memcmp(head, "\xef\xbb\xbf", 3) == 0 ? 3 : 0);
+        text_add(out, text);
+    }
+}
+
 /* False after a report. */
 static bool load(FILE *in, struct spec_place place, size_t limit, struct text *content,
                  struct diag *diag)

@@ -25,6 +25,8 @@ bool source_decode(const char *file, struct source *source, struct arena *arena,
 /* Reads a whole file of at most `limit` bytes, and makes it UTF-8 in the same way. `content` must
  * be empty. False: `diag` says why. */
 bool source_load(const char *file, size_t limit, struct text *content, struct diag *diag);
+/* Appends the UTF-8 `text` in the encoding that `file` has now, with its byte order mark. */
+void source_encode_like(const char *file, const char *text, struct text *out);
 /* Like source_decode, and adds the text to the diag's sources and checks that it is one. */
 bool source_read(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 

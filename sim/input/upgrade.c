@@ -15,6 +15,7 @@
 
 struct upgrade {
     const char *file;
+    const char *base_text; /* replaces the content of the extended file; NULL: it is read */
     const struct catalog *catalog;
     struct arena arena;
     struct err *err;
@@ -30,8 +31,8 @@ struct compiled {
 static bool compile(const struct upgrade *upgrade, const char *text, struct compiled *compiled)
 {
     diag_init(&compiled->diag);
-    compiled->scenario =
-        scenario_parse(upgrade->file, text, strlen(text), upgrade->catalog, &compiled->diag);
+    compiled->scenario = scenario_parse_over(upgrade->file, text, upgrade->base_text,
+                                             upgrade->catalog, &compiled->diag);
     if (compiled->scenario != NULL && plan_build(&compiled->plan, compiled->scenario,
                                                  &(struct plan_options){0}, &compiled->diag)) {
         return true;
@@ -149,6 +150,30 @@ static bool is_same(const struct plan *left, const struct plan *right)
     return is_same;
 }
 
+/* A file without a version takes that of its base. The upgrade must state it, on the first line. */
+static const char *state_version(struct upgrade *upgrade, const char *text)
+{
+    struct compiled compiled;
+    if (!compile(upgrade, text, &compiled)) {
+        return NULL;
+    }
+    struct arena *arena = &upgrade->arena;
+    const struct yaml_node *tree = scenario_tree(compiled.scenario);
+    if (yaml_find(tree, "squall") == NULL) {
+        const struct yaml_node *stated = yaml_parse_own(
+            arena_printf(arena, "{squall: %" PRIu32 "}", scenario_version(compiled.scenario)),
+            arena);
+        struct text edited;
+        text_init(&edited);
+        if (edit_text(text, tree, yaml_overlay(arena, stated, tree, NULL), &edited)) {
+            text = arena_strdup(arena, text_of(&edited));
+        }
+        text_release(&edited);
+    }
+    forget(&compiled);
+    return text;
+}
+
 static bool raise(struct upgrade *upgrade, const char *text, struct text *out)
 {
     struct compiled old;
@@ -184,7 +209,80 @@ bool upgrade_text(const char *file, const char *text, const struct catalog *cata
     struct upgrade upgrade = {.file = file, .catalog = catalog, .err = err};
     arena_init(&upgrade.arena);
     text = mend(&upgrade, text);
+    text = text != NULL ? state_version(&upgrade, text) : NULL;
     const bool is_upgraded = text != NULL && raise(&upgrade, text, out);
     arena_release(&upgrade.arena);
     return is_upgraded;
+}
+
+/* ------------------------------------------------------------------------------- extends */
+
+static bool has_idle(const struct diag *diag, const struct diag_entry *wanted, const char *child)
+{
+    for (uint32_t i = 0; i < diag->warnings_kept; i++) {
+        const struct diag_entry *warning = &diag->warnings[i];
+        if (warning->is_idle && warning->place.file != NULL &&
+            strcmp(warning->place.file, child) != 0 && warning->place.line == wanted->place.line &&
+            warning->place.column == wanted->place.column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The upgrade removes the keys that have no effect in the base. Do they have none in the child? */
+static bool are_removals_harmless(const struct upgrade *base, const struct upgrade *child,
+                                  const struct upgrade_pair *pair)
+{
+    struct compiled alone;
+    struct compiled extended;
+    if (!compile(base, pair->base_old, &alone)) {
+        return false;
+    }
+    const bool is_compiled = compile(child, pair->text, &extended);
+    bool is_harmless = is_compiled;
+    for (uint32_t i = 0; i < alone.diag.warnings_kept && is_harmless; i++) {
+        const struct diag_entry *warning = &alone.diag.warnings[i];
+        is_harmless =
+            !warning->is_idle || warning->is_note || has_idle(&extended.diag, warning, pair->file);
+    }
+    if (is_compiled) {
+        forget(&extended);
+    }
+    forget(&alone);
+    return is_harmless;
+}
+
+static bool is_same_over(struct upgrade *child, const char *text, const char *const bases[2])
+{
+    struct compiled old;
+    struct compiled new;
+    child->base_text = bases[0];
+    if (bases[0] == NULL || !compile(child, text, &old)) {
+        return false;
+    }
+    child->base_text = bases[1];
+    bool is_kept = compile(child, text, &new);
+    if (is_kept) {
+        is_kept = is_same(&old.plan, &new.plan);
+        forget(&new);
+    }
+    forget(&old);
+    return is_kept;
+}
+
+bool upgrade_keeps_child(const struct upgrade_pair *pair, const struct catalog *catalog)
+{
+    struct upgrade base = {.file = pair->base_file, .catalog = catalog};
+    struct upgrade child = {.file = pair->file, .catalog = catalog};
+    const char *bases[] = {pair->base_old, pair->base_new};
+    if (is_same_over(&child, pair->text, bases)) {
+        return true;
+    }
+    arena_init(&base.arena);
+    child.base_text = pair->base_old;
+    bases[0] = are_removals_harmless(&base, &child, pair) ? mend(&base, pair->base_old) : NULL;
+    const bool is_kept = is_same_over(&child, pair->text, bases);
+    arena_release(&base.arena);
+    return is_kept;
 }

@@ -11,5 +11,15 @@
  * what its author has to decide first, and where. */
 bool upgrade_text(const char *file, const char *text, const struct catalog *catalog,
                   struct text *out, struct err *err);
+/* A file and the base that it extends. */
+struct upgrade_pair {
+    const char *file;
+    const char *text;
+    const char *base_file;
+    const char *base_old;
+    const char *base_new; /* from upgrade_text */
+};
+/* Does the file mean the same over both texts of its base? */
+bool upgrade_keeps_child(const struct upgrade_pair *pair, const struct catalog *catalog);
 
 #endif

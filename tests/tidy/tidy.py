@@ -73,7 +73,8 @@ WRITES = re.compile(
     r'\b(?:fopen|freopen)\((?![^;]*?,\s*"r[be]*"\s*[,)])|\b(?:O_WRONLY|O_RDWR|O_CREAT|O_TRUNC|O_APPEND)\b|'
     r'(?<![\w>.])(?:creat|truncate|rename|renameat2?)\(')
 # The engine and the models use these names for simulated disks.
-WRITES_LAYERS = ('sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/campaign/', 'sim/cli/', 'analysis/', 'reports/')
+WRITES_LAYERS = ('sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/', 'sim/campaign/', 'sim/cli/',
+                 'analysis/', 'reports/')
 # Exceptions: the file, the calls that it may use, and why.
 WRITERS = {
     'sim/base/outfile.c': r'.*',  # the implementation
