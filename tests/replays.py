@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replays one stored run of every cell from its results file, and compares digest and verdict.
 
-replays.py SQUALL               runs seed 1 of every shipped sweep, cut at EVENT_LIMIT events, and replays it
+replays.py SQUALL               runs seed 1 of the shipped sweeps, with few events and episodes, and replays it
 replays.py SQUALL RESULTS...    replays existing results.sqlite files
 
 The last line is `N passed, N failed`, counting cells.
@@ -62,8 +62,11 @@ def replay_cells(squall: str, results: Path) -> list[bool]:
 
 def check_sweep(squall: str, scenario: Path, results: Path) -> list[bool]:
     """Runs a shortened campaign and replays it."""
+    settings = [f"time.eventLimit={EVENT_LIMIT}"]
+    if re.search(r"^ +episodes:", scenario.read_text(), re.MULTILINE):
+        settings += ["availability.episodes.pilot=2", "availability.episodes.count=2"]
     output = call(squall, "run", str(scenario), "--allow-processes", "--seed", "1", "--jobs", "1", "--quiet",
-                  "--set", f"time.eventLimit={EVENT_LIMIT}", "--out", str(results))
+                  "--out", str(results), *(f"--set={setting}" for setting in settings))
     if ": skipped: " in output:
         print(output.strip())
         return []
@@ -79,8 +82,10 @@ def has_sweep(scenario: Path) -> bool:
 
 
 def shipped_sweeps() -> list[Path]:
+    """tests/soak.sh covers the tier `soak`, and four-stories, which is slow even when shortened."""
     scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
-    return [path for path in scenarios if has_sweep(path)]
+    return [path for path in scenarios
+            if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "four-stories"]
 
 
 def main() -> int:
