@@ -305,6 +305,7 @@ install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PRE
 	install -D -m 644 -t $(ROOT)/share/squall $(SCHEMA)
 	cp -R scenarios $(ROOT)/share/squall/
 	install -D -m 644 -t $(ROOT)/share/doc/squall README.md RESULTS.md LICENSE
+	install -D -m 644 -t $(ROOT)/share/doc/squall/docs docs/*.md
 	install -D -m 644 -t $(ROOT)/share/doc/squall/examples models/example/*
 	$(if $(MANUAL),install -D -m 644 -t $(ROOT)/share/man/man1 $(SHARE)/man/man1/*,@echo 'no manual: help2man is not installed')
 	$(if $(MANUAL),install -D -m 644 -t $(ROOT)/share/man/man5 $(SHARE)/man/man5/*)

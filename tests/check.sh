@@ -89,7 +89,7 @@ quick_tests()
 {
     counted 'unit tests' tests/units.sh build/release/unit
     counted 'golden digests' tests/golden/golden.sh check $squall
-    counted 'layers and sizes' tests/tidy/tidy.sh build/release layers sizes symbols top names
+    counted 'layers and sizes' tests/tidy/tidy.sh build/release layers sizes symbols top names writes
 }
 
 main_first()
@@ -116,6 +116,7 @@ extra_first()
 
 extra_second()
 {
+    counted 'every cell of the shipped sweeps replays' tests/replays.py $squall
     counted 'installed, packed and removed' tests/package.sh $squall
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
     counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light
