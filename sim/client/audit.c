@@ -53,6 +53,7 @@ struct audit {
     int64_t end_ns;
     int64_t progress_ns; /* of the last read that brought the end nearer */
     uint64_t takes_left; /* that count as progress: a broken queue may never run empty */
+    uint64_t takes_max;  /* after so many more, the audit stops draining such a queue */
     unsigned char payload[sizeof(struct sq_kv_request) + SQ_STEPS_MAX * sizeof(struct sq_step)];
 };
 
@@ -117,6 +118,8 @@ static void collect_keys(struct audit *audit)
         const struct sq_operation *operation = vec_at(&history->operations, i);
         audit->process =
             operation->process >= audit->process ? operation->process + 1 : audit->process;
+        /* Each attempt may have added an element, and each replica may return it once. */
+        audit->takes_max += (uint64_t)operation->attempts * (world->node_count + 1);
         if (operation->outcome != SQ_OUTCOME_OK) {
             continue;
         }
@@ -160,7 +163,8 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         audit->progress_ns = world_now(world);
     }
     load->running--;
-    if (has_taken) {
+    if (has_taken && audit->takes_max > 0) {
+        audit->takes_max--;
         read_key(load, operation->key);
     }
     read_more(load);
