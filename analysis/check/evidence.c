@@ -7,6 +7,7 @@
  * acknowledgements come after the last fault has healed, so no fault can have affected them. */
 #include "analysis/check/evidence.h"
 
+#include "analysis/history/record.h"
 #include "sim/base/base.h"
 #include "sim/spec/status.h"
 
@@ -64,6 +65,13 @@ static void count(struct evidence_tally *tally, bool has_succeeded, enum sq_stat
     }
 }
 
+/* A removal that finds nothing to remove changes nothing, so it is no evidence of updates. */
+static bool is_empty_take(const struct sq_operation *operation)
+{
+    return operation->step_count == 1 && operation->steps[0].kind == SQ_STEP_TAKE &&
+           operation->word_count == 1 && operation->words[0] == 0;
+}
+
 /* `take` reads a queue, but updates a set or a text. `id` both reads and updates. */
 static void count_operation(struct evidence *evidence, const struct sq_operation *operation)
 {
@@ -86,8 +94,9 @@ static void count_operation(struct evidence *evidence, const struct sq_operation
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
     if (is_read) {
         count(&evidence->reads, is_ok, operation->status);
+        evidence->malformed += is_ok && !record_is_whole(operation) ? 1 : 0;
     }
-    if (operation->kind == SQ_KV_UPDATE || updates != 0) {
+    if (operation->kind == SQ_KV_UPDATE || (updates != 0 && !is_empty_take(operation))) {
         count(&evidence->updates, is_ok, operation->status);
     }
 }
@@ -155,6 +164,13 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
         SQ_STEP_MAP(STEP_NOUN)
 #undef STEP_NOUN
     };
+    if (evidence->malformed > 0) {
+        (void)snprintf(why, size,
+                       EVIDENCE_PREFIX "%" PRIu64 " of %" PRIu64
+                                       " successful reads had a malformed response",
+                       evidence->malformed, evidence->reads.succeeded);
+        return true;
+    }
     bool lacks = has_only_failures(&evidence->updates, "updates", why, size);
     for (uint32_t kind = 0; kind < EVIDENCE_STEP_KINDS && !lacks; kind++) {
         lacks = evidence->steps[kind].attempted >= STEP_FAILURES_MIN &&

@@ -18,7 +18,8 @@ enum evidence_kind {
     /* The check compared something in at least one run of the cell. Every check needs this. It
      * concerns all seeds, so analysis/outcome/checks.c enforces it. */
     EVIDENCE_COMPARISON = 1 << 0,
-    /* If clients attempted updates, at least one was acknowledged. */
+    /* If clients attempted updates, at least one was acknowledged. And no read reported success
+     * without its results: the checkers could not see what such a read returned. */
     EVIDENCE_UPDATE = 1 << 1,
     /* If clients attempted anything, at least one read succeeded. */
     EVIDENCE_READ = 1 << 2,
@@ -64,6 +65,7 @@ struct evidence {
     struct map keys;                                  /* (load, key) -> 1 once it is read back */
     uint64_t acknowledged;                            /* keys */
     uint64_t read_back;                               /* keys */
+    uint64_t malformed;                               /* successful reads without their results */
     bool has_final_reads;
     bool has_leader;
 };

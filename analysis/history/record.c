@@ -64,8 +64,7 @@ void record_on_invoke(struct chronicle *chronicle, const struct run_spec *spec,
     }
 }
 
-/* Do the words have a list of results for each step, and nothing else? */
-static bool is_whole(const struct sq_operation *operation)
+bool record_is_whole(const struct sq_operation *operation)
 {
     uint64_t at = 0;
     for (uint32_t i = 0; i < operation->step_count; i++) {
@@ -106,7 +105,7 @@ void record_on_complete(struct chronicle *chronicle, const struct sq_operation *
                               operation->kind == SQ_KV_READ && value != 0);
         return;
     }
-    if (!is_whole(operation)) {
+    if (!record_is_whole(operation)) {
         return;
     }
     const uint64_t *word = operation->words;

@@ -12,5 +12,7 @@
 void record_on_invoke(struct chronicle *chronicle, const struct run_spec *spec,
                       const struct sq_operation *operation);
 void record_on_complete(struct chronicle *chronicle, const struct sq_operation *operation);
+/* Does the response to a request of steps have the results of each step, and nothing else? */
+bool record_is_whole(const struct sq_operation *operation);
 
 #endif
