@@ -2,7 +2,8 @@
  *
  * An acknowledged write is not lost: a read that was invoked after a client had been told that its
  * update of the key took effect returns that update or something newer; never nothing, never a
- * value whose own write had been completed before the acknowledged update was even invoked.
+ * value whose own write had been completed before the acknowledged update was even invoked, and
+ * never a value that no client wrote to that key.
  *
  * That is the part of linearizability which durability owes: it needs no search, is decided at each
  * read, and its message names one lost update. The closing audit of every run reads all written
@@ -16,12 +17,16 @@
 #include "analysis/measure/freshness.h"
 #include "analysis/result.h"
 #include "sim/base/base.h"
+#include "sim/base/hash.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>
 
 struct lost_write {
     struct freshness freshness;
+    /* Hashes of (key, value) that any load wrote through any group: a tier in front of a store
+     * returns what other loads wrote to that store. The value 0 marks a key that is added to. */
+    struct map written;
     bool is_begun;
 };
 
@@ -30,6 +35,7 @@ static void release(struct check *check)
     struct lost_write *state = check->state;
     if (state->is_begun) {
         freshness_release(&state->freshness);
+        map_release(&state->written);
     }
 }
 
@@ -38,15 +44,35 @@ static void begin(struct check *check)
     struct lost_write *state = check->state;
     if (!state->is_begun) {
         freshness_init(&state->freshness);
+        map_init(&state->written);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
+    map_clear(&state->written);
 }
 
 static void on_invoke(struct check *check, const struct sq_operation *operation)
 {
     struct lost_write *state = check->state;
     freshness_on_invoke(&state->freshness, &check->run->history, operation->id);
+    if (operation->kind == SQ_KV_UPDATE) {
+        map_put(&state->written, hash_mix(operation->key + 1, operation->argument), 1);
+    }
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        const struct sq_step *step = &operation->steps[i];
+        if (step->kind == SQ_STEP_WRITE || step->kind == SQ_STEP_COMPARE) {
+            map_put(&state->written, hash_mix(step->key + 1, step->value), 1);
+        } else if (step->kind == SQ_STEP_ADD) {
+            map_put(&state->written, hash_mix(step->key + 1, 0), 1);
+        }
+    }
+}
+
+static bool is_unwritten(const struct lost_write *state, const struct sq_operation *read)
+{
+    return read->result != 0 &&
+           map_find(&state->written, hash_mix(read->key + 1, read->result)) == NULL &&
+           map_find(&state->written, hash_mix(read->key + 1, 0)) == NULL;
 }
 
 static void on_complete(struct check *check, const struct sq_operation *operation)
@@ -56,7 +82,7 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     struct freshness_verdict verdict =
         freshness_on_complete(&state->freshness, history, operation->id);
     check->comparisons += verdict.is_judged;
-    if (!verdict.is_stale) {
+    if (!verdict.is_judged || (!verdict.is_stale && !is_unwritten(state, operation))) {
         return;
     }
     const struct kv_operation *mine = kv_history_at(history, operation->id);
@@ -69,14 +95,17 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                                 .operation_count = ARRAY_COUNT(ids)};
     char acknowledged[32];
     char invoked[32];
+    const char *remark = !verdict.is_stale  ? ", which no client wrote to that key"
+                         : mine->value == 0 ? " (no such key)"
+                                            : "";
     check_violate(check, &place,
                   "key %" PRIu64 ": update #%" PRIu64 " to %" PRIu64
                   " was acknowledged at %s, but read #%" PRIu64
-                  ", invoked at %s, returned the older %" PRIu64 "%s",
+                  ", invoked at %s, returned %s%" PRIu64 "%s",
                   operation->key, verdict.update, update->value,
                   units_format_instant(update->completed, acknowledged, sizeof(acknowledged)),
                   operation->id, units_format_instant(operation->invoked, invoked, sizeof(invoked)),
-                  mine->value, mine->value == 0 ? " (no such key)" : "");
+                  verdict.is_stale ? "the older " : "", mine->value, remark);
 }
 
 const struct check_ops check_no_lost_acked_write = {

@@ -95,6 +95,17 @@ TEST(check_history, a_read_that_began_before_the_acknowledgement_owes_nothing)
     CHECK_SOUND(&f);
 }
 
+TEST(check_history, the_value_of_another_key_does_not_replace_a_write)
+{
+    fixture_start(&f, 1, "no-lost-acked-write");
+    fixture_write(&f, 1, 10, SQ_OUTCOME_OK);
+    fixture_write(&f, 2, 11, SQ_OUTCOME_OK);
+    fixture_read(&f, 1, 11);
+    CHECK_EQUAL(fixture_finish(&f), VERDICT_FAIL);
+    CHECK(strstr(fixture_message(&f), "returned 11, which no client wrote to that key") != NULL);
+    fixture_release(&f);
+}
+
 TEST(check_history, writes_that_nobody_reads_were_not_compared)
 {
     fixture_start(&f, 1, "no-lost-acked-write");
