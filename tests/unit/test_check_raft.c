@@ -616,10 +616,11 @@ TEST(check_raft, a_stray_message_is_caught)
     CHECK_BROKEN(&f, "raft.no-stray-message");
 }
 
-TEST(check_raft, no_stray_message_is_fine_as_long_as_nodes_boot)
+TEST(check_raft, no_stray_message_is_fine_as_long_as_raft_nodes_boot)
 {
     fixture_start(&f, 3, "raft.no-stray-message");
     fixture_life(&f, 0, SQ_LIFE_BOOT);
+    fixture_see(&f, 0, SQ_SEE_LOADED, 1, 0, 0);
     CHECK_SOUND(&f);
 }
 
