@@ -15,6 +15,7 @@
 
 struct item {
     int64_t value;
+    int64_t offset;  /* that its append was told; -1: not known */
     uint32_t key;    /* of the list */
     uint32_t adder;  /* the first operation; NONE: nobody */
     uint32_t next;   /* of its list */
@@ -89,8 +90,9 @@ static uint32_t find_item(struct taking *taking, uint32_t key, int64_t value)
     const uint32_t index = taking->items.count;
     struct whole *whole = &taking->wholes[key];
     map_put(&taking->item_of, hash, index);
-    vec_append(&taking->items,
-               &(struct item){.value = value, .key = key, .adder = NONE, .next = NONE});
+    vec_append(
+        &taking->items,
+        &(struct item){.value = value, .offset = -1, .key = key, .adder = NONE, .next = NONE});
     if (whole->first == NONE) {
         whole->first = index;
     } else {
@@ -119,6 +121,9 @@ static void find_items(struct taking *taking, bool has_adders)
                 item->is_shared = item->is_shared || (!had_failed && !has_failed);
                 item->adder = item->adder == NONE || (had_failed && !has_failed) ? i : item->adder;
                 item->is_certain = item->is_certain || operation->outcome == SQ_OUTCOME_OK;
+                if (step->kind == SQ_STEP_APPEND && step->count == 1) {
+                    item->offset = chronicle_results(from, step)[0];
+                }
             } else if (step->kind == SQ_STEP_LIST && has_adders &&
                        operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN) {
                 for (uint32_t k = 0; k < step->count; k++) {
@@ -179,12 +184,20 @@ static void tell_latest(struct taking *taking, const struct whole *whole, uint32
     map_release(&latest);
 }
 
-/* Was the item there for certain, as far as time goes, and is not in the list? */
+static bool reads_all(const struct chronicle_step *step)
+{
+    return step->value <= 0 && step->other <= 0;
+}
+
+/* Was the item there for certain, as far as time goes, and is not in the list? A poll may return
+ * fewer records than there are, so only an empty one shows that the log ends before its offset. */
 static bool misses(const struct taking *taking, const struct chronicle_operation *operation,
-                   uint32_t index, uint32_t sight)
+                   const struct chronicle_step *step, uint32_t index, uint32_t sight)
 {
     const struct item *item = item_at(taking, index);
-    return item->sight != sight && item->is_certain && item->adder != NONE &&
+    const bool is_in_range =
+        reads_all(step) || (step->count == 0 && item->offset >= 0 && item->offset >= step->value);
+    return is_in_range && item->sight != sight && item->is_certain && item->adder != NONE &&
            chronicle_at(taking->from, item->adder)->start < operation->finish;
 }
 
@@ -193,7 +206,7 @@ static void tell_list(struct taking *taking, const struct chronicle_operation *o
 {
     const struct chronicle *from = taking->from;
     const struct whole *whole = &taking->wholes[step->key];
-    const bool is_all = step->value <= 0 && step->other <= 0;
+    const bool may_miss = reads_all(step) || step->count == 0;
     const uint32_t sight = (uint32_t)(step - (const struct chronicle_step *)from->steps.items) + 1;
     for (uint32_t i = 0; i < step->count; i++) {
         const uint32_t index = find_item(taking, step->key, chronicle_results(from, step)[i]);
@@ -205,15 +218,15 @@ static void tell_list(struct taking *taking, const struct chronicle_operation *o
         }
     }
     bool is_missing = false;
-    for (uint32_t i = whole->first; i != NONE && is_all; i = item_at(taking, i)->next) {
-        is_missing = is_missing || misses(taking, operation, i, sight);
+    for (uint32_t i = whole->first; i != NONE && may_miss; i = item_at(taking, i)->next) {
+        is_missing = is_missing || misses(taking, operation, step, i, sight);
     }
     if (!is_missing) {
         return;
     }
     tell_latest(taking, whole, sight);
     for (uint32_t i = whole->first; i != NONE; i = item_at(taking, i)->next) {
-        if (misses(taking, operation, i, sight)) {
+        if (misses(taking, operation, step, i, sight)) {
             tell_item(taking, SQ_STEP_READ, i, false);
         }
     }

@@ -13,7 +13,7 @@ struct building {
     const struct island *island;
     struct chronicle own;
     struct vec places;     /* uint32_t: of an own operation in all */
-    struct map written;    /* hash of a key and a value: somebody wrote it here */
+    struct map written;    /* hash of a key and a value -> 1: written here; 0: only elsewhere */
     const uint32_t *kinds; /* by key, bits 1 << enum sq_step_kind */
 };
 
@@ -48,16 +48,19 @@ static void find_written(struct building *building)
 {
     for (uint32_t i = 0; i < building->all->operations.count; i++) {
         const struct chronicle_operation *operation = chronicle_at(building->all, i);
-        for (uint32_t k = 0; k < operation->step_count && is_own(building, operation); k++) {
+        for (uint32_t k = 0; k < operation->step_count; k++) {
             const struct chronicle_step *step = chronicle_step_at(building->all, operation, k);
-            if (is_write(step)) {
-                map_put(&building->written, name_of(step->key, step->value), 1);
+            const uint64_t name = name_of(step->key, step->value);
+            const bool is_here = is_own(building, operation);
+            if (is_write(step) && (is_here || map_find(&building->written, name) == NULL)) {
+                map_put(&building->written, name, is_here);
             }
         }
     }
 }
 
-/* The results of a read that were written here. False: it saw a value of somebody else. */
+/* Keeps the results of a read that were written here, and those that were written nowhere, which
+ * are violations. False: the read saw a value from another island. */
 static bool take_results(struct building *building, const struct chronicle_step *step,
                          struct chronicle_step *own)
 {
@@ -65,12 +68,16 @@ static bool take_results(struct building *building, const struct chronicle_step 
     own->first = building->own.values.count;
     own->count = 0;
     for (uint32_t i = 0; i < step->count; i++) {
-        if (map_find(&building->written, name_of(step->key, values[i])) != NULL) {
+        const uint64_t *is_here = map_find(&building->written, name_of(step->key, values[i]));
+        if (is_here == NULL || *is_here != 0) {
             vec_append(&building->own.values, &values[i]);
             own->count++;
         }
     }
-    return step->kind == SQ_STEP_LIST || own->count == step->count;
+    /* An empty poll would claim that the log ends there. */
+    const bool is_whole_list = step->kind == SQ_STEP_LIST && step->value <= 0 && step->other <= 0;
+    return is_whole_list || own->count == step->count ||
+           (step->kind == SQ_STEP_LIST && own->count > 0);
 }
 
 static void take_step(struct building *building, const struct chronicle_operation *operation,
@@ -84,6 +91,9 @@ static void take_step(struct building *building, const struct chronicle_operatio
     }
     struct chronicle_step *own =
         chronicle_add_step(&building->own, step->kind, key, step->value, step->other);
+    if (step->kind == SQ_STEP_APPEND && step->count == 1) { /* its offset */
+        chronicle_set_results(&building->own, own, chronicle_results(building->all, step), 1);
+    }
     if (!is_write(step) && !take_results(building, step, own)) {
         (void)vec_pop(&building->own.steps);
         chronicle_at(&building->own, building->own.operations.count - 1)->step_count--;
