@@ -90,7 +90,7 @@ MAIN := $(call OBJECTS,$(CLI_SOURCES)) $(TEXTS_CLI:%=$(OUT)/%.o)
 .DELETE_ON_ERROR:
 .SECONDARY:
 .PHONY: help deps deps-check deps-extra all demo quick check check-extra check-all check-fresh \
-  unit tidy golden bugs planted bench bench-bare bench-base bench-peers calibrate replay format fuzz soak install uninstall deb clean
+  unit tidy golden bugs planted matrix bench bench-bare bench-base bench-peers calibrate replay format fuzz soak install uninstall deb clean
 
 all: $(SQUALL) $(OUT)/mine.so $(OUT)/squall-node.so $(SCHEMA) ## build the release binary (MODE=debug: with sanitizers)
 
@@ -195,6 +195,28 @@ $(OUT)/planted-merge.o: $(filter $(OUT)/planted/models/merge/%,$(PLANTED_OBJECTS
 	$(Q)$(OBJCOPY) --redefine-sym merge_type_find=planted_type_find --keep-global-symbol=planted_type_find $@
 
 planted: $(PLUGINS)
+
+# Stores that break on request (tests/matrix): broken-MODEL.so wraps any model, matrix-node is a program.
+BREAKAGE := tests/matrix/breakage.c tests/matrix/breakage.h tests/matrix/breakage.def sim/include/squall.h
+
+$(OUT)/planted/models.a: $(PLANTED_OBJECTS)
+	$(Q)rm -f $@ && $(AR) qcs $@ $^
+
+$(OUT)/broken-%.so: tests/matrix/wrapper.c $(BREAKAGE) $(OUT)/planted/models.a
+	$(if $(Q),@echo "  LD $@")
+	$(Q)$(CC) $(filter-out -MMD -MP,$(CFLAGS_ALL)) $(PLANTED_FLAGS) -DWRAPPED_MODEL=model_$(subst -,_,$*) -shared -o $@ \
+	  $(filter %.c %.a,$^) $(LDFLAGS) $(LIB_SQLITE) $(LIB_OBJECTS) $(LIB_RAFT)
+
+$(OUT)/matrix-node: tests/matrix/node.c models/process/json.c $(BREAKAGE)
+	$(if $(Q),@echo "  LD $@")
+	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -Isim/include -o $@ $(filter %.c,$^)
+
+$(OUT)/matrix-witness.so: tests/matrix/witness.c sim/include/squall.h sim/include/squall_check.h
+	$(Q)$(CC) $(STRICT) -O2 -fPIC -shared -Isim/include -o $@ $<
+
+MATRIX := $(patsubst %,$(OUT)/%,broken-sqlite-single.so broken-raft-sqlite.so broken-crdt.so matrix-node matrix-witness.so)
+matrix: all $(MATRIX) ## run every check against broken stores
+	$(Q)tests/matrix/matrix.py $(SQUALL)
 
 bugs: $(SQUALL) ## plant bugs and see each one found by the check that is there for it
 	$(Q)tests/bugs/bugs.sh $(SQUALL)
