@@ -1,0 +1,30 @@
+squall: 1
+name: verdict-did-not-recover
+description: >
+  The retry storm of metastable.yaml without a probe. Its label stays open, and the run must still fail.
+labels: {check: did-not-recover}
+time: {warmup: 10s, limit: 120s, window: 1s}
+system:
+  model: server
+  nodes: 1
+  options: {serviceTime: 3333333ns, serviceLaw: deterministic, queueLimit: 1000}
+  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+network:
+  default: {latency: 0s, bandwidth: unlimited}
+  clients: {latency: 0s, bandwidth: unlimited}
+load:
+  application:
+    executor: constant-arrival-rate
+    rate: 280/s
+    arrivals: uniform
+    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%}
+client:
+  deadline: none
+  timeout: 1s
+  lateAnswers: ignore
+  retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}
+faults:
+  - {name: outage, kind: NodeChaos, action: pause, mode: all, at: 20s, duration: 10s}
+metastability: {trigger: outage, probe: {kind: none}, within: 60s}
+expect: {violated: [did-not-recover]}
+seeds: 1..2
