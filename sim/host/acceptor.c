@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The kernel answers all round trips of a new connection but the last one, also while the process
- * stands still. The last one is work of the process (a TLS handshake, PostgreSQL's fork): it waits
- * in the inbox, which is the backlog, and takes cpu.perConnection. Where that is nothing the kernel
- * answers it too.
+ * The server side of a connection handshake. The kernel replies to every round trip but the last,
+ * even while the process is paused. The last is work for the process (a TLS handshake, PostgreSQL's
+ * fork): it waits in the input queue, which acts as the backlog, and takes cpu.perConnection. If
+ * that cost is zero, the kernel replies to it too.
  *
- * Too many. PostgreSQL looks at max_connections when the TLS handshake is done
- * (src/backend/tcop/backend_startup.c, BackendInitialize), says "too many clients already" and
- * closes; nginx closes what exceeds worker_connections as soon as it has accepted it
- * (ngx_event_accept.c). Neither lets it wait, and so do we not; it costs what PostgreSQL pays.
+ * Connection limit. PostgreSQL checks max_connections after the TLS handshake
+ * (src/backend/tcop/backend_startup.c, BackendInitialize), reports "too many clients already" and
+ * closes. nginx closes a connection beyond worker_connections as soon as it has accepted it
+ * (ngx_event_accept.c). Neither queues the connection, and nor does squall. A refusal has the same
+ * cost as in PostgreSQL.
  *
- * A caller has one connection: a new one takes the place of the one before, which it has given up.
- * What is sent over a connection that this process does not know is answered by a reset. */
+ * Each caller has one connection: a new one replaces the previous one, which the caller has
+ * abandoned. Data on a connection that this process does not know gets a reset. */
 #include "sim/host/acceptor.h"
 
 #include "sim/host/node.h"

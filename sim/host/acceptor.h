@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Acceptor: the connections that callers have made to a process, where they have to make them
+ * Acceptor: the incoming connections of a process, for callers whose policy requires connections
  * (sim/client/connection.h). */
 #ifndef SQUALL_SIM_ACCEPTOR_H
 #define SQUALL_SIM_ACCEPTOR_H
@@ -14,22 +14,22 @@ struct node;
 struct packet;
 
 struct acceptor {
-    struct map open;  /* by caller: its channel */
-    uint32_t limit;   /* connections at one time; UINT32_MAX: any number */
-    uint64_t asked;   /* for one, so far */
-    uint64_t refused; /* as there were too many */
+    struct map open;  /* caller -> its channel */
+    uint32_t limit;   /* simultaneous connections; UINT32_MAX: unlimited */
+    uint64_t asked;   /* connection requests so far */
+    uint64_t refused; /* requests refused because of the limit */
 };
 
-/* A request has arrived that is about a connection, or was sent over one. False: it is the
- * process's turn. Else all is said, and the packet may go. */
+/* Handles a packet that opens or closes a connection, or was sent over one. False: the process must
+ * handle it. True: it is fully handled and may be released. */
 bool acceptor_receive(struct node *node, const struct packet *packet);
-/* The process takes the connection, unless there are too many. */
+/* The process accepts the connection, unless the limit is reached. */
 void acceptor_accept(struct node *node, const struct packet *packet);
-/* There is no process, which the caller is told. */
+/* Refuses the connection because no process is running, and notifies the caller. */
 void acceptor_refuse(struct node *node, const struct packet *packet);
-/* What the scenario says of the limit. */
+/* The connection limit that the scenario configures. */
 uint32_t acceptor_limit(const struct node *node);
-/* Does the packet ask for a connection? */
+/* Is the packet a connection request? */
 bool acceptor_is_meant(const struct packet *packet);
 
 #endif

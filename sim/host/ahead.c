@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * In steps, each of which follows pointers that the one before has fetched: the node, and the
- * packet that will arrive; its host, its disk, its model's state and its main fiber; what its disk
- * wrote last. Of a fiber that was asleep the fiber is known at once; its stack and its node follow,
- * then the disk.
+ * Prefetching runs in stages, and each stage follows pointers that the previous one fetched. First
+ * come the node and the packet about to arrive; then its host, disk, model state and main fiber;
+ * then the last data that its disk wrote. For a sleeping fiber, the fiber is known immediately; its
+ * stack and node follow, then the disk.
  *
- * To fetch a line costs a thirtieth of waiting for it. So all is fetched that is touched by one
- * event in twenty. */
+ * Prefetching a cache line costs 1/30 of a cache miss. So all data that one event in 20 touches is
+ * prefetched. */
 #include "sim/host/ahead.h"
 
 #include "sim/core/sched_queue.h"

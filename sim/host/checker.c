@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Unlike a model it is an ordinary part of this process: its calls of the C library are real. */
+ * Loads checker plugins. Unlike a model, a checker is an ordinary part of this process: its C
+ * library calls are not simulated. */
 #include "sim/host/checker.h"
 
 #include "sim/host/plugin.h"

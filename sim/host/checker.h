@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Checkers that are plug-ins: a shared object that exports squall_checker_v1. */
+ * Checker plugins: shared objects that export squall_checker_v1. */
 #ifndef SQUALL_SIM_CHECKER_H
 #define SQUALL_SIM_CHECKER_H
 
 #include "sim/base/err.h"
 #include "squall_check.h"
 
-/* As plugin_load. */
+/* Loads a checker as plugin_load loads a model. */
 const struct sq_checker *checker_load(const char *path, struct err *err);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Looks at disks past their devices: nothing is served, drawn, cached or waited for. */
+ * Disk inspection for observers. It bypasses the device model: no I/O is served, no random number
+ * is consumed, nothing is cached and no time passes. */
 #include "sim/host/disks.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * All state of a process is in its node's memory and hangs on a slot of it, so that a crash forgets
- * it. A directory that was made is an empty file whose name ends with a slash. */
+ * POSIX file operations on a node's simulated disk. All per-process state is in the node's memory,
+ * reached through one of its slots, so a crash discards it. A created directory is stored as an
+ * empty file whose name ends with a slash. */
 #include "sim/host/files.h"
 
 #include "sim/base/base.h"

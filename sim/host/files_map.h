@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Simulated files in memory (mmap): a copy in the node's memory, which shows what is written to the
- * file. What is written to the copy of a shared mapping gets into the file by files_write_back and
- * at the end of the mapping, as if the kernel did nothing by itself; so it is lost when the process
- * dies. */
+ * mmap of simulated files. A mapping is a copy in the node's memory, and writes to the file appear
+ * in it. Writes to a shared mapping reach the file only through files_write_back or on unmapping,
+ * as if the kernel did no background writeback. Until then they are lost if the process dies. */
 #ifndef SQUALL_SIM_FILES_MAP_H
 #define SQUALL_SIM_FILES_MAP_H
 
@@ -17,14 +16,14 @@ struct files_range {
     size_t size;
 };
 
-/* -errno, or 0 and *address. */
+/* Returns 0 and sets *address, or returns -errno. */
 int files_map(struct sq_env *env, const struct files_range *range, bool is_written_back,
               void **address);
-/* What begins at the address; false: it is no simulated file. */
+/* Unmaps the mapping that starts at `address`. False: it does not map a simulated file. */
 bool files_unmap(struct sq_env *env, const void *address);
-/* 0, -errno, or 1: it lies in no simulated file. */
+/* Returns 0, -errno, or 1 if `address` is not in a mapping of a simulated file. */
 int files_write_back(struct sq_env *env, const void *address, bool is_synced);
-/* Something was written to a file. */
+/* Copies data that was written to a file into the mappings of that file. */
 void files_show(struct sq_env *env, const struct files_range *range, const void *data);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A plug-in that calls a function has its name in its table of references. What it finds by itself
- * with dlsym, and instructions that ask the kernel or the processor, are not seen. Functions that
- * only compute, or that say what is the same on all machines, are in none of the tables. */
+ * Finds unsimulated calls by looking up a plugin's symbol references in tables of names. This
+ * misses functions found with dlsym, and instructions that query the kernel or the CPU directly.
+ * The tables omit functions that only compute, or whose result is the same on all machines. */
 #include "sim/host/foreign_calls.h"
 
 #include "sim/base/base.h"

@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How a function of the C library is defined anew, so that shared libraries and plug-ins reach it
- * first: under a name of its own, and with the library's for the linker. */
+ * Macros for symbol interposition. They redefine a C library function so that shared libraries and
+ * plugins find the new definition first. It has its own name in C, and the library's name for the
+ * linker. */
 #ifndef SQUALL_SIM_INTERPOSE_H
 #define SQUALL_SIM_INTERPOSE_H
 
 #include <string.h>
 
-/* Behind a declaration. */
+/* Sets the linker name. Put it after a declaration. */
 #define AS(name) __asm__(#name) __attribute__((visibility("default")))
-/* The function `name` has another name too: offsets have 64 bits on all machines that squall runs
- * on, so that those of "large files" are no others. */
+/* Makes `other` an alias of the function `name`. Offsets have 64 bits on all supported machines, so
+ * the large-file variants are the same functions. */
 #define ALSO(other, name)                                                                          \
     __asm__(".globl " #other "\n.type " #other ", @function\n.set " #other ", " #name)
 
-/* The C library's own one. */
+/* The C library's own definition of `name`. */
 #define REAL(name)                                                                                 \
     __extension__({                                                                                \
         static __typeof__(&(name)) function;                                                       \

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Ordinary calls on files, defined in the executable as those of interpose.c: while code of a
- * plug-in's node runs they go to the node's disk (files.h), at any other time to the system. A
- * descriptor tells by itself which of the two it belongs to. Streams and directories are in
+ * Interposed file calls, defined in the executable like those of interpose.c. While a plugin's node
+ * code runs they go to the node's disk (files.h), otherwise to the operating system. The value of a
+ * descriptor shows which of the two it belongs to. Streams and directories are in
  * interpose_stream.c. */
 #include "sim/host/files.h"
 #include "sim/host/files_map.h"

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a program asks about the machine that it runs on: while code of a plug-in's node runs, the
- * answers are the node's. Its environment is empty, its time zone is UTC, its processors are those
- * of the scenario. std::random_device takes entropy from the processor, which only a function of
- * its name can keep from it. */
+ * Interposed queries about the machine. While a plugin's node code runs, they describe the node:
+ * the environment is empty, the time zone is UTC, and the CPU count comes from the scenario.
+ * std::random_device reads entropy from the CPU, which only interposing its own symbol prevents. */
 #include "sim/base/units.h"
 #include "sim/host/interpose.h"
 #include "sim/host/node.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Streams (fopen and its kin) and directories of a plug-in's node: fopencookie makes a FILE of a
- * simulated descriptor, so that the C library keeps buffering, and what a process had not flushed
- * is lost with it. Cf. interpose_file.c.
+ * Interposed stdio streams (fopen and related calls) and directories of a plugin's node.
+ * fopencookie wraps a simulated descriptor in a FILE, so the C library still buffers, and unflushed
+ * data is lost with the process. See also interpose_file.c.
  *
- * The C library knows its streams longer than the process that opened them lives, and may flush or
- * close them at any time. So a stream carries a number that no other has, and the process keeps a
- * list of its own: what is not on the list of the running one goes nowhere. */
+ * A C library stream outlives the simulated process that opened it, and the library may flush or
+ * close it at any time. So each stream has a unique number, and each process lists its own streams.
+ * Output to a stream that the running process does not list is discarded. */
 #include "sim/base/base.h"
 #include "sim/host/files.h"
 #include "sim/host/interpose.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Threads of a plug-in: each is a fiber of its node. So one runs at a time, until it waits for
- * something (a lock, a file, a sleep), and they take turns in the same order in every run of a
- * seed. They end with their process. Outside of a plug-in's node threads are the C library's. */
+ * Interposed threads of a plugin. Each thread is a fiber of its node, so only one runs at a time,
+ * until it blocks (on a lock, a file or a sleep). The scheduling order is the same in every run of
+ * a seed. Threads end with their process. Outside a plugin's node, the C library's threads are
+ * used. */
 #include "sim/base/base.h"
 #include "sim/host/interpose.h"
 #include "sim/host/node.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What threads wait with: mutexes, conditions, read-write locks, semaphores, futexes, and poll and
- * select. While code of a plug-in's node runs, waiting takes virtual time and lets its other
- * threads (fibers) go on; at any other time these are the C library's own.
+ * Interposed blocking primitives: mutexes, condition variables, read-write locks, semaphores,
+ * futexes, poll and select. While a plugin's node code runs, blocking takes virtual time and lets
+ * its other threads (fibers) run. Otherwise the C library's functions are used.
  *
- * Locks keep their state in the fields that the C library keeps it in, so that its initializers and
- * its functions that make and destroy them are right. */
+ * Locks keep their state in the same fields as the C library, so its static initializers and its
+ * init and destroy functions still work. */
 #include "sim/base/units.h"
 #include "sim/host/files.h"
 #include "sim/host/interpose.h"

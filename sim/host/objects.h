@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Shared objects that came with plug-ins: the plug-ins and the libraries that squall had not loaded
- * for itself. The unwinder (libgcc_s) is left out: what it learns of code is good for all
- * processes. */
+ * Shared objects loaded with plugins: the plugins themselves, and the libraries that squall had not
+ * already loaded. The unwinder (libgcc_s) is excluded, because the data that it caches about code
+ * is valid for all processes. */
 #ifndef SQUALL_SIM_OBJECTS_H
 #define SQUALL_SIM_OBJECTS_H
 
@@ -11,32 +11,33 @@
 
 struct object {
     const struct dl_phdr_info *info;
-    bool is_new;     /* it came with the last plug-in */
+    bool is_new;     /* loaded with the most recent plugin */
     bool is_runtime; /* libstdc++ */
 };
 
-/* A place where the linker has put an address that it has looked up by name. */
+/* A relocation: a slot in which the linker stored an address that it looked up by name. */
 struct reference {
     const char *name;
-    void **place; /* it may lie in memory that is read-only now: objects_protected */
-    void *own;    /* what the object itself has under that name; NULL: nothing */
+    void **place; /* may be in memory that is now read-only: see objects_protected */
+    void *own;    /* the object's own definition of that name; NULL: none */
 };
 
-/* To be called before a plug-in is loaded. */
+/* Records the objects that are already loaded. Call it before loading a plugin. */
 void objects_remember(void);
 void objects_each(void (*visit)(void *context, const struct object *object), void *context);
 void objects_each_reference(const struct object *object,
                             void (*visit)(void *context, const struct reference *reference),
                             void *context);
-/* Visits all references of the objects that came with the last plug-in, each of which may be
- * changed meanwhile. `object`: a struct object. */
+/* Visits all references of the objects loaded with the most recent plugin. `visit` may modify each
+ * reference. `object` is a struct object. */
 void objects_change(void (*visit)(void *object, const struct reference *reference));
-/* What the linker has put into memory of the object that can be written, before any code of the
- * object ran; false: that is not known. `size` bytes from `start` on, all in one segment. */
+/* Reads the initial contents of the object's writable memory: as the linker left it, before any of
+ * the object's code ran. The `size` bytes from `start` must be in one segment. False: the contents
+ * are unknown. */
 bool objects_read_fresh(const struct object *object, const char *start, char *fresh, size_t size);
-/* Calls its constructors (on this fiber). */
+/* Runs the object's constructors on the current fiber. */
 void objects_construct(const struct dl_phdr_info *info);
-/* Whole pages that the linker has protected after it had filled them; false: there are none. */
+/* Finds the whole pages that the linker made read-only after relocation. False: there are none. */
 bool objects_protected(const struct object *object, char **start, char **end);
 
 #endif

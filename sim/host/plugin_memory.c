@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The engine allocates while code of a node runs, too, and its memory is not the node's. So malloc
- * is not defined in the executable, as other calls are; instead the places where the linker has put
- * its address, in the plug-in and what came with it, get that of a function here.
+ * Redirects a plugin's allocations to the node's heap. The engine also allocates while node code
+ * runs, and that memory must not be the node's. So, unlike other calls, malloc is not interposed in
+ * the executable. Instead, its relocations in the plugin and its libraries are patched to point to
+ * a function in this file.
  *
- * Blocks of constructors and of sq_model.prepare, which ran before any process, are shared by all
- * processes: they are never freed, nor are those that the C library allocates by itself for its
- * caller. With AddressSanitizer all this is left to it.
+ * Blocks allocated by constructors and sq_model.prepare before any process started are shared by
+ * all processes. They are never freed, nor are blocks that the C library allocates internally for
+ * its caller. With AddressSanitizer, all allocation is left to the sanitizer.
  *
- * What the plug-in contains, such as a SQLite of its own, is put in the place of what has the same
- * name in squall's libraries, which the linker prefers. */
+ * A plugin's own definitions, such as a bundled SQLite, replace the symbols of the same name in
+ * squall's libraries, which the linker would prefer. */
 #include "sim/host/plugin_memory.h"
 
 #include "sim/base/base.h"

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The engine prints while code of a node runs, too: a failed assertion, the trace itself. So, as
- * with malloc, it is the plug-in's references that are changed: `stdout` and `stderr` are other
- * variables there, and what prints without naming a stream is replaced. libstdc++ has taken the
- * real streams when it was loaded, so what it does with them is looked at. */
+ * Redirects a plugin's output to the trace. The engine also prints while node code runs (a failed
+ * assertion, the trace itself). So, as with malloc, only the plugin's references are patched: its
+ * `stdout` and `stderr` are separate variables, and functions that print to an implicit stream are
+ * replaced. libstdc++ captured the real streams when it was loaded, so its calls on them are
+ * inspected. */
 #include "sim/host/plugin_output.h"
 
 #include "sim/base/base.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What code of a plug-in prints, to stdout or stderr, becomes lines of the trace while a process of
- * it runs (node_say): so it says when it was and whose, and the runs of a campaign do not write
- * over each other. At other times it goes where it would. */
+ * Plugin output capture. While a plugin's process runs, its stdout and stderr become trace lines
+ * (node_say). Each line thus shows its time and node, and the runs of a campaign do not mix their
+ * output. At other times, output is not redirected. */
 #ifndef SQUALL_SIM_PLUGIN_OUTPUT_H
 #define SQUALL_SIM_PLUGIN_OUTPUT_H
 
-/* For the plug-in that has just been loaded. */
+/* Applies to the plugin just loaded. */
 void plugin_output_redirect(void);
 
 #endif

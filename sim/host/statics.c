@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A new process finds what the linker has put into its variables, and then its constructors run.
- * sq_model.prepare is called once a program and may leave something in them; so with it a process
- * finds what there was when the first one began, and constructors do not run again. The same goes
- * for libstdc++.
+ * Saves and restores a plugin's static variables. A new process starts with the values that the
+ * linker set, and then its constructors run. sq_model.prepare is called once per program and may
+ * change the variables. If it exists, a process starts with the values from when the first process
+ * began, and constructors do not run again. The same applies to libstdc++.
  *
- * The dynamic linker knows the writable segments of what it has loaded. What it makes read-only
- * again (RELRO) is left out, and so are the libraries that squall has loaded for itself.
- * Thread-local variables belong to the thread that loads and runs everything. */
+ * The dynamic linker reports the writable segments of the loaded objects. Memory that it makes
+ * read-only again (RELRO) is excluded, as are squall's own libraries. Thread-local variables are
+ * those of the thread that loads and runs everything. */
 #include "sim/host/statics.h"
 
 #include "sim/base/base.h"

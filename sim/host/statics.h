@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Static variables of plug-ins, one set for each process of a node: a new process finds them as
- * they were loaded, and those of another node are others. They have one place in memory, which
- * holds the set of whose code ran last; the other sets are copies. */
+ * Per-process copies of a plugin's static variables. A new process sees their values as loaded, and
+ * nodes do not share them. The variables have one location in memory, which holds the set of the
+ * process that ran last. The other sets are saved copies. */
 #ifndef SQUALL_SIM_STATICS_H
 #define SQUALL_SIM_STATICS_H
 
@@ -10,28 +10,29 @@
 
 #include <stdbool.h>
 
-/* Where a plug-in has its variables, and those of the libraries that came with it. */
+/* The memory ranges of the static variables of a plugin and its libraries. */
 struct statics;
 
-/* Of the plug-in that has just been loaded. `is_constructed`: constructors run in each process. */
+/* Finds the ranges of the plugin just loaded. `is_constructed`: constructors run in each
+ * process. */
 struct statics *statics_new(bool is_constructed);
-/* A process has begun, and this is its code: runs the constructors. False: there is no need to. */
+/* Runs the constructors; call it from the code of a new process. False: none need to run. */
 bool statics_construct(const struct statics *statics);
 
-/* The set of a process. */
+/* One process's copy of the variables. */
 struct statics_set {
-    struct statics *of; /* NULL: its code is built in, and has none */
+    struct statics *of; /* NULL: the code is built in and has no static variables */
     char *copy;
     struct arena memory;
 };
 
 void statics_set_init(struct statics_set *set);
 void statics_set_release(struct statics_set *set);
-/* The next processes run code of this plug-in; NULL: of none. */
+/* Selects the plugin that later processes run; NULL: none. */
 void statics_set_use(struct statics_set *set, struct statics *of);
-/* A process begins. */
+/* Resets the variables for a new process. */
 void statics_set_renew(struct statics_set *set);
-/* Its code runs from now on. */
+/* Swaps the set in. Call it before the process's code runs. */
 static inline void statics_set_enter(struct statics_set *set);
 
 /* private */

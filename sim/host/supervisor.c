@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The limit is that of systemd (StartLimitBurst=, StartLimitIntervalSec=): the first start after an
- * interval begins the next one, and every start counts, also those by faults. The delay doubles as
- * in Kubernetes, which begins anew when a process has run for twice the longest delay. */
+ * Restart limit and restart backoff. The limit follows systemd (StartLimitBurst=,
+ * StartLimitIntervalSec=): the first start after an interval begins the next interval, and every
+ * start counts, including those by faults. The delay doubles as in Kubernetes, and resets once a
+ * process has run for twice the maximum delay. */
 #include "sim/host/supervisor.h"
 
 #include "sim/base/time.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Supervisor: starts a process again that has ended by itself, as systemd, Kubernetes or an Erlang
- * supervisor does, by the policy of its host (spec_host.restart). What a fault has killed is the
- * fault's affair. */
+ * Supervisor: restarts a process that exited by itself, as systemd, Kubernetes or an Erlang
+ * supervisor does, following its host's policy (spec_host.restart). A process killed by a fault is
+ * left to that fault. */
 #ifndef SQUALL_SIM_SUPERVISOR_H
 #define SQUALL_SIM_SUPERVISOR_H
 
@@ -10,17 +10,17 @@
 
 struct node;
 
-/* What it remembers of a node. */
+/* Restart state of one node. */
 struct supervisor {
-    int64_t window_ns; /* when the present interval of the limit began */
-    uint32_t starts;   /* in it, by whomever; 0: there was none yet */
+    int64_t window_ns; /* start of the current interval of the start limit */
+    uint32_t starts;   /* starts in that interval, from any cause; 0: none yet */
     int64_t started_ns;
-    int64_t delay_ns; /* before the last restart; 0: there was none in a row with the next one */
+    int64_t delay_ns; /* delay before the last restart; 0: the next restart begins a new series */
 };
 
-/* The node's process has been started. */
+/* Records a start of the node's process. */
 void supervisor_started(struct node *node);
-/* It has ended by itself, and is down. */
+/* Applies the restart policy to a process that exited by itself and is down. */
 void supervisor_ended(struct node *node);
 
 #endif

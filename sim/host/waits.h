@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How threads of a plug-in wait for each other: a thread is a fiber of the node, and waits at an
- * address until another one wakes who waits there, as with Linux' futexes. Interposed calls of the
- * C library are built on this (interpose_wait.c, interpose_thread.c). */
+ * Futex-style wait queues for a plugin's threads. A thread is a fiber of the node. It waits on an
+ * address until another thread wakes the waiters on that address. The interposed C library calls
+ * are built on this (interpose_wait.c, interpose_thread.c). */
 #ifndef SQUALL_SIM_WAITS_H
 #define SQUALL_SIM_WAITS_H
 
@@ -12,11 +12,11 @@
 
 #define WAITS_FOR_EVER INT64_MAX
 
-/* Blocks the running fiber for up to `ns` of the node's clock; false: nobody has woken it. */
+/* Blocks the running fiber for up to `ns` on the node's clock. False: it timed out. */
 bool waits_wait(struct sq_env *env, const void *address, sq_time ns);
-/* Wakes up to `count` of those that wait there, who came first first; returns how many. */
+/* Wakes up to `count` waiters on the address, in FIFO order. Returns the number woken. */
 int waits_wake(struct sq_env *env, const void *address, int count);
-/* How long it is until that time of a clock of the node; 0: it has passed. NULL: for ever. */
+/* Time left until `time` on a clock of the node; 0 if it has passed. A NULL `time` means never. */
 sq_time waits_until(struct sq_env *env, clockid_t clock, const struct timespec *time);
 
 #endif
