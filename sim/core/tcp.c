@@ -1,42 +1,43 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A connection keeps what it sent, in order, until it is acknowledged. Acknowledgements are no
- * events: when a message arrives it is written down when the sender will know (`acked_ns`), and the
- * sender looks when it has something to do. One timer for each direction stands at the time of the
- * oldest message; it is moved when it fires, not with each acknowledgement.
+ * TCP retransmission. A connection keeps sent messages, in order, until they are acknowledged.
+ * Acknowledgements are not events: on arrival, a message records when the sender will see its
+ * acknowledgement (`acked_ns`), and the sender checks that the next time it acts. Each direction
+ * has one timer, set for the oldest message. The timer is moved when it fires, not on each
+ * acknowledgement.
  *
- *     a timer runs out      -> the oldest message is sent again, all others wait
- *     that is acknowledged  -> all that has not arrived is sent
- *     a message is missing, and three that were sent after it have arrived
- *                           -> it is sent again at once; if it is lost again the timer decides
+ *     the timer expires     -> retransmit the oldest message; all others wait
+ *     that is acknowledged  -> send every message that has not arrived
+ *     a message is missing, and three later ones have arrived
+ *                           -> retransmit it immediately; a second loss is left to the timer
  *
- * Timer: RFC 6298 with the limits of Linux (net/ipv4/tcp_input.c: tcp_rtt_estimator, tcp_set_rto;
- * tcp_timer.c: retransmits_timed_out): SRTT + max(4 RTTVAR, 200 ms), at most 120 s. Each message
- * that is acknowledged is a measurement, also when it was sent again (RFC 7323: time stamps), and
- * takes the doubling back. What is sent first is a probe that doubles nothing (RFC 8985: 7.2, as
- * small messages wait while one is under way), then each time-out doubles the next one. A
- * connection is given up at the first time-out that comes 924.6 s after the first retransmission:
- * tcp_retries2 = 15.
+ * Retransmission timeout: RFC 6298 with the limits of Linux (net/ipv4/tcp_input.c:
+ * tcp_rtt_estimator, tcp_set_rto; tcp_timer.c: retransmits_timed_out): SRTT + max(4 RTTVAR, 200
+ * ms), at most 120 s. Every acknowledged message, even a retransmitted one (RFC 7323: timestamps),
+ * is an RTT sample and resets the backoff. The first retransmission is a loss probe and does not
+ * double the timeout (RFC 8985: 7.2, as small messages wait while one is in flight). After that,
+ * each timeout doubles the next. The connection is aborted at the first timeout that comes 924.6 s
+ * after the first retransmission: tcp_retries2 = 15.
  *
- * The first message of a connection makes it, and all others wait for that. It is sent again after
- * 1, 1, 1, 1, 1, 2, 4, ... s and given up after ten times: tcp_syn_linear_timeouts = 4 (Linux 6.5)
+ * The first message opens the connection, and all others wait for it. It is retransmitted after 1,
+ * 1, 1, 1, 1, 2, 4, ... s and abandoned after ten retries: tcp_syn_linear_timeouts = 4 (Linux 6.5)
  * and tcp_syn_retries = 6.
  *
- * Timers of Linux count ticks, and the longer they are the later they are looked at, by up to an
- * eighth (kernel/time/timer.c: calc_wheel_index, with the 250 ticks a second of Debian). Each host
- * has a clock of its own for that.
+ * Linux timers count ticks, and longer timers fire later, by up to 1/8 of their duration
+ * (kernel/time/timer.c: calc_wheel_index, with Debian's 250 ticks per second). Each host has its
+ * own tick clock.
  *
- * Fast retransmit: RFC 5681, and with holes one by one as RFC 6675 has them.
+ * Fast retransmit follows RFC 5681. Holes are filled one by one, as in RFC 6675.
  *
- * Acknowledgements meet the loss and the faults of the way back. The next one stands for those that
- * are lost, so only a cut of the way back stops a connection.
+ * Acknowledgements are subject to the loss and faults of the return path. They are cumulative, so
+ * only a partition of the return path stalls a connection.
  *
- * A request or an answer has a connection of its own, which is kept for the next one: it knows the
- * round trip already, and nothing is behind it. It is sent again until it arrives, or until the
- * caller has given up and closes the connection.
+ * Each request or response has its own connection, which is kept for the next one: its round-trip
+ * time is already known, and no message queues behind it. It is retransmitted until it arrives, or
+ * until the caller gives up and closes the connection.
  *
- * Deliberately not here: windows, slow start and the receiver's buffer (`bandwidth` limits what a
- * link carries), delayed acknowledgements, and the round trip of a handshake that succeeds. */
+ * Deliberately not modelled: windows, slow start and the receive buffer (`bandwidth` limits the
+ * throughput of a link), delayed acknowledgements, and the round trip of a successful handshake. */
 #include "sim/core/tcp.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What everything in a world does: leave a trace, say what became of a node, count its steps. Time
- * that stands still (fibers that wake each other, a timer of zero) ends the run. */
+ * Services for all parts of a simulation: tracing, node lifecycle events and step counting. A
+ * livelock in which virtual time does not advance (fibers that wake each other, a zero timer) ends
+ * the run. */
 #include "sim/core/world.h"
 
 void world_spin(struct world *world, const struct sq_env *node)
