@@ -1,23 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The target rate is a piecewise-linear function of time, and the measure of an interval is its
- * integral. An evenly spaced load starts an operation each time the measure has grown by one; a
- * Poisson load each time it has grown by an exponential of mean one, which is the
- * inhomogeneous Poisson process of that rate (time change; Cinlar 1975, "Introduction to Stochastic
- * Processes", chapter 4). Nothing is rejected, so the k-th arrival is a function of the k-th
- * draw, and a change of rate moves arrivals without reshuffling them.
+ * Arrival times of an open load. The target rate is a piecewise-linear function of time, and the
+ * measure of an interval is its integral. An evenly spaced load starts an operation each time the
+ * measure grows by one. A Poisson load starts one each time it grows by an exponential variate of
+ * mean one, which gives the inhomogeneous Poisson process of that rate (time change; Cinlar 1975,
+ * "Introduction to Stochastic Processes", chapter 4). There is no rejection sampling, so the k-th
+ * arrival is a function of the k-th random number, and a change of rate moves arrivals without
+ * reshuffling them.
  *
- * All of it in integers. One operation is EVENT = 2 * 10^12 units, since rates are per 1000 s =
- * 10^12 ns and the two clears the half from the integral of a slope: in a stage that goes from rate
- * a to rate b in D ns, the measure after t ns is 2at + (b-a)t^2/D, and aD + bD over the whole
- * stage, exactly. The arrival is the first nanosecond at which the measure is reached: t = m / (a +
- * sqrt(a^2 + m(b-a)/D)), which is stable near rate zero, with 24 bits of fraction, and then moved
- * to the exact answer by comparing the floored measure, an integer, with m. The root only makes it
- * fast.
+ * All arithmetic is in integers. One operation is EVENT = 2 * 10^12 units: rates are per 1000 s =
+ * 10^12 ns, and the factor 2 cancels the 1/2 in the integral of a slope. In a stage that goes from
+ * rate a to rate b in D ns, the measure after t ns is 2at + (b-a)t^2/D, and exactly aD + bD over
+ * the whole stage. The arrival is the first nanosecond at which the measure m is reached. It is
+ * estimated as t = m / (a + sqrt(a^2 + m(b-a)/D)), which is stable near rate zero, with 24 fraction
+ * bits. It is then corrected to the exact result by comparing the floored measure, an integer, with
+ * m. The square root only provides speed.
  *
- * Evenly spaced loads of constant rate start with an operation at their first instant, ramping ones
- * when the first whole operation is due (as k6 does: at rate zero nothing is due yet). The measure
- * of a burst is all there at its first instant, that of a log grows by one with each request. */
+ * An evenly spaced load of constant rate starts an operation at its first instant. A ramping one
+ * waits until the first whole operation is due (as in k6: at rate zero nothing is due yet). A burst
+ * has its whole measure at its first instant. The measure of a request log grows by one with each
+ * request. */
 #include "sim/client/arrivals.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * When the operations of an open load are due: the k-th arrival is a function of the k-th draw. */
+ * The arrival process of an open load. The k-th arrival is a function of the k-th random number. */
 #ifndef SQUALL_SIM_ARRIVALS_H
 #define SQUALL_SIM_ARRIVALS_H
 
@@ -8,7 +8,7 @@
 #include "sim/base/rng.h"
 #include "sim/spec/run.h"
 
-/* A stretch of the target rate: linear from `from` to `to`, per 1000 s. */
+/* A segment of the target rate: linear from `from` to `to`, in operations per 1000 s. */
 struct arrivals_stage {
     int64_t from;
     int64_t to;
@@ -26,12 +26,12 @@ struct arrivals {
 };
 
 void arrivals_init(struct arrivals *arrivals, const struct spec_load *spec, struct rng rng);
-/* By how much the measure grows until the next arrival. */
+/* Samples the increase of the measure up to the next arrival. */
 uint64_t arrivals_draw_gap(struct arrivals *arrivals);
-/* Moves on by `gap`: the time of the arrival since the load's start, INT64_MAX when no more will
- * come. */
+/* Advances by `gap`. Returns the arrival time since the load's start, or INT64_MAX if there are no
+ * more arrivals. */
 int64_t arrivals_advance(struct arrivals *arrivals, wide gap);
-/* Begins in the middle, at_ns after the load's start: what came before is left out. */
+/* Skips to at_ns after the load's start, dropping earlier arrivals. */
 void arrivals_seek(struct arrivals *arrivals, int64_t at_ns);
 
 #endif

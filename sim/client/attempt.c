@@ -1,21 +1,23 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What an attempt needs before it leaves, in this order: room among the operations, luck with
- * the throttle, a token of the pacer, a connection, a permit of the breaker. Who has to wait stands
- * in a line for each.
+ * Admission of attempts. Before it is sent, an attempt needs, in this order: a free concurrency
+ * slot, approval by the throttle, a pacer token, a connection and a circuit breaker permit.
+ * Attempts that must wait for one of these are in a separate queue for each.
  *
- * Budget, breaker, pacer, see there; all calls of the stub share them. To them a redirect is the
- * same attempt as the one that it follows: it is free, and no failure. To the most attempts it is
- * not: maxAttempts counts sends, all but the transparent retry, so that a call which was sent on
- * twice has two retries fewer (nor is a redirect held back when there are none left; only the
- * policy's `redirects` limit them). An attempt that the breaker does not permit is retried like one
- * that failed with SQ_E_UNAVAILABLE, but only after a back-off: at once nothing would be different.
- * Where the breaker is for retries only, the call ends with the status that it would have retried.
- * Other refusals are never retried, as in Envoy.
+ * The retry budget, breaker and pacer are described in their own files. All calls of the stub share
+ * them. They treat a redirect as part of the attempt that it follows: it is free and is not a
+ * failure. The attempt limit does not: maxAttempts counts every send except the transparent retry,
+ * so a call that was redirected twice has two fewer retries. A redirect is still followed when no
+ * attempts are left; only the policy's `redirects` limits them.
  *
- * Where an attempt goes, and who is left out, see balance.c. A node that refuses the connection
- * which pick_first wants costs no attempt, and nothing hears of it: the next one is tried at once.
- */
+ * An attempt that the breaker rejects is retried like one that failed with SQ_E_UNAVAILABLE, but
+ * only after a backoff, since an immediate retry would be rejected too. If the breaker applies to
+ * retries only, the call ends with the status that it would have retried. Other rejections are
+ * never retried, as in Envoy.
+ *
+ * balance.c chooses the target node and ejects failing nodes. If a node refuses the connection that
+ * pick_first wants, no attempt is used and no failure is recorded: the next node is tried
+ * immediately. */
 #include "sim/client/attempt.h"
 
 #include "sim/base/base.h"

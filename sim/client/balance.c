@@ -1,41 +1,39 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Routes. LEADER is one belief for all calls of the caller, as in a client library with one leader
- * cache. A failure moves it on only if it still points at the node that failed: a hundred calls
- * that time out together must turn it by one node, not by a hundred. RANDOM and FIRST choose for
- * each attempt. The others are those of gRPC and Envoy:
+ * Routing policies. LEADER keeps one presumed leader for all calls of the caller, like a client
+ * library with one leader cache. A failure advances it only if it still points at the failed node:
+ * 100 calls that time out together must advance it by one node, not by 100. RANDOM and FIRST choose
+ * per attempt. The other policies come from gRPC and Envoy:
+ * - ROUND_ROBIN: each node in turn, starting at a random one (gRPC's round_robin, Envoy's
+ *   ROUND_ROBIN);
+ * - LEAST_REQUESTS: samples the configured number of nodes, with replacement, and takes the first
+ *   with the fewest in-flight attempts of this caller (gRPC A48, "Picker Behavior"; Envoy's
+ *   LEAST_REQUEST with equal weights; both sample two);
+ * - PICK_FIRST: one connection for all calls, to the first listed node that accepts it. Once it
+ *   closes, the search restarts at the top (gRPC's pick_first). Errors and timeouts do not change
+ *   the node.
  *
- *   - ROUND_ROBIN: each node in turn, from a random one on (gRPC's round_robin, Envoy's
- *     ROUND_ROBIN);
- *   - LEAST_REQUESTS: so many nodes are drawn, the same one perhaps twice, and the first with the
- *     fewest attempts of this caller under way is taken (gRPC A48, "Picker Behavior"; Envoy's
- *     LEAST_REQUEST with equal weights; both draw two);
- *   - PICK_FIRST: one connection for all calls, to the first node of the list that accepts it,
- * until it is closed; then from the top again (gRPC's pick_first). Errors and time-outs do not move
- * it.
+ * While hedges are in flight, the next one goes to a node that has none, if possible. With
+ * `avoids_tried`, a retry goes to a node that the call has not tried, if possible. This is Envoy's
+ * retry_host_predicate previous_hosts, which Istio sets. Envoy queries its balancer again, up to
+ * five times; squall takes the next node in the list.
  *
- * Where hedges are out, the next one goes to a node that has none, if there is one. With
- * `avoids_tried` a retry goes to one where the call has not been, if there is one: Envoy's
- * retry_host_predicate previous_hosts, which Istio sets. Envoy asks its balancer again, up to five
- * times; here it is the next in the list.
+ * Outlier detection. Consecutive errors eject a node immediately (Envoy, consecutive_5xx: 5). The
+ * remaining rules and their defaults are the same in Envoy and gRPC (proposal A50):
+ * - An ejection lasts base_ejection_time (30 s) times the ejection count. The maximum is
+ *   max_ejection_time (300 s), or base_ejection_time if that is longer.
+ * - It ends at the first sweep after that; sweeps occur once per interval (10 s). Each later sweep
+ *   that finds the node in use decrements the count.
+ * - At most max_ejection_percent (10%) of the nodes are ejected, but one always may be (A50;
+ *   Envoy's always_eject_one_host).
  *
- * Outlier detection. Errors in a row eject a node at once (Envoy, consecutive_5xx: 5). What follows
- * is the same in Envoy and in gRPC (proposal A50), with the same defaults:
+ * Sweeps are computed lazily, so they cost no event. If fewer than Envoy's healthy_panic_threshold
+ * (50%) of the nodes remain, or none does, all nodes are used.
  *
- *   - an ejection lasts base_ejection_time (30 s) times the number of ejections, at most
- *     max_ejection_time (300 s), or base_ejection_time where that is longer;
- *   - it ends with the first sweep after that, one each interval (10 s); with every later sweep
- * that finds the node in use the number is one less;
- *   - no more than max_ejection_percent (10 %) of the nodes are out, but one always may be (A50;
- *     Envoy's always_eject_one_host).
- *
- * Sweeps are worked out when somebody asks, so they cost no event. When less than Envoy's
- * healthy_panic_threshold (50 %) of the nodes are left, all are used; so they are when none is.
- *
- * Not here: ejection by success rate and by failure percentage, which are the two that gRPC has;
- * weights, zones, slow start. Who is connected only PICK_FIRST knows: an attempt at a node that
- * refuses fails, as in Envoy. gRPC chooses among connected nodes, and so does who has to make
- * connections (connection.c). */
+ * Not modelled: ejection by success rate and by failure percentage (the two kinds that gRPC has),
+ * weights, zones and slow start. Only PICK_FIRST knows which node is connected; otherwise an
+ * attempt at a node that refuses fails, as in Envoy. gRPC chooses among connected nodes, and so
+ * does a caller whose policy requires connections (connection.c). */
 #include "sim/client/balance.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Balance: to which node of a group the attempts of one caller go, by its policy's `route`, and
- * which nodes are left out because they keep failing (outlier detection). It has no timer: it moves
- * when it is asked or told something. It draws only for routes that need it. */
+ * Client-side load balancer. It chooses the node of a group for each attempt of one caller, by the
+ * policy's `route`, and ejects nodes that keep failing (outlier detection). It has no timer: its
+ * state advances only when it is called. It consumes random numbers only for routes that need
+ * them. */
 #ifndef SQUALL_SIM_BALANCE_H
 #define SQUALL_SIM_BALANCE_H
 
@@ -11,59 +12,59 @@
 #include "sim/client/call.h"
 #include "sim/spec/client.h"
 
-/* A node as this caller sees it. */
+/* The caller's view of one node. */
 struct balance_node {
-    uint32_t in_flight; /* attempts that are out */
-    uint32_t errors;    /* failed attempts in a row */
-    uint32_t ejections; /* the base time is multiplied by this; fewer after a while without any */
+    uint32_t in_flight; /* attempts in flight */
+    uint32_t errors;    /* consecutive failed attempts */
+    uint32_t ejections; /* multiplies the base ejection time; decays while not ejected */
     bool is_ejected;
-    int64_t until_ns; /* the last ejection */
+    int64_t until_ns; /* end of the last ejection */
 };
 
 struct balance {
-    sq_node first; /* of the group */
+    sq_node first; /* first node of the group */
     uint32_t size;
-    uint32_t turn; /* LEADER: who is believed to lead; ROUND_ROBIN: who is next; PICK_FIRST: who has
-                      the connection */
-    uint32_t ejected;           /* nodes */
-    bool leaves_out;            /* these, and not all are used */
-    const struct node_set *near; /* NEAREST: nodes that none is nearer than, by index */
-    int64_t since_ns;           /* sweeps are whole intervals from here */
-    struct balance_node *nodes; /* NULL: no policy has needed them yet */
+    /* LEADER: the presumed leader; ROUND_ROBIN: the next node; PICK_FIRST: the connected node */
+    uint32_t turn;
+    uint32_t ejected;            /* number of ejected nodes */
+    bool leaves_out;             /* ejected nodes are skipped; false: all nodes are used */
+    const struct node_set *near; /* NEAREST: the nodes at the minimum distance, by index */
+    int64_t since_ns;            /* sweeps occur at whole intervals from this time */
+    struct balance_node *nodes;  /* NULL: no policy has needed them yet */
     struct rng chance;
 };
 
-/* `chance` is a stream of its own. Adopts the policy. */
+/* Initialises the balancer and adopts the policy. `chance` must be a dedicated random stream. */
 void balance_init(struct balance *balance, const struct spec_group *group,
                   const struct spec_client *policy, struct rng chance, int64_t now_ns);
 void balance_release(struct balance *balance);
-/* Another policy holds from now on; `calls` are under way, NULL: none. Who is ejected stays so
- * unless ejection is off. */
+/* Switches to another policy. `calls` are the calls in flight, or NULL. Ejected nodes stay ejected
+ * unless ejection is turned off. */
 void balance_adopt(struct balance *balance, const struct spec_client *policy,
                    const struct call_slab *calls);
-/* Where the next attempt of the call goes. */
+/* Chooses the target node of the call's next attempt. */
 sq_node balance_choose(struct balance *balance, const struct spec_client *policy,
                        const struct call *call, int64_t now_ns);
-/* LEADER: a node named this one of the group as the leader. */
+/* LEADER: records that a node named `leader`, a member of the group, as the leader. */
 void balance_believe(struct balance *balance, const struct spec_client *policy, sq_node leader);
-/* LEADER: the node failed as one. */
+/* LEADER: records that the node failed to act as the leader. */
 void balance_distrust(struct balance *balance, const struct spec_client *policy, sq_node node);
-/* PICK_FIRST: the node refused the connection. True: there is another one to try. */
+/* PICK_FIRST: the node refused the connection. True: there is another node to try. */
 bool balance_reconnects(struct balance *balance, const struct spec_client *policy, sq_node node);
 /* PICK_FIRST: the connection to the node is closed. */
 void balance_hang_up(struct balance *balance, const struct spec_client *policy, sq_node node);
-/* An attempt at the node ended, well or not. True: the node is ejected for that. Only while outlier
- * detection is on. */
+/* Records the result of an attempt at the node. True: this result ejects the node. Call it only
+ * while outlier detection is on. */
 bool balance_judge(struct balance *balance, const struct spec_outlier *policy, sq_node node,
                    bool is_failure, int64_t now_ns);
 
-/* Is it one of those that the caller calls? */
+/* Is the node in the caller's target group? */
 static inline bool balance_has(const struct balance *balance, sq_node node)
 {
     return node >= balance->first && node - balance->first < balance->size;
 }
 
-/* An attempt went to the node. */
+/* Counts an attempt to the node as in flight. */
 static inline void balance_sent(struct balance *balance, sq_node node)
 {
     if (balance->nodes != NULL) {
@@ -71,7 +72,7 @@ static inline void balance_sent(struct balance *balance, sq_node node)
     }
 }
 
-/* It is no longer out. */
+/* Counts an attempt to the node as no longer in flight. */
 static inline void balance_left(struct balance *balance, sq_node node)
 {
     if (balance->nodes != NULL) {

@@ -1,37 +1,36 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A connection as gRPC keeps it (doc/connectivity-semantics-and-api.md):
+ * The connection state machine of gRPC (doc/connectivity-semantics-and-api.md):
  *
- *     IDLE        a call needs it                     -> CONNECTING
- *     CONNECTING  the last round trip is over         -> READY, and what has waited is sent
- *                 refused, or no answer in time       -> FAILED
+ *     IDLE        a call needs the connection         -> CONNECTING
+ *     CONNECTING  the last round trip completes       -> READY, and waiting attempts are sent
+ *                 refused, or timed out               -> FAILED
  *     READY       the process at the other end dies   -> IDLE, or CONNECTING
- *     FAILED      the time of the next try has come   -> CONNECTING
+ *     FAILED      the next try is due                 -> CONNECTING
  *
- * Back-off (doc/connection-backoff.md): it counts from the start of a try to the start of the next,
- * 1 s, 1.6 s, 2.56 s ... 120 s, each with a jitter of 20 %, and begins anew once a connection
- * stands. A try has until then, and 20 s at least. The document draws no jitter for the first one;
- * C-core does (src/core/util/backoff.cc), and so do we: else all clients of a server that died
- * would come back at one instant.
+ * Backoff (doc/connection-backoff.md) runs from the start of one try to the start of the next: 1 s,
+ * 1.6 s, 2.56 s ... 120 s, each with 20% jitter. It resets once a connection is established. A try
+ * times out when the next is due, but gets at least 20 s. The document applies no jitter to the
+ * first delay. C-core does (src/core/util/backoff.cc), and so does squall: otherwise all clients of
+ * a dead server would reconnect at the same instant.
  *
- * Who waits (doc/wait-for-ready.md): calls wait while a connection is being made. When that fails
- * they fail, and so do those that come before the next try, unless the policy has them wait. A call
- * that would be repeated at once and without end waits too: until the next try nothing is
- * different. Nothing of these attempts has left, so they are definite.
+ * Waiting calls (doc/wait-for-ready.md). Calls wait while a connection is being established. If
+ * that fails, they fail, as do calls that arrive before the next try, unless the policy makes them
+ * wait. A call that would be retried immediately and without limit also waits, since nothing
+ * changes until the next try. None of these attempts was sent, so their failures are definite.
  *
- * Who comes back at once. Clients that balance over all nodes want a connection to each of them
- * (C-core, round_robin.cc: "reported IDLE; requesting connection"); others make one when a call
- * needs it. All go on trying until they have one.
+ * Reconnection. Clients that balance over all nodes reconnect to each immediately (C-core,
+ * round_robin.cc: "reported IDLE; requesting connection"). Others connect when a call needs it. All
+ * keep trying until they are connected.
  *
- * What it costs. Each round trip is a message there and back, and the node answers the last one
- * when its process has taken the connection (sim/host/acceptor.c).
+ * Cost. Each round trip is one message in each direction. The node replies to the last one once its
+ * process has accepted the connection (sim/host/acceptor.c).
  *
- * A machine that lost its power says nothing: requests time out until it is back and does not know
- * the connection.
+ * A machine that lost power is silent: requests time out until it restarts and rejects the unknown
+ * connection.
  *
- * Not here: connections that are closed because nobody uses them, keepalive, several connections to
- * one node, GOAWAY. What is sent over one connection does not wait for what was lost before it, as
- * over HTTP/3, and unlike HTTP/2. */
+ * Not modelled: idle timeouts, keepalive, several connections to one node, GOAWAY. A connection has
+ * no head-of-line blocking after a loss, like HTTP/3 and unlike HTTP/2. */
 #include "sim/client/connection.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Connections of one caller, one to each node of the group that it calls, where its policy says
- * that they have to be made. Attempts that need one wait for it inside the stub. */
+ * A caller's connections, one to each node of its target group, if its policy requires connections.
+ * Attempts that need one wait for it inside the stub. */
 #ifndef SQUALL_SIM_CONNECTION_H
 #define SQUALL_SIM_CONNECTION_H
 
@@ -10,26 +10,26 @@
 struct stub;
 struct call;
 
-/* The stub has a policy, perhaps a new one: connections are kept where they are still wanted. */
+/* Applies the stub's policy, which may be new. Connections that are still wanted are kept. */
 void connection_adopt(struct stub *stub);
-/* Forgets all without a word to anybody. */
+/* Frees all connections without notifying the peers. */
 void connection_release(struct stub *stub);
-/* The process of the caller ends, and its machine closes what it had open. */
+/* The caller's process is exiting: its machine closes the open connections. */
 void connection_end(const struct stub *stub);
 
-/* The connection over which something may be sent to the node now. 0: the attempt has to wait,
- * until attempt_ask or stub_on_refusal. Where there is none it is made. */
+/* Returns the connection on which to send to the node now, and starts connecting if there is none.
+ * 0: the attempt must wait for attempt_ask or stub_on_refusal. */
 uint32_t connection_use(struct stub *stub, sq_node node);
-/* A node to use in place of this one, which cannot be reached at present; else this one. */
+/* Returns a substitute if `node` is currently unreachable, otherwise `node`. */
 sq_node connection_instead(const struct stub *stub, sq_node node);
 
-/* An answer that is about a connection and not about a call. */
+/* Handles a reply that concerns a connection rather than a call. */
 void connection_on_reply(struct stub *stub, const struct packet *packet);
-/* Does one stand, or is one being made? */
+/* Is a connection to the node established, or being established? */
 bool connection_is_open(const struct stub *stub, sq_node node);
-/* It is reset on the way. */
+/* Resets the connection to the node, as a middlebox would. */
 void connection_reset(struct stub *stub, sq_node node);
-/* The node has closed what was open before that instant. */
+/* The node has closed the connections opened before `before_ns`. */
 void connection_on_hang_up(struct stub *stub, sq_node node, int64_t before_ns);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How the keys of a load's operations are chosen: all alike, by a Zipf law over the keys in their
- * order, or scrambled as in YCSB. One draw for each key, whatever the law. */
+ * Key distributions of a load: uniform, Zipf over the keys in order, or scrambled Zipf as in YCSB.
+ * Every distribution consumes one random number per key. */
 #ifndef SQUALL_SIM_KEYS_H
 #define SQUALL_SIM_KEYS_H
 
@@ -11,12 +11,12 @@
 
 struct keys {
     uint32_t count;
-    struct zipf ranked;         /* or its count is 0 */
-    struct scrambled scrambled; /* or its count is 0 */
+    struct zipf ranked;         /* count is 0 if unused */
+    struct scrambled scrambled; /* count is 0 if unused */
 };
 
-/* Zipf tables of a world: building one takes longer than many a run, so they are kept from run to
- * run. */
+/* A world's Zipf tables. Building one takes longer than many runs do, so they are kept between
+ * runs. */
 struct zipf_cache {
     struct zipf_law *laws;
     uint32_t count;
@@ -25,8 +25,8 @@ struct zipf_cache {
 
 void zipf_cache_init(struct zipf_cache *cache);
 void zipf_cache_release(struct zipf_cache *cache);
-/* The law of `count` keys with theta in thousandths; made when it is asked for the first time. Its
- * tables belong to the cache and stay until zipf_cache_release. */
+/* Returns the Zipf distribution over `count` keys, with theta in thousandths, building it on first
+ * use. Its tables belong to the cache and are valid until zipf_cache_release. */
 struct zipf zipf_cache_find(struct zipf_cache *cache, uint32_t count, uint32_t theta_milli);
 
 /* Tables belong to the cache. */

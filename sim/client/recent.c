@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The last SPEC_RECENT_MAX durations twice: in the order in which they came, to know which is
- * forgotten, and in order of size, where a percentile is an element. A new one moves half of an
- * array of 8 kB on average. */
+ * The last SPEC_RECENT_MAX durations are stored twice: in arrival order, to find the one to evict,
+ * and sorted, so that a percentile is one element. An insertion moves half of an 8 kB array on
+ * average. */
 #include "sim/client/recent.h"
 
 #include "sim/base/base.h"

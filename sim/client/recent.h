@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recent: how long the last attempts of one caller took, for hedges that leave at a percentile. */
+ * Latencies of a caller's recent attempts, for hedge delays that are set as a percentile. */
 #ifndef SQUALL_SIM_RECENT_H
 #define SQUALL_SIM_RECENT_H
 
 #include <stdint.h>
 
-/* Zeroed: none yet. */
+/* A zeroed struct is empty. */
 struct recent {
     uint32_t count;
-    uint32_t room;   /* of both arrays; they grow up to SPEC_RECENT_MAX */
-    uint32_t oldest; /* in_order: where the next goes once they are full */
+    uint32_t room;   /* capacity of both arrays; grows up to SPEC_RECENT_MAX */
+    uint32_t oldest; /* index in in_order of the next sample, once the arrays are full */
     int64_t *in_order;
     int64_t *sorted;
 };
 
 void recent_release(struct recent *recent);
 void recent_add(struct recent *recent, int64_t duration_ns);
-/* The shortest time that this share (millionths) of them did not exceed; -1 while there are too few
- * for one of them to be above it. */
+/* Returns the smallest duration that the fraction `share` (in millionths) of the samples does not
+ * exceed. -1: there are too few samples for one to lie above it. */
 int64_t recent_percentile(const struct recent *recent, uint32_t share);
 
 #endif

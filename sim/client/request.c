@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An answer that is longer than it has to be is taken for its beginning; one without a value is no
- * answer to a read. Steps whose answer is too short were done all the same: their results are
- * unknown. */
+ * Request encoding and response decoding. Extra bytes at the end of a response are ignored. A
+ * response without a value is not a valid response to a read. If the response to a list of steps is
+ * too short, the steps still count as executed, with unknown results. */
 #include "sim/client/request.h"
 
 #include "sim/base/base.h"

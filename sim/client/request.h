@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An operation as the bytes that a store gets, and the store's answer as what the history says of
- * it: the same for loads and for the audit. */
+ * Encodes an operation as a request to a store, and records the store's response in the history.
+ * Loads and the audit both use it. */
 #ifndef SQUALL_SIM_REQUEST_H
 #define SQUALL_SIM_REQUEST_H
 
@@ -10,23 +10,24 @@
 
 #include <stddef.h>
 
-/* What an operation does not know of its request. */
+/* The fields of a request that do not come from the operation. */
 struct request_sender {
     uint64_t session;
     uint64_t sequence;
-    uint32_t value_bytes; /* of an update */
+    uint32_t value_bytes; /* value size of an update */
 };
 
-/* Room for any request. */
+/* A buffer size that fits any request. */
 size_t request_size_max(uint32_t value_bytes);
 /* Writes the request; returns its size. */
 size_t request_write(unsigned char *data, const struct sq_operation *operation,
                      const struct request_sender *sender);
-/* The group that has the keys of a request, one of those that the policy is for; UINT32_MAX: no
- * single one has them all. What is no request of a store belongs to that of the key `otherwise`. */
+/* Returns the group, among the policy's targets, that holds the request's keys. UINT32_MAX: no
+ * single group holds them all. Data that is not a store request goes to the group of the key
+ * `otherwise`. */
 uint32_t request_group(const struct spec_client *policy, const void *data, size_t size,
                        uint64_t otherwise);
-/* The call for the operation has ended: its outcome and what was answered go into the history. */
+/* Records the outcome and the response of the operation's finished call in the history. */
 void request_complete(struct history *history, uint64_t id, const struct stub_result *result);
 
 #endif

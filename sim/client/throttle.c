@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A request is rejected with the probability
+ * Adaptive throttling rejects a request with the probability
  *
  *     max(0, (requests - K * accepts) / (requests + 1))
  *
- * over the last two minutes: requests are all that the application attempted, the rejected ones
- * too; accepts those that the backend accepted. So a client whose every request is turned away
- * still sends one now and then, and one of which the backend takes A a second sends K * A: with K =
- * 2 one is turned away for each that is accepted, with 1.1 one in ten.
+ * over the last two minutes. `requests` counts all that the application attempted, including
+ * rejected ones. `accepts` counts those that the backend accepted. So a client whose requests are
+ * all rejected still sends one occasionally. If the backend accepts A per second, the client sends
+ * K * A: with K = 2 the backend rejects one request for each that it accepts, with 1.1 one for
+ * every ten.
  *
- * The book leaves open what no answer is. Here accepted is what was answered, with whatever result,
- * unless the answer is that the server is overloaded or cannot be had. The two minutes are slid in
- * thirty steps. */
+ * The SRE book does not define how a missing response counts. Here a request is accepted if it gets
+ * any response other than overloaded or unavailable. The two-minute window slides in 30 steps. */
 #include "sim/client/throttle.h"
 
 #include "sim/base/base.h"

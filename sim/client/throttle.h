@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Adaptive throttling (Google's SRE book, chapter 21, "Client-Side Throttling"): a caller whose
- * server turns requests away does not send a part of them, by chance. */
+ * Adaptive throttling (Google's SRE book, chapter 21, "Client-Side Throttling"): when the server
+ * rejects requests, the caller drops a random fraction of them before sending. */
 #ifndef SQUALL_SIM_THROTTLE_H
 #define SQUALL_SIM_THROTTLE_H
 
@@ -15,14 +15,14 @@ struct throttle {
     struct window window; /* requests, accepts */
 };
 
-/* Takes over a policy: as at the start when it differs from the one before. `chance` is a stream of
- * its own, of which nothing is drawn while all is accepted. */
+/* Adopts a policy, and resets the state if it differs from the previous one. `chance` is a
+ * dedicated random stream, which is not used while all requests are accepted. */
 void throttle_adopt(struct throttle *throttle, const struct spec_throttling *policy,
                     int64_t now_ns);
 void throttle_release(struct throttle *throttle);
-/* A request wants to leave: may it? Always while the policy is off. */
+/* May a request be sent? Always true while the policy is off. */
 bool throttle_ask(struct throttle *throttle, int64_t now_ns);
-/* A request that left ended with this status. */
+/* Records the final status of a request that was sent. */
 void throttle_answered(struct throttle *throttle, enum sq_status status, int64_t now_ns);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A ring, indexed by the number of the slice. */
+ * The sliding window is a ring buffer, indexed by slice number. */
 #include "sim/client/window.h"
 
 #include "sim/base/base.h"

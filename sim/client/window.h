@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A sliding window of time: sums over the last so many slices, each as long as the others. The
- * newest slice is under way, so what was added is forgotten after between slices - 1 and slices of
- * them. It moves when it is asked, without a timer. */
+ * A sliding time window: sums over a fixed number of equally long slices. The newest slice is still
+ * open, so an added value expires after between slices - 1 and slices of them. The window advances
+ * when it is called, without a timer. */
 #ifndef SQUALL_SIM_WINDOW_H
 #define SQUALL_SIM_WINDOW_H
 
@@ -18,17 +18,17 @@ struct window_sums {
 struct window {
     int64_t slice_ns;
     uint32_t size;            /* slices */
-    int64_t newest;           /* number of the newest, counted from time 0 */
-    struct window_sums total; /* good after window_move */
+    int64_t newest;           /* number of the newest slice, counted from time 0 */
+    struct window_sums total; /* valid after window_move */
     struct window_sums *slices;
 };
 
-/* Empty, in place of what it was before. slices >= 1, slice_ns >= 1. */
+/* Opens an empty window, replacing any previous one. slices >= 1, slice_ns >= 1. */
 void window_open(struct window *window, uint32_t slices, int64_t slice_ns, int64_t now_ns);
 void window_release(struct window *window);
-/* Forgets what is too old. */
+/* Advances the window, dropping expired slices. */
 void window_move(struct window *window, int64_t now_ns);
-/* Moves, and adds to the newest slice. */
+/* Advances the window and adds to the newest slice. */
 void window_add(struct window *window, struct window_sums more, int64_t now_ns);
 
 #endif

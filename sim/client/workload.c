@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Every value that is written is new in the run: the load, and the ordinal of the operation or of
- * the step.
+ * Operation generation. Every written value is unique in the run: it combines the load with the
+ * ordinal of the operation or step.
  *
- * Pairs (update-then-read). A user alternates between an update of a key and a read of the same
- * one, a think time apart. It draws as it would otherwise, and the draws for the read are passed
- * over.
+ * Pairs (update-then-read). A user alternates between updating a key and reading the same key, one
+ * think time apart. It consumes the same random numbers as otherwise, and ignores those for the
+ * read.
  *
- * Who compares and sets expects what was to be written last, or, one time in four, the value before
- * it: a store that does not compare must be seen. Offsets of polls are between 0 and the number of
- * records that were to be sent. Who edits a text or a set names one of the last two values, or
- * none.
+ * A compare-and-set expects the last value generated for the key. One time in four it expects the
+ * value before that, to expose a store that does not compare. Poll offsets lie between 0 and the
+ * number of records generated for sending. An edit of a text or a set refers to one of the last two
+ * values, or to none.
  *
- * Keys that have got their writes are given up, as Elle does, so that lists stay short. */
+ * A key is retired once it has had its quota of writes, as in Elle, so that lists stay short. */
 #include "sim/client/workload.h"
 
 #include "sim/base/base.h"

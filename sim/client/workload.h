@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the operations of a load ask for. Each source (an open load, or a virtual user of a closed
- * one) draws from streams of its own, and nothing depends on what is answered: who judges the
- * answers learns nothing from here.
+ * Workload generator: chooses the operations of a load. Each source (an open load, or a virtual
+ * user of a closed one) has its own random streams. Generation never depends on responses, and
+ * checkers get no information from here.
  *
- * Workloads and their words are in sim/spec/workload.def. */
+ * Workloads and their keywords are in sim/spec/workload.def. */
 #ifndef SQUALL_SIM_WORKLOAD_H
 #define SQUALL_SIM_WORKLOAD_H
 
@@ -12,7 +12,7 @@
 #include "sim/client/keys.h"
 #include "squall_check.h"
 
-/* Who draws. */
+/* Generator state of one source. */
 struct workload_source {
     struct rng keys;
     struct rng kinds;
@@ -22,37 +22,38 @@ struct workload_source {
     uint64_t key;
 };
 
-/* One of those keys that are in use. */
+/* An active key. */
 struct workload_key {
-    uint64_t key;  /* 0: the first one, whose number is its place */
-    uint64_t last; /* that was to be written */
+    uint64_t key;  /* 0: the slot's first key, whose number is the slot index */
+    uint64_t last; /* the last value generated for the key */
     uint64_t last_but_one;
-    uint32_t writes; /* so far */
+    uint32_t writes; /* writes generated so far */
 };
 
-/* Of one load. */
+/* Generator state of one load. */
 struct workload {
     const struct spec_load *spec;
-    uint32_t load; /* its index */
+    uint32_t load; /* index of the load */
     struct keys law;
-    uint64_t count;                     /* operations drawn so far */
-    uint64_t values;                    /* that their steps write */
-    uint64_t key_count;                 /* keys that there have been */
-    struct workload_key *keys;          /* record_count of them; NULL: reads and updates */
-    struct sq_step steps[SQ_STEPS_MAX]; /* of the operation drawn last */
-    uint32_t value_bytes;               /* of the operation drawn last, an update */
-    uint64_t next_value; /* of the operation drawn last, a read: what its key is to be updated to
-                            once it is answered; 0: nothing */
+    uint64_t count;                     /* operations generated so far */
+    uint64_t values;                    /* values written by their steps */
+    uint64_t key_count;                 /* keys used so far */
+    struct workload_key *keys;          /* record_count entries; NULL for reads and updates */
+    struct sq_step steps[SQ_STEPS_MAX]; /* steps of the last generated operation */
+    uint32_t value_bytes; /* value size of the last generated operation, if it is an update */
+    /* If the last generated operation is a read: the value to write to its key after the response.
+     * 0: none. */
+    uint64_t next_value;
 };
 
-/* Tables of the law of keys belong to the cache. */
+/* The tables of the key distribution belong to the cache. */
 void workload_init(struct workload *workload, const struct spec_load *spec, uint32_t load,
                    struct zipf_cache *cache);
 void workload_release(struct workload *workload);
-/* The longest value that it writes. */
+/* Size of the longest value that the load writes. */
 uint32_t workload_bytes_max(const struct spec_load *spec);
-/* The operation that the source wants next: load, kind, key, argument and steps, which are good
- * until the next draw; the rest is 0. */
+/* Generates the source's next operation. Sets load, kind, key, argument and steps, and zeroes the
+ * rest. The steps are valid until the next call. */
 void workload_draw(struct workload *workload, struct workload_source *source,
                    struct sq_operation *operation);
 
