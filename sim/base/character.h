@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A character as bytes. */
+ * UTF-8 encoding of a code point. */
 #ifndef SQUALL_BASE_CHARACTER_H
 #define SQUALL_BASE_CHARACTER_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* Writes the code point as UTF-8, 1 .. 4 bytes without an end; returns how many. */
+/* Writes the code point as 1 to 4 bytes of UTF-8, without a NUL. Returns the number of bytes. */
 static inline size_t character_encode(uint32_t code, char *out)
 {
     static const unsigned char leads[] = {0, 0, 0xc0, 0xe0, 0xf0};

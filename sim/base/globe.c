@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The spherical law of cosines with 48 fraction bits. The angle is found by bisection, as the
- * cosine falls from 0 to pi; two points a kilometre apart are still known to a millimetre. */
+ * Great-circle distance by the spherical law of cosines, with 48 fraction bits. The angle is found
+ * by bisection, since the cosine decreases from 0 to pi. A distance of 1 km is still accurate to 1
+ * mm. */
 #include "sim/base/globe.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Distances on the earth, in integers only: they become latencies, and these decide runs. */
+ * Distances on the earth. They use only integers, because they become latencies, which affect
+ * runs. */
 #ifndef SQUALL_BASE_GLOBE_H
 #define SQUALL_BASE_GLOBE_H
 
@@ -12,10 +13,10 @@ struct globe_point {
     int64_t longitude; /* within 180 degrees */
 };
 
-/* Along the great circle, on a sphere; the real one is at most 0.6 % off. */
+/* Great-circle distance on a sphere, within 0.6% of the real distance. */
 int64_t globe_distance_m(const struct globe_point *from, const struct globe_point *to);
-/* How long light in glass fibre is on its way, which is 2/3 as fast as in a vacuum: rounded to
- * microseconds, in ns. */
+/* Propagation delay in optical fibre, at 2/3 of the speed of light in a vacuum. In ns, rounded to
+ * microseconds. */
 int64_t globe_fibre_ns(int64_t distance_m);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A table of ranges of code points (Unicode 15), searched only for what is not ASCII. */
+ * A table of code point ranges (Unicode 15), searched only for non-ASCII characters. */
 #include "sim/base/lookalike.h"
 
 #include "sim/base/base.h"

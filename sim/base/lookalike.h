@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Characters that keyboards, word processors and web pages put where ASCII is meant: no-break
+ * Unicode lookalikes that keyboards, word processors and web pages substitute for ASCII: no-break
  * spaces, typographic quotes, dashes, full-width letters. */
 #ifndef SQUALL_BASE_LOOKALIKE_H
 #define SQUALL_BASE_LOOKALIKE_H
@@ -10,19 +10,19 @@
 #include <stdint.h>
 
 struct lookalike {
-    uint32_t code;    /* of the character */
-    size_t size;      /* its bytes */
+    uint32_t code;    /* code point */
+    size_t size;      /* length in bytes */
     const char *name; /* "no-break space" */
-    char ascii[4];    /* what is meant; "" for one that nobody sees */
+    char ascii[4];    /* ASCII equivalent; "" for an invisible character */
 };
 
-/* Is there such a character at `at`? */
+/* Is there a lookalike at `at`? */
 bool lookalike_at(const char *at, struct lookalike *found);
-/* Writes `text` with what is meant in place of each; other characters stay. False when it does not
- * fit `size` bytes. */
+/* Copies `text`, replacing each lookalike with its ASCII equivalent. False: the result does not fit
+ * in `size` bytes. */
 bool lookalike_fold(const char *text, char *out, size_t size);
-/* The same without the blanks and quotation marks around it: a place in `out`, or `text` itself
- * when there is nothing to change or no room. */
+/* As lookalike_fold, and also strips surrounding spaces and quotation marks. Returns a pointer into
+ * `out`, or `text` itself if nothing changes or the result does not fit. */
 const char *lookalike_tidy(const char *text, char *out, size_t size);
 
 #endif

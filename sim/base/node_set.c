@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Words of 64 bits, all of them each time: sets are asked when a fault strikes and when a scenario
- * is read, and not for each event. */
+ * A bit set of 64-bit words. Each operation scans all words, because sets are used when a fault is
+ * injected or a scenario is read, not on every event. */
 #include "sim/base/node_set.h"
 
 #include "sim/base/base.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Plain numbers, nearly all there are, are read in one pass. Anything else is copied with its
- * separators and then judged as a whole: what parts groups of three digits parts thousands, the
- * last separator may part decimals, and where a single one could do either, both readings are
- * given. */
+ * Number parsing. Plain numbers, the common case, are read in one pass. Any other number is copied
+ * with its separators and classified as a whole. A separator between groups of three digits is a
+ * thousands separator, and the last separator may be a decimal mark. If a single separator could be
+ * either, both readings are returned. */
 #include "sim/base/number.h"
 
 #include "sim/base/base.h"

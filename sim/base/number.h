@@ -11,29 +11,29 @@
 
 typedef unsigned __int128 wide;
 
-#define NUMBER_DIGITS_MAX 24 /* before and behind the point */
-#define NUMBER_BYTES      64 /* for any written number */
+#define NUMBER_DIGITS_MAX 24 /* digit limit, before and after the point */
+#define NUMBER_BYTES      64 /* buffer size for any formatted number */
 
 struct number {
     wide digits;       /* without the point */
-    uint32_t decimals; /* how many of them stand behind it; the last one is not 0 */
+    uint32_t decimals; /* digits after the point; the last one is not 0 */
 };
 
 enum number_form {
-    NUMBER_PLAIN,     /* digits, with at most a point between them */
-    NUMBER_POINT,     /* the same, but the point may part thousands: "1.000", "2.500" */
-    NUMBER_RESPELT,   /* something else with one reading */
+    NUMBER_PLAIN,     /* digits, with at most one point between them */
+    NUMBER_POINT,     /* the same, but the point may be a thousands separator: "1.000", "2.500" */
+    NUMBER_RESPELT,   /* another spelling that has only one reading */
     NUMBER_COMMA,     /* "1,000": a thousand, or one with three decimals */
     NUMBER_MALFORMED, /* "1.5.2", or no number at all */
     NUMBER_LONG,      /* more digits than NUMBER_DIGITS_MAX */
 };
 
-/* Reads the number at `*at` and moves it behind; in the last two forms it stays. Where there are
- * two readings, `other` is the second. No sign. */
+/* Parses the unsigned number at `*at` and advances `*at` past it, except for NUMBER_MALFORMED and
+ * NUMBER_LONG. If the number is ambiguous, `other` gets the second reading. */
 enum number_form number_read(const char **at, struct number *number, struct number *other);
-/* Times a power of ten; false: too many digits. */
+/* Multiplies by a power of ten. False: too many digits. */
 bool number_shift(struct number *number, int32_t zeros);
-/* "1234.5" */
+/* Formats the number, as in "1234.5". */
 const char *number_write(const struct number *number, char *out, size_t size);
 
 #endif

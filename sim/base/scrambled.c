@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The algorithm is that of Gray et al. ("Quickly Generating Billion-Record Synthetic Databases",
- * SIGMOD 1994), as YCSB has it: the two first ranks are exact, the others come from a closed form,
+ * YCSB's version of the Zipf generator of Gray et al. ("Quickly Generating Billion-Record Synthetic
+ * Databases", SIGMOD 1994). The first two ranks are exact, and the others come from a closed form,
  * n * (eta * u - eta + 1)^(1 / (1 - theta)). YCSB's hash is FNV-1a over the eight bytes of the
  * rank, without the sign.
  *
- * The sum of all weights, zeta(n), is that of the first 63 and the Euler-Maclaurin formula for the
- * rest (DLMF 2.10.1) up to its first derivative: errors are below 1e-8 where theta is 0.99. */
+ * The sum of all weights, zeta(n), adds the first 63 directly. The rest uses the Euler-Maclaurin
+ * formula (DLMF 2.10.1) up to the first derivative. The error is below 1e-8 for theta = 0.99. */
 #include "sim/base/scrambled.h"
 
 #include "sim/base/base.h"

@@ -9,7 +9,7 @@
 /* Virtual time 0 is 2026-01-01T00:00:00Z. */
 #define TIME_EPOCH_NS (INT64_C(1767225600) * 1000000000)
 
-/* The sum, or the end of the range that it would leave: "never" and a second is still "never". */
+/* Saturating addition: "never" plus one second is still "never". */
 static inline int64_t time_add(int64_t left, int64_t right)
 {
     int64_t sum;
@@ -19,8 +19,8 @@ static inline int64_t time_add(int64_t left, int64_t right)
     return sum;
 }
 
-/* count * factor / divisor of what is not negative, without overflow between; nearly always without
- * a division of 128 bits, which is a call. */
+/* count * factor / divisor for non-negative arguments, without intermediate overflow. It nearly
+ * always avoids 128-bit division, which is a function call. */
 static inline int64_t time_scale(uint64_t count, int64_t factor, int64_t divisor)
 {
     uint64_t product;

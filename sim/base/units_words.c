@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Tables. Where the case tells one unit from another ("kB" and "kb"), a word is compared as it is
- * written, else in lower case. */
+ * Tables of units and their spellings. A word is compared case-sensitively where case distinguishes
+ * two units ("kB" and "kb"), and otherwise in lower case. */
 #include "sim/base/units_words.h"
 
 #include "sim/base/base.h"
