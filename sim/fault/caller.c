@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * LoadChaos and ClientChaos: how much callers ask, and by which policy. Faults may overlap: scales
- * multiply; of several policies for one caller the latest to strike counts. */
+ * LoadChaos and ClientChaos: faults that scale the offered load or replace a client policy. When
+ * faults overlap, scales multiply, and a caller uses the most recently injected policy. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

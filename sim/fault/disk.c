@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * IOChaos: filters in front of the disks of struck nodes. */
+ * IOChaos: filters in front of the disks of the affected nodes. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

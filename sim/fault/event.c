@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults that wait for something that a node does. Each process counts the events that it is
- * about by itself, and strikes from an event of its own, since no node can be crashed in the
- * middle of its code. Only a fault of disks that waits for a sync strikes in the middle of the
- * call, and so hits the very sync that it waited for.
+ * Faults triggered by an event on a node. Each fault process counts its own trigger events. It
+ * injects the fault from a separate scheduler event, because a node cannot be crashed in the middle
+ * of its code. The exception is a disk fault triggered by a sync: it is injected during the call,
+ * and so affects that very sync.
  *
- * Where no fault waits, nodes ask one bit and disks have no filter. */
+ * If no fault has a trigger, nodes test only one bit and disks have no filter. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * TimeChaos and StressChaos: clocks, processors, connections and memory. Faults may overlap: jumps
- * and drifts add up, clocks stand still until the last that stops them has ended, slowdowns and
- * capacities multiply.
+ * TimeChaos and StressChaos: faults of clocks, CPUs, connections and memory. When faults overlap,
+ * jumps and drifts add up, slowdowns and capacities multiply, and a clock stays frozen until the
+ * last fault that freezes it ends.
  *
- * Bump and strobe are Jepsen's: a clock that is set to another time, and one that is set there and
- * back again and again. */
+ * Bump and strobe come from Jepsen. A bump sets the clock to another time. A strobe switches it
+ * back and forth repeatedly. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What went on where a fault is, for those that are in nobody's way and only set something: clocks,
- * processors, loads and callers count all the time, and what passed by a fault is what they show at
- * its end less what they showed at its beginning. Where several of a kind overlap, each has all of
- * it. */
+ * Activity counts for faults that only set a parameter and intercept nothing. Clocks, CPUs, loads
+ * and callers keep running counters. The activity during a fault is the counter at its end minus
+ * the counter at its start. Overlapping faults of one kind each get the full count. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * NetworkChaos: filters in front of the links of struck nodes. Without a target, a partition cuts
- * them off from all the others, and they keep seeing each other; the other faults are on every
- * link.
+ * NetworkChaos: filters on the links of the affected nodes. Without a target, a partition isolates
+ * them from all other nodes but not from each other, and the other faults apply to every link.
  *
- * A partition may divide its nodes among themselves instead, in the shapes of Jepsen (nemesis.clj):
- * halves; a bridge, which is a node that both halves see; a ring in which each node sees its
- * neighbours, so many that they are a majority with it.
+ * A partition can instead split the affected nodes in one of Jepsen's shapes (nemesis.clj): halves;
+ * a bridge, which is one node that both halves reach; or a ring, in which each node reaches enough
+ * neighbours to form a majority with them.
  *
- * Those that lose messages are asked first: what is lost no other fault on the link can change, and
- * none counts it as changed. The order is none to the messages themselves.
+ * Filters that drop messages run first, so no other fault on the link changes a dropped message or
+ * counts it as changed. The order makes no difference to the messages themselves.
  *
- * A link gets its filter when something is sent over it: two halves of a thousand nodes have half a
- * million links between them, and use few. */
+ * A link gets its filter on first use: two halves of 1000 nodes have half a million links between
+ * them, and use few. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * NodeChaos and AppChaos: processes that die, stop or are told something, and hosts without power
- * or suspended.
+ * NodeChaos and AppChaos: faults that kill, pause or signal a process, and that power off or
+ * suspend a host.
  *
- * Faults may overlap in any way. A node starts again when the last fault that holds it down has
- * ended and its host is on; a stopped process goes on when the last pause that stopped this very
- * process has ended. None of that is kept in counters: at the end of an instance the others that
- * are active are looked at. */
+ * Faults may overlap in any way. A node restarts when the last fault that keeps it down has ended
+ * and its host is on. A paused process resumes when the last pause of that same process has ended.
+ * No counters track this: when a fault instance ends, the other active ones are examined. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the seed decides before anything strikes: which faults are on, how hard those are that the
- * swarm has added, and which nodes none of them may touch. Each fault has draws of its own, so one
- * that is taken out changes no other. */
+ * Swarm testing: the choices that the seed makes before any injection. It chooses which faults are
+ * enabled, the intensity of those that the swarm added, and the nodes that they must spare. Each
+ * fault has its own random stream, so removing one does not change the others. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"
