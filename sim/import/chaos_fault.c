@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Most keys have the same names on both sides. What differs: percentages have no sign there,
- * "1mbps" are megabytes, errors are numbers, all traffic of a pod is hit, that of clients too, and
- * stress is a number of workers and not what it does to others. */
+ * Converts Chaos Mesh fault specs. Most keys have the same name in squall. The differences are
+ * that, in Chaos Mesh, percentages have no % sign, "1mbps" means megabytes, errors are numbers, a
+ * fault affects all traffic of a pod including client traffic, and stress is a number of workers
+ * rather than a slowdown. */
 #include "sim/import/chaos_fault.h"
 
 #include "sim/base/base.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Manifests of Chaos Mesh (api/v1alpha1). A fault begins when its manifest is applied, which is
- * BEGIN_NS here; a Schedule gives 'every'; a Workflow is gone through from its entry, its steps one
- * after the other or together, and each fault gets the time at which its turn comes.
+ * Imports Chaos Mesh manifests (api/v1alpha1). A fault starts when its manifest is applied, which
+ * is BEGIN_NS here. A Schedule becomes 'every'. A Workflow is traversed from its entry, through its
+ * serial and parallel steps, and each fault gets the start time of its step.
  *
- * Labels of pods mean nothing here. Pods that are named do: those of a StatefulSet count from 0, so
- * "etcd-0" is n1. */
+ * Pod labels are ignored, but pod names are mapped to nodes. The pods of a StatefulSet count from
+ * 0, so "etcd-0" is n1. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Envoy's policies: retry_policy and timeout of routes (route_components.proto), limits and outlier
- * detection of the clusters that they lead to (circuit_breaker.proto, outlier_detection.proto).
- * They are looked for in the whole file, so a bootstrap will do, and so will one route. Only they
- * are read and named: listeners, filters and certificates mean nothing here.
+ * Imports Envoy's policies: the retry_policy and timeout of routes (route_components.proto), and
+ * the limits and outlier detection of their clusters (circuit_breaker.proto,
+ * outlier_detection.proto). The whole file is searched, so it may be a bootstrap or a single route.
+ * Only these policies are read and reported on: listeners, filters and certificates are ignored.
  *
- * Each route with a policy is the client of a load; a single one is that of all. What it does not
- * say is Envoy's default, which is that of the preset. */
+ * Each route with a policy becomes the client of one load. A single route applies to all loads.
+ * Unset fields keep Envoy's defaults, which the preset supplies. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

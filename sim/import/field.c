@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reading keys and values of other tools: who reads a key marks it, and a number whose unit goes
- * without saying there gets it here, with a remark. */
+ * Reads keys and values from other tools' files. Reading a key marks it as used. A number whose
+ * unit is implicit in the source gets an explicit unit and a comment. */
 #include "sim/import/import.h"
 
 #include "sim/base/base.h"

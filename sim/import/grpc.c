@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * gRPC's service config (grpc/service_config/service_config.proto, as JSON). A method's policy is
- * laid over the preset of its kind, which has what the config does not say. The policy that names
- * no method is that of all clients; each other one is that of a load. */
+ * Imports a gRPC service config (grpc/service_config/service_config.proto, as JSON). A method's
+ * policy overrides the preset of its kind, which supplies the unset fields. The policy that names
+ * no method applies to all clients. Each other policy applies to one load. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * From a file to a scenario: find out what it is, let its kind read it, name what was not read, and
- * add what a scenario needs besides.
+ * The import pipeline: detects the file format, runs its reader, reports unread keys, and adds the
+ * remaining parts that a scenario needs.
  *
- * Manifests of Kubernetes are several documents in one file. Each is parsed by itself, behind as
- * many empty lines as stand before it, so that every place is that of the file. */
+ * Kubernetes manifests have several documents in one file. Each is parsed separately, padded with
+ * one empty line for each line before it, so that line numbers match the file. */
 #include "sim/import/import.h"
 
 #include "sim/base/base.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Files of other tools as scenarios. Each kind is a row of import.c and a file of its own, which
- * reads the tree of the source and writes a draft.
+ * Converts other tools' files to scenarios. Each format is a table row in import.c and a file of
+ * its own, which reads the source tree and writes a draft scenario.
  *
- * Nothing is lost without a word: whoever reads a key marks it, and what is left unmarked at the
- * end stands in a remark of the scenario, with its line. */
+ * Nothing is dropped silently. Reading a key marks it, and each key still unmarked at the end is
+ * listed, with its line, in a comment in the scenario. */
 #ifndef SQUALL_IMPORT_IMPORT_H
 #define SQUALL_IMPORT_IMPORT_H
 
@@ -18,68 +18,68 @@ struct import {
     struct arena *arena;
     struct diag *diag;
     const char *path;
-    const char *text;      /* of the file, UTF-8 */
+    const char *text;      /* contents of the file, UTF-8 */
     struct outline *draft; /* the scenario */
     struct map taken;      /* nodes of the source that were read */
-    struct vec watched;    /* const struct yaml_node *: trees of which all must be read */
-    struct text missed;    /* lines about what was not taken over */
+    struct vec watched;    /* const struct yaml_node *: subtrees that must be read completely */
+    struct text missed;    /* report lines about settings that were not imported */
     uint32_t missed_count;
-    struct map names;  /* hash of each name that was given */
-    int64_t end_ns;    /* the run has to last so long */
-    uint32_t nodes;    /* that the scenario needs; 0: any number */
-    bool has_policies; /* of clients only: a simple server will do */
-    bool is_judged;    /* the scenario says itself what is good */
+    struct map names;  /* hashes of the names already in use */
+    int64_t end_ns;    /* minimum duration of the run */
+    uint32_t nodes;    /* node count that the scenario needs; 0: any */
+    bool has_policies; /* only client policies were imported, so a simple server suffices */
+    bool is_judged;    /* the import supplies its own pass criteria */
 };
 
 struct import_kind {
     const char *name;
     const char *summary;
-    /* Is the document one of this kind? NULL: no document is. */
+    /* Is the document in this format? NULL if the format is not YAML. */
     bool (*is_mine)(const struct yaml_node *document);
     void (*read)(struct import *import, const struct yaml_node *document);
-    /* The same of texts that are no YAML. */
+    /* The same two functions for formats that are not YAML. */
     bool (*is_text)(const char *text);
     void (*read_text)(struct import *import);
 };
 
 extern const struct import_kind import_kinds[]; /* ends with a NULL name */
 
-/* Reads the file, of the named kind or (NULL) of one that its content tells, and writes the
- * scenario, or (`is_part`) only what comes from the file. False: `diag` says why. */
+/* Reads the file and writes the scenario. A NULL `kind` detects the format from the content. With
+ * `is_part`, writes only the parts that come from the file. False: `diag` has the reason. */
 bool import_file(const char *kind, const char *path, bool is_part, struct text *out,
                  uint32_t *missed, struct diag *diag);
 
-/* ------------------------------------------------------------------------------- for the kinds */
+/* ------------------------------------------------------------------------ for the format
+ * readers */
 
-/* Value of a key, whatever its case and whatever parts its words ("max_retries", "maxRetries"), and
- * marks it; NULL: there is none, or nothing in it. */
+/* Returns the value of a key and marks it as read. Case and word separators are ignored
+ * ("max_retries", "maxRetries"). NULL: the key is absent or empty. */
 const struct yaml_node *import_take(struct import *import, const struct yaml_node *mapping,
                                     const char *key);
-/* The same of a scalar; NULL also when it is none. */
+/* As import_take, for a scalar. Also NULL if the value is not a scalar. */
 const char *import_take_text(struct import *import, const struct yaml_node *mapping,
                              const char *key);
-/* Looks without marking. */
+/* Looks up a key without marking it. */
 const struct yaml_node *import_find(const struct yaml_node *mapping, const char *key);
-/* Marks keys, "a|b|c", that mean nothing here. */
+/* Marks keys, given as "a|b|c", that are irrelevant to squall. */
 void import_skip(struct import *import, const struct yaml_node *mapping, const char *keys);
-/* Marks a node and all below it. */
+/* Marks a node and its descendants as read. */
 void import_mark(struct import *import, const struct yaml_node *node);
-/* All below must be read, or is named. */
+/* Requires the whole subtree to be read. Unread parts are reported. */
 void import_watch(struct import *import, const struct yaml_node *tree);
-/* Says that something was not taken over, and why; marks it and all below.
- */
+/* Reports that a node was not imported, and why. Marks it and its descendants. */
 void import_miss(struct import *import, const struct yaml_node *node, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* A name that was not given yet. */
+/* Returns a unique name derived from `text`. */
 const char *import_name(struct import *import, const char *text, const char *otherwise);
-/* The run has to last at least until then. */
+/* Extends the run to at least `end_ns`. */
 void import_until(struct import *import, int64_t end_ns);
 
 enum import_form {
-    IMPORT_DURATION, /* with its unit; a bare number are seconds */
-    IMPORT_MS,       /* a bare number are milliseconds */
-    IMPORT_PERCENT,  /* 25 are 25% */
-    IMPORT_SHARE,    /* 0.25 are 25% */
+    IMPORT_DURATION, /* with its unit; a bare number is in seconds */
+    IMPORT_MS,       /* a bare number is in milliseconds */
+    IMPORT_PERCENT,  /* 25 means 25% */
+    IMPORT_SHARE,    /* 0.25 means 25% */
     IMPORT_COUNT,
     IMPORT_DECIMAL,
     IMPORT_FLAG, /* true or false */
@@ -91,21 +91,21 @@ struct import_field {
     enum import_form form;
 };
 
-/* Copies the fields that the source has, with a remark where the unit was not written. */
+/* Copies the fields that the source has, adding a comment where the unit was implicit. */
 void import_fields(struct import *import, const struct yaml_node *from, struct outline *to,
                    const struct import_field *fields, uint32_t count);
-/* The value of one, as squall writes it; NULL after import_miss. `remark` may be set. */
+/* Converts one value to squall's notation, and may set `remark`. NULL: import_miss reported it. */
 const char *import_value(struct import *import, const struct yaml_node *node, enum import_form form,
                          const char **remark);
-/* A duration in ns; `otherwise` when the key is absent or is none. */
+/* A duration in ns; `otherwise` if the key is absent or not a duration. */
 int64_t import_duration(struct import *import, const struct yaml_node *mapping, const char *key,
                         int64_t otherwise);
 
-/* "a, b, a" as "[a, b]". */
+/* Removes duplicates and formats a list: "a, b, a" becomes "[a, b]". */
 const char *import_unique(struct import *import, const char *words);
 
-/* The policy of the clients that are called so: that of all when `name` is NULL, else that of a
- * load of its own. */
+/* Returns the client policy to fill in: that of all clients if `name` is NULL, otherwise that of a
+ * separate load with this name. */
 struct outline *import_client(struct import *import, const char *name);
 
 #endif

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Options of k6: its words for loads are those of the language, and its thresholds nearly. They may
- * be JSON (--config), or an object of a script, "export const options = {...}", whose remarks,
- * quotes and bare words are brought into a form that YAML reads. What a script computes is named.
+ * Imports k6 options. k6 has the same load keys as the scenario format, and nearly the same
+ * thresholds. The options are either JSON (--config) or an object in a script, "export const
+ * options = {...}", whose comments, quotes and bare words are converted so that YAML can parse
+ * them. Values that a script computes are reported.
  *
- * What a user does between two requests is the script's affair: 'thinkTime' is not known. */
+ * The script decides what a user does between requests, so 'thinkTime' is unknown. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The kinds of files that import.c knows, each in a file of its own. */
+ * Detectors and readers of the formats that import.c supports, each in its own file. */
 #ifndef SQUALL_IMPORT_KINDS_H
 #define SQUALL_IMPORT_KINDS_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Tables (CSV) of what was measured: latencies, which the language reads itself ('samples'), and
- * outages, which become the mean life and repair of a machine. Outages are rows with a begin, and
- * an end or a duration; a column may name the machine. Between the first begin and the last end
- * every machine was watched. */
+ * Imports measurements from CSV tables. The scenario format reads latencies directly ('samples').
+ * Outages become a machine's mean time to failure and to repair. An outage is a row with a start,
+ * and an end or a duration; a column may name the machine. Every machine counts as observed from
+ * the first start to the last end. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

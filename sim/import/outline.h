@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A scenario that is being written: a tree of keys whose values may carry remarks. What is empty is
- * left out; what is short and without remarks stands on one line. Everything lives in one arena. */
+ * Outline: a scenario under construction, as a tree of keys whose values may have comments. Empty
+ * nodes are omitted. Short nodes without comments are written on one line. Everything is allocated
+ * in one arena. */
 #ifndef SQUALL_IMPORT_OUTLINE_H
 #define SQUALL_IMPORT_OUTLINE_H
 
@@ -15,7 +16,7 @@ struct outline {
     struct arena *arena;
     const char *key;    /* NULL: the root, or an item of a list */
     const char *value;  /* YAML on one line; NULL: it has children */
-    const char *remark; /* behind it; NULL: none */
+    const char *remark; /* trailing comment; NULL: none */
     bool is_list;
     struct outline *first;
     struct outline *last;
@@ -23,12 +24,12 @@ struct outline {
 };
 
 struct outline *outline_new(struct arena *arena);
-/* The mapping or list of this key, made where it is not there yet. */
+/* Returns the mapping or list under this key, creating it if necessary. */
 struct outline *outline_at(struct outline *parent, const char *key);
 struct outline *outline_list(struct outline *parent, const char *key);
-/* A new mapping at the end of a list. */
+/* Appends a new mapping to a list. */
 struct outline *outline_item(struct outline *list);
-/* Sets a key to what is YAML already; the same key again replaces. `remark` may be NULL. */
+/* Sets a key to a value that is already YAML, replacing any earlier one. `remark` may be NULL. */
 void outline_put(struct outline *parent, const char *key, const char *value, const char *remark);
 void outline_put_text(struct outline *parent, const char *key, const char *text);
 /* NULL: there is no such key. */
@@ -36,9 +37,9 @@ const struct outline *outline_find(const struct outline *parent, const char *key
 bool outline_is_empty(const struct outline *draft);
 void outline_write(const struct outline *draft, struct text *out);
 
-/* A name of the language (a-z, 0-9, -) that reminds of the text; `otherwise` if nothing is left. */
+/* Derives a valid scenario name (a-z, 0-9, -) from the text; `otherwise` if nothing remains. */
 const char *outline_name(struct arena *arena, const char *text, const char *otherwise);
-/* On one line, and nothing that a terminal would obey. */
+/* Appends comment text on one line, without terminal control characters. */
 void outline_add_remark(struct text *out, const char *text);
 
 #endif

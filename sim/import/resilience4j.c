@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * resilience4j as Spring Boot configures it (CommonCircuitBreakerConfigurationProperties and the
- * others): modules with 'instances', which are laid over the 'baseConfig' that they name, or over
- * 'default'. What neither says is resilience4j's default, which is that of the preset. An instance
- * is the client of a load of its name; a single one is that of all. */
+ * Imports a Spring Boot configuration of resilience4j (CommonCircuitBreakerConfigurationProperties
+ * and related classes). Each module has 'instances', which override the 'baseConfig' that they
+ * name, or else 'default'. Fields unset in both keep resilience4j's defaults, which the preset
+ * supplies. Each instance becomes the client of a load with its name. A single instance applies to
+ * all loads. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Toxiproxy's proxies, as its config file or its API has them. Each proxy stands before a server,
- * which is a node here: the first proxy is before n1. Toxics have no times: they begin and end when
- * somebody says so, which is a span in the middle of the run. */
+ * Imports Toxiproxy proxies from its config file or its API. Each proxy fronts one server, which
+ * becomes a node: the first proxy fronts n1. Toxics have no schedule, since they are switched on
+ * and off by command, so they are active for a period in the middle of the run. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
