@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Requests become commits: those that wait change the same cells (models/shared/cells.h), one after
- * the other, and are written together. */
+ * Group commit: the waiting requests are applied in order to the same cells (models/shared/cells.h)
+ * and written as one commit. */
 #include "branch.h"
 
 #include <stdio.h>

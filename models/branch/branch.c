@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `branch`: a store that goes on without agreeing. Each node has a git repository on its own
- * disk (models/objects) and answers from it, whoever else can be reached. Requests that wait share
- * a commit. Push and pull are the only messages; what comes is merged, value by value, by the type
- * of the values (models/merge). The idea is Irmin's (Farinier, Gazagnaire and Madhavapeddy,
- * "Mergeable persistent data structures", 2015).
+ * Model `branch`: an eventually consistent store without consensus. Each node has a git repository
+ * on its own disk (models/objects) and serves requests from it, even when other nodes are
+ * unreachable. Waiting requests share a commit. The only messages are push and pull. Incoming
+ * commits are merged value by value, according to the value type (models/merge). The design is
+ * Irmin's (Farinier, Gazagnaire and Madhavapeddy, "Mergeable persistent data structures", 2015).
  *
- * With `topology: all` each node pulls from a random other every `interval`; with `hub` all pull
- * from the first node, which pulls back. With `atOnce` every commit is pushed as well when it is
- * made, and a hub passes on what it gets. An answer never waits for another node.
+ * With `topology: all`, each node pulls from a random peer every `interval`. With `hub`, all pull
+ * from the first node, which pulls back. With `atOnce`, every commit is also pushed immediately,
+ * and a hub forwards the commits that it receives. A response never waits for another node.
  *
- * A node that starts reads all that its head reaches. Where a power loss has left less, the head
- * becomes the newest commit that is whole, and the next pull brings what others have.
+ * At startup a node reads every object reachable from its head. If a power loss damaged any, the
+ * head moves to the newest intact commit, and the next pull fetches the rest from other nodes.
  *
- * WHAT IT PROMISES. When nothing is written any more and all can talk, all have the same head. Of
- * updates on both sides of a partition none is dropped but as the type says, and values in which
- * the sides disagree are counted. What lies on a disk is a repository in which `git fsck --strict`
- * finds nothing.
+ * GUARANTEES. Once writes stop and all nodes are connected, all have the same head. No update on
+ * either side of a partition is dropped, except as the type specifies, and conflicting values are
+ * counted. The repository on each disk passes `git fsck --strict`.
  *
- * WHAT IT DOES NOT. Reads may be old. An answered update is on one disk, and there only as safely
- * as `fsync` and `syncNames` say; with git's default it is not synced at all. Two updates of a
- * request on one node are merged value by value, so a transaction over several keys is atomic until
- * it meets another. Histories without a common commit, as after a squash that took what a node that
- * was away still needed, are merged as if both had begun with nothing: a counter counts twice. */
+ * NOT GUARANTEED. Reads may be stale. An acknowledged update is on one disk, and only as durable as
+ * `fsync` and `syncNames` make it; git's default does not sync it at all. The updates that one
+ * request makes on a node are merged value by value, so a multi-key transaction is atomic only
+ * until it is merged with another. Histories without a common commit are merged as if both had
+ * started empty, so a counter counts twice. This happens when a squash removes history that an
+ * absent node still needed. */
 #include "branch.h"
 
 #include "../models.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the parts of model `branch` share: a node, its head, and who moves it. All that writes to
- * the repository runs on one fiber; reads run on the main one. */
+ * Internal interface of model `branch`: the node state, its head, and the functions that move the
+ * head. All writes to the repository run on one fiber. Reads run on the main fiber. */
 #ifndef SQUALL_MODELS_BRANCH_BRANCH_H
 #define SQUALL_MODELS_BRANCH_BRANCH_H
 
@@ -23,7 +23,7 @@ enum branch_option {
     OPTION_COUNT,
 };
 
-/* What all models on a branch have; their first option is their own. */
+/* Options common to all models built on `branch`. Each model defines its own first option. */
 #define BRANCH_OPTIONS                                                                             \
     [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", "all|hub",                           \
                          "who merges with whom: any two, or each with the first node"},            \
@@ -87,24 +87,24 @@ struct branch_update {
 
 struct branch;
 
-/* What a store has in its commits: values of keys (batch.c), or what another model makes of it. */
+/* Callbacks that define the content of commits: key-value data (batch.c), or another model's. */
 struct branch_content {
-    /* Applies the requests in one commit, and answers them. */
+    /* Applies the requests in one commit and responds to them. */
     void (*commit)(struct branch *branch, struct branch_update *updates);
-    /* Answers a request that only looks; on the main fiber. */
+    /* Serves a read-only request, on the main fiber. */
     void (*read)(struct branch *branch, const struct sq_request *request);
-    /* The head is about to become `head`; branch->head is the one before, none at a start. May be
-     * NULL. */
+    /* Called before the head moves to `head`. branch->head is still the previous head, or none at
+     * startup. May be NULL. */
     enum sq_status (*follow)(struct branch *branch, const struct object_name *head);
-    /* What branch_post asked for. May be NULL when nobody does. */
+    /* Runs work queued by branch_post. May be NULL if branch_post is never called. */
     void (*work)(struct branch *branch, int64_t value);
 };
 
-/* Another node of the group, as far as this one remembers. */
+/* This node's knowledge of another node of the group. */
 struct branch_peer {
-    struct object_name received; /* the last head that came from there ... */
-    struct object_name sent;     /* ... and that was sent there */
-    uint64_t reached;            /* generation of the last one that it had */
+    struct object_name received; /* last head received from the peer */
+    struct object_name sent;     /* last head sent to the peer */
+    uint64_t reached;            /* generation of the last head that the peer is known to have */
     sq_time sent_at;
     sq_time asked_back_at;
     sq_time asked_again_at;
@@ -113,14 +113,14 @@ struct branch_peer {
 struct branch {
     struct sq_env *env;
     const struct branch_content *content;
-    void *store; /* the content's */
+    void *store; /* private data of `content` */
     struct repository *repository;
     struct joiner joiner;
     struct object_name head;
-    struct object_name tree; /* of the head: what is read */
+    struct object_name tree; /* the head's tree, which reads use */
     uint64_t generation;
     struct branch_peer *peers;     /* by index in the group */
-    uint64_t known[SQUASH_ROUNDS]; /* generation that all were known to have in the last rounds */
+    uint64_t known[SQUASH_ROUNDS]; /* for recent rounds, the generation known to be on all nodes */
     uint32_t rounds;
 };
 
@@ -136,51 +136,50 @@ static inline void branch_count(const struct branch *branch, const char *counter
     }
 }
 
-/* A node that starts, and the calls that it gets, for models that stand on a branch: env->state is
- * the struct branch. */
+/* Boot and event handlers for models built on `branch`. env->state is the struct branch. */
 enum sq_status branch_boot(struct sq_env *env, const struct branch_content *content, void *store,
                            const struct merge_type *type);
 void branch_request(struct sq_env *env, const struct sq_request *request);
 void branch_deliver(struct sq_env *env, sq_node from, const void *data, size_t size);
 void branch_timer(struct sq_env *env, uint64_t tag);
 void branch_signal(struct sq_env *env, const char *name, int64_t value);
-/* Has the fiber that writes call content->work. */
+/* Makes the writer fiber call content->work. */
 void branch_post(struct branch *branch, int64_t value);
 
 /* Moves the head. */
 enum sq_status branch_advance(struct branch *branch, const struct object_name *commit);
-/* A new commit on top of the head, with that tree, and moves the head to it. */
+/* Creates a commit with this tree on top of the head, and moves the head to it. */
 enum sq_status branch_commit(struct branch *branch, const struct object_name *tree,
                              const char *message);
 
 /* batch.c */
 
-/* Applies the requests in one commit, and answers them. */
+/* Applies the requests in one commit and responds to them. */
 void batch_commit(struct branch *branch, struct branch_update *updates);
-/* Answers a request that only looks, from the head. */
+/* Serves a read-only request from the head. */
 void batch_read(struct branch *branch, const struct sq_request *request);
 
 /* exchange.c: the messages between nodes */
 
-/* Asks a node of the group for what this one lacks. */
+/* Asks a peer for the commits that this node lacks. */
 void exchange_pull(struct branch *branch, uint32_t peer);
-/* Sends the head to a node that does not have it, as far as is known. */
+/* Sends the head to a peer that is not known to have it. */
 void exchange_push(struct branch *branch, uint32_t peer);
-/* A message from a node of the group; true when the head has moved. */
+/* Handles a message from a peer. True: the head moved. */
 bool exchange_receive(struct branch *branch, uint32_t peer, const void *data, size_t size);
-/* Does a message ask for something, and bring nothing? */
+/* Is the message a pull, which carries no objects? */
 bool exchange_is_pull(const void *data, size_t size);
 void exchange_describe(const void *data, size_t size, char *text, size_t room);
 
 /* squash.c */
 
-/* A node pulls: time for another look at what all have. */
+/* Starts a pull round: records the generation that all nodes are known to have. */
 void squash_note_round(struct branch *branch);
-/* A node of the group has that commit, which this one has, too. */
+/* Records that a peer has this commit, which this node also has. */
 void squash_hear(struct branch *branch, uint32_t peer, const struct object_name *head);
-/* Ends the history so many generations back, and removes what the head does not need. */
+/* Truncates the history `kept` generations back, and removes objects unreachable from the head. */
 void squash_history(struct branch *branch, int64_t kept);
-/* Removes what the head does not need. */
+/* Removes objects unreachable from the head. */
 void squash_collect(struct branch *branch);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Push and pull. A pull says where its sender's history stands; the answer is a push of what it
- * lacks. A push says which commits it takes for granted; who does not have them pulls again. So a
- * message that is lost costs a round trip, and nothing has to be remembered for certain.
+ * Push and pull. A pull describes the sender's history, and the response is a push of the missing
+ * objects. A push lists its prerequisite commits; a receiver that lacks them pulls again. So a lost
+ * message costs one round trip, and no state about peers has to be reliable.
  *
- * What was sent less than an interval ago counts as received: after a partition TCP delivers all
- * pulls that were sent meanwhile, and to answer each with all that happened would take longer than
- * the next ones take to come. */
+ * Objects sent less than one interval ago count as received. After a partition, TCP delivers all
+ * the queued pulls, and sending the whole backlog for each would take longer than the time between
+ * pulls. */
 #include "branch.h"
 
 #include "../plant.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Where histories crossed there are several nearest common ancestors, and what the sides began with
- * is the merge of these (git's merge-recursive). That merge has ancestors of its own, so merges
- * wait for each other on a stack. Most of them have been made before, by this node or by another:
- * they are remembered by what they merge, as their result is always the same. */
+ * Recursive merge, as in git's merge-recursive. After a criss-cross there are several nearest
+ * common ancestors, and the merge base is their merge. That merge has its own ancestors, so pending
+ * merges are kept on a stack. Most of them were already made by this node or another. They are
+ * cached by their inputs, since the result is deterministic. */
 #include "join.h"
 
 #include "../objects/draft.h"

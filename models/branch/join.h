@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Three-way merges of commits. The merge of two commits is the same commit wherever it is made, and
- * whichever of them is one's own, so nodes that merge each other's work at the same time agree.
+ * Three-way merges of commits. Merging two commits gives the same commit on every node and in
+ * either order, so nodes that merge each other's work concurrently converge.
  *
- * A merge is no news: of two commits whose histories differ in merges alone one is taken, the same
- * by everybody. Else nodes that have all there is would merge each other's merges for ever. */
+ * A merge commit does not count as new work. If two histories differ only in merges, every node
+ * picks the same one of the two commits. Otherwise up-to-date nodes would merge each other's merges
+ * indefinitely. */
 #ifndef SQUALL_MODELS_BRANCH_JOIN_H
 #define SQUALL_MODELS_BRANCH_JOIN_H
 
 #include "../merge/merge.h"
 #include "../objects/history.h"
 
-#define JOIN_REMEMBERED 256 /* merges, a power of two */
+#define JOIN_REMEMBERED 256 /* size of the merge cache, a power of two */
 
 struct join_memory {
     struct object_name left;
@@ -21,18 +22,19 @@ struct join_memory {
 
 struct joiner {
     struct repository *repository;
-    const struct merge_type *type; /* of all values */
+    const struct merge_type *type; /* type of all values */
     struct join_memory memory[JOIN_REMEMBERED];
 };
 
 struct join_result {
     struct object_name commit;
-    uint64_t conflicts;    /* values in which the sides disagree */
-    uint32_t ancestors;    /* nearest common ones */
-    uint32_t unrelated;    /* merges of the sides, or of their ancestors, that lacked one */
-    bool is_old;           /* the commit is one of the two: the other has nothing new */
-    bool is_approximation; /* criss-crosses went deeper than is followed: an older common ancestor
-                              stands for their merge */
+    uint64_t conflicts; /* number of conflicting values */
+    uint32_t ancestors; /* number of nearest common ancestors */
+    uint32_t unrelated; /* merges of the sides, or of their ancestors, without a common ancestor */
+    bool is_old;        /* the result is one of the two inputs: the other has nothing new */
+    /* Criss-cross merges exceeded the depth limit, so an older common ancestor was used as the
+     * merge base. */
+    bool is_approximation;
 };
 
 enum sq_status join_commits(struct joiner *joiner, const struct object_name *left,

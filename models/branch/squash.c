@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * History is squashed to free space: commits beyond some generation lose their parents, and what
- * the head does not need is removed. Commits keep their names, so nodes may do it whenever they
- * like, each for itself.
+ * Squashing frees space: commits older than a given generation lose their parents, and objects
+ * unreachable from the head are removed. Commit hashes do not change, so each node can squash
+ * independently at any time.
  *
- * What a merge needs is the nearest common ancestor. For a node that is away this is what it had
- * when it left, so with `squash: known` that much stays. Where histories crossed there are several,
- * which have a common ancestor in turn, some rounds of pulling before: so what counts is what all
- * nodes were known to have then. */
+ * A merge needs the nearest common ancestor. For an absent node, that is its head when it left, so
+ * `squash: known` keeps history back to there. After a criss-cross there are several such
+ * ancestors, whose own common ancestor is a few pull rounds older. So the limit is the generation
+ * that all nodes were known to have at that earlier round. */
 #include "branch.h"
 
 void squash_hear(struct branch *branch, uint32_t peer, const struct object_name *head)
