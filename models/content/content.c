@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `content`: things that are named by the hash of their bytes, so that it does not matter who
- * hands them out.
+ * Model `content`: a content-addressed store. Objects are named by the hash of their bytes, so any
+ * node can serve them.
  *
  *     ID ---- "company" ----> tree ---- "about" ----> tree ---- "ceo" ----> blob
  *     ^
- *     the newest edition: the one pointer that changes, of the first node, the publisher
+ *     the newest edition: the only mutable pointer, owned by the first node (the publisher)
  *
- * A key of the workload is such a path. An update makes a new edition (edition.h) on the disk of
- * the publisher, is answered when the pointer is durable, and spreads to those who hold things. A
- * read begins at the newest edition that its node knows, which is asked for again when it is older
- * than `pointerLife`, and fetches what is not at hand from others (providers.c).
+ * A workload key is such a path. An update creates a new edition (edition.h) on the publisher's
+ * disk, is acknowledged once the pointer is durable, and is sent to the holders of its objects. A
+ * read starts at the newest edition that its node knows, and refreshes that pointer if it is older
+ * than `pointerLife`. It fetches missing objects from other nodes (providers.c).
  *
- * With `findBy: place` the same clients ask the one place where a thing is instead: nothing can be
- * checked then, and nobody else can answer.
+ * With `findBy: place`, the same clients request an object from its one location instead. The
+ * response cannot be verified, and no other node can serve it.
  *
- * Each read has a fiber. One fiber writes: updates at the publisher, copies elsewhere.
+ * Each read has its own fiber. One fiber writes: updates on the publisher, copies on other nodes.
  *
- * What the last operation of a session was stands in the messages of the commits, and is read from
- * there at a start.
+ * The last operation of each session is stored in commit messages and recovered from them at
+ * startup.
  *
- * Deliberately not here: several publishers, which would have to merge; repair in the background,
- * so a holder that was away gets what it missed when somebody asks for it. */
+ * Deliberately not modelled: multiple publishers, which would need merging, and background repair.
+ * A holder that was absent gets a missed object only when it is requested. */
 #include "content.h"
 
 #include "../models.h"

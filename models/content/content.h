@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A node of the model `content`, as the files of this folder share it. */
+ * Node state of model `content`, shared by the files of this directory. */
 #ifndef SQUALL_MODELS_CONTENT_CONTENT_H
 #define SQUALL_MODELS_CONTENT_CONTENT_H
 
@@ -34,16 +34,16 @@ struct content {
     struct repository *repository;
     struct object_name newest; /* the commit of the newest edition that this node knows */
     struct object_name root;   /* its tree; none: there is no edition */
-    uint64_t edition;          /* its number, from 1 */
-    sq_time asked_at;          /* when the publisher was last asked for the newest, if ever */
+    uint64_t edition;          /* its edition number, from 1 */
+    sq_time asked_at; /* when the publisher was last queried for the newest edition, if ever */
     bool has_asked;
     bool is_lying;
-    uint32_t reads; /* under way */
+    uint32_t reads; /* reads in progress */
     struct sessions sessions;
-    struct question *questions;             /* that wait for answers */
-    uint64_t numbers;                       /* given to questions and their alarms so far */
-    sq_time answered_in[CONTENT_NODES_MAX]; /* by each node, last time */
-    struct job *first;                      /* what is to be written, in order */
+    struct question *questions;             /* queries awaiting a response */
+    uint64_t numbers;                       /* ids assigned to queries and their timers so far */
+    sq_time answered_in[CONTENT_NODES_MAX]; /* last response time of each node */
+    struct job *first;                      /* write queue, in order */
     struct job *last;
     uint32_t job_count;
     sq_fiber writer;
@@ -51,22 +51,22 @@ struct content {
 
 int64_t content_option(const struct content *content, enum content_option which);
 void content_count(const struct content *content, const char *name);
-/* Is this thing one of those that the member of the group keeps for the others? */
+/* Is this member of the group a designated holder of the object? */
 bool content_holds(const struct content *content, uint32_t member, const struct object_name *name);
 
 /* ------------------------------------------------------------------------------ providers.c */
 
-/* All block the calling fiber, but for the last two. SQ_E_UNAVAILABLE: nobody who was asked had it,
- * or answered in time. */
+/* All but the last two functions block the calling fiber. SQ_E_UNAVAILABLE: no queried node had the
+ * object or responded in time. */
 
-/* The thing of that name, from whoever has it. */
+/* Fetches the named object from any node that has it. */
 enum sq_status providers_fetch(struct content *content, const struct object_name *name,
                                struct object *object);
-/* The commit of the newest edition, from the publisher. */
+/* Fetches the commit of the newest edition from the publisher. */
 enum sq_status providers_newest(struct content *content, struct object *commit);
-/* What is at that address, from the publisher, whatever it says. */
+/* Fetches the blob of a key from the publisher, without verifying it. */
 enum sq_status providers_look(struct content *content, uint64_t key, struct object *blob);
-/* Hands new things to those who hold them. */
+/* Sends new objects to their holders. */
 void providers_spread(struct content *content, const struct object_set *made);
 void providers_hear(struct content *content, uint32_t member, const void *data, size_t size);
 void providers_alarm(struct content *content, uint64_t number);
@@ -74,11 +74,11 @@ void providers_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------- content.c */
 
-/* Follows the links to the key. SQ_E_KEY_NOT_FOUND: there is none of that name. With `may_ask` what
- * this node lacks is fetched. */
+/* Resolves the key's path to its blob. SQ_E_KEY_NOT_FOUND: there is no such key. With `may_ask`,
+ * missing objects are fetched from other nodes. */
 enum sq_status content_find(struct content *content, uint64_t key, bool may_ask,
                             struct object *blob);
-/* Has the writer put a thing onto the disk that came from somebody else. */
+/* Makes the writer fiber store an object received from another node. */
 void content_keep(struct content *content, const struct object *object);
 
 #endif

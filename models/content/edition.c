@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A blob is the key in digits, the bytes, and the value in as many digits as a number may have, so
- * that it is found from the end and `git show` can be read. */
+ * Blob format: the key in decimal, the payload, and the value as a fixed-width decimal number. So
+ * the value can be located from the end, and `git show` is readable. */
 #include "edition.h"
 
 #include <stdio.h>

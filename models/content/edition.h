@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Editions: a commit names a tree, and a value is found in it by a path of named links, as in
- * ID/company/about/ceo. Whoever changes a value makes new trees from there up to a new root; the
- * rest is shared with the edition before. */
+ * Editions: immutable versions of the data. A commit points to a tree, in which a path of named
+ * links leads to a value, as in ID/company/about/ceo. An update creates new trees from the value up
+ * to a new root, and shares the rest with the previous edition. */
 #ifndef SQUALL_MODELS_CONTENT_EDITION_H
 #define SQUALL_MODELS_CONTENT_EDITION_H
 
@@ -16,17 +16,17 @@ struct edition_path {
     char names[EDITION_LEVELS_MAX][20];
 };
 
-/* 1 <= levels <= EDITION_LEVELS_MAX; sixteen names in each tree but the first. */
+/* 1 <= levels <= EDITION_LEVELS_MAX. Every tree except the root has 16 names. */
 struct edition_path edition_path_of(uint64_t key, uint32_t levels);
 
-/* What a path leads to: some bytes, and the number that stands for them in the workload. */
+/* Builds the blob at the end of a path: a payload, and the workload value that it represents. */
 void edition_write(struct sq_env *env, uint64_t key, uint64_t value, const struct sq_buffer *bytes,
                    struct object *blob);
-/* False: it is nothing of that kind. */
+/* Reads the value from a blob. False: the blob is not in this format. */
 bool edition_read(const struct object *blob, uint64_t *value);
 
-/* Has the path lead to the blob: *root becomes the name of the new tree, or of the first one where
- * it was none. Adds what was made to `made`, links before what they lead to never. */
+/* Stores the blob at the path. *root becomes the name of the new root tree; if it was none, this is
+ * the first tree. Adds the new objects to `made`, children before parents. */
 enum sq_status edition_set(struct repository *repository, const struct edition_path *path,
                            const struct object *blob, struct object_name *root,
                            struct object_set *made);

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who is asked for a thing, in which order, and what becomes of the answers. A question goes to one
- * node, and to the next when that one has nothing to say, says something else, or is silent for
- * `askNext`; the first good answer counts, whoever it is from.
+ * Object lookup: which nodes are queried, in which order, and how responses are handled. A query
+ * goes to one node. It moves to the next if that node lacks the object, returns a wrong one, or is
+ * silent for `askNext`. The first valid response from any node wins.
  *
- * Deliberately not here: a table of who has what (IPFS keeps it in a distributed hash table). The
- * holders of a thing follow from its name, and the others are asked after them. */
+ * Deliberately not modelled: a provider index (IPFS keeps one in a distributed hash table). An
+ * object's name determines its holders, which are queried before the other nodes. */
 #include "../plant.h"
 #include "content.h"
 
