@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `crdt`: replicated data types that need no agreement (Shapiro, Preguica, Baquero &
- * Zawirski, "Conflict-free replicated data types", 2011). Each node holds all values in memory and
- * answers from them, whoever else can be reached. Every `interval` it greets another node, and both
- * learn what they lack (models/gossip).
+ * Model `crdt`: replicated data types that need no consensus (Shapiro, Preguica, Baquero &
+ * Zawirski, "Conflict-free replicated data types", 2011). Each node keeps all values in memory and
+ * serves requests from them, even when other nodes are unreachable. Every `interval` it gossips
+ * with another node, and both receive the updates that they lack (models/gossip).
  *
- * An answer never waits for another node. With `storage: written` or `synced` it waits for the
- * disk; updates that come at the same time share a write.
+ * A response never waits for another node. With `storage: written` or `synced` it waits for the
+ * disk, and concurrent updates share a write.
  *
- * WHAT IT PROMISES. Nodes that have heard of the same updates hold the same, at once, in whatever
- * order these came; and when nobody writes any more and all can talk, all have heard of all. A
- * counter is the sum of all additions, a set has what was added and not removed by who had seen
- * it. Effects do not come before their causes.
+ * GUARANTEES. Nodes that have received the same updates immediately have the same state, whatever
+ * the order of arrival. Once writes stop and all nodes are connected, every node receives every
+ * update. A counter is the sum of all additions. A set contains each added element, unless a node
+ * that had seen the addition removed it. Updates are applied in causal order.
  *
- * WHAT IT DOES NOT. Reads may be old. An answered update is on one node until that has talked to
- * another one, and there as safe as `storage` says. Two clients may take the same element of a
- * queue on two nodes. An update that a client sends again is known by the node that has it, and by
- * another one done again; a counter does not know it at all. */
+ * NOT GUARANTEED. Reads may be stale. An acknowledged update is on one node until that node
+ * gossips, and only as durable as `storage` makes it. Two clients may take the same queue element
+ * on two nodes. A retried update is deduplicated by a node that has it, but applied again by any
+ * other node. A counter never deduplicates. */
 #include "../gossip/journal.h"
 #include "../models.h"
 #include "../shared/request.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The last writer is whoever has the latest time, by its own clock, and later than that of the
- * write that it replaced: so a clock that is slow loses against others' writes that it did not see,
- * but never against those that it did. */
+ * CRDT values. The last writer is the one with the latest timestamp. A timestamp comes from the
+ * writer's clock, but is always later than that of the write that it replaces. So a node with a
+ * slow clock loses against writes that it did not see, but never against those that it did. */
 #include "values.h"
 
 #include "../plant.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Values: what the entries of a key mean, by the type of the values. The types are those of
- * models/merge. An entry is a state with one line, and the value is the merge of all of them over
- * nothing; a step changes the value, and the lines in which it differs afterwards are removed and
- * added. A counter has an entry for each process that added to it: the sum of its additions. */
+ * Maps the gossip entries of a key to a value of one of the types in models/merge. An entry is a
+ * one-line state, and the value is the merge of all entries over an empty base. After a step
+ * changes the value, the lines that differ are removed or added as entries. A counter has one entry
+ * per process that added to it, holding the sum of that process's additions. */
 #ifndef SQUALL_MODELS_CRDT_VALUES_H
 #define SQUALL_MODELS_CRDT_VALUES_H
 
@@ -27,11 +27,11 @@ struct values {
     enum values_kind kind;
 };
 
-/* Can a value of this kind be asked to do that? */
+/* Does this kind of value support the request? */
 bool values_allow(enum values_kind kind, const struct sq_kv_request *request, const void *steps);
-/* For requests on these values; to be released. */
+/* Returns cells for applying requests to these values. The caller releases them. */
 struct cells values_cells(struct values *values);
-/* What the requests have changed becomes entries. */
+/* Writes the changed cells back as gossip entries. */
 void values_write(struct values *values, const struct cells *cells);
 /* gossip_options.on_change */
 void values_on_change(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry,
