@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
- * A defect that people know, in a model of one file: etcd 3.5.0 to 3.5.2 could store the index of
- * an entry as applied without the entry (etcd-io/etcd issue 13766), so members that were killed
- * under load held other data than the rest, for ever.
+ * A known bug in a one-file model. etcd 3.5.0 to 3.5.2 could persist an entry's index as applied
+ * without the entry itself (etcd-io/etcd issue 13766), so members killed under load diverged
+ * permanently from the rest.
  *
- * Each write is appended to a log, synced, applied to the data in memory and answered. Every ten
- * milliseconds data and applied index are stored together; a start reads them and applies the
- * entries of the log that come after the index. The defect is an order: the index moves before the
- * entry is applied, and what is stored in between says that the entry is there. `atomic` lets both
- * change together, as etcd 3.5.3 does. applied-index.yaml beside this file runs it both ways. */
+ * Each write is appended to a log, synced, applied to the data in memory and acknowledged. Every 10
+ * ms the data and the applied index are persisted together. At startup the node loads them and
+ * replays the log entries after that index. The bug is in the ordering: the index advances before
+ * the entry is applied, so a state persisted in between claims an entry that it lacks. `atomic`
+ * changes both together, as etcd 3.5.3 does. applied-index.yaml in this directory runs both
+ * variants. */
 #include "squall.h"
 
 #define KEYS       64

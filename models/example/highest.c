@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A type of your own for `model: branch`: a value that only grows, as a high score or the number of
- * the newest edition. Two sides never disagree about it, where a register would have a conflict.
- * README.md beside this file says how it is built; highest.yaml runs it beside a register. */
+ * Example of a custom merge type for `model: branch`: a value that only grows, such as a high score
+ * or the latest version number. Its merges never conflict, unlike those of a register. README.md in
+ * this directory explains how to build it. highest.yaml compares it with a register. */
 #include "../merge/merge.h"
 #include "../models.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * A checker of your own: no client waits longer for a good answer than the scenario allows.
+ * Example of a custom checker: no successful response takes longer than the scenario allows.
  *
  *     cc -std=c17 -O2 -fPIC -shared -Isim/include -o late.so models/example/late.c
  *
  *     checks:
- *       - always: {plugin: ./late.so, options: 250}      # milliseconds */
+ *       - always: {plugin: ./late.so, options: 250}    # milliseconds */
 #include "squall_check.h"
 
 #include <stdio.h>

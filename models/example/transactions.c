@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT
  *
- * A model that answers transactions: requests of several steps (SQ_KV_STEPS in squall.h), from
- * memory. It says which kinds of steps it knows (`steps` at the end), and is asked for no others.
+ * Example of an in-memory model that serves transactions: multi-step requests (SQ_KV_STEPS in
+ * squall.h). It declares the kinds of steps that it supports (`steps` at the end), and receives no
+ * others.
  *
- * One transaction runs at a time, each step takes its time, and some give up in the end, as the
- * victims of a deadlock do: then all that they did is undone. With `dirtyReads: true` it has a
- * defect that many a program has: who only reads does not wait for his turn, and sees what is half
- * done, and what is never done. */
+ * One transaction runs at a time, and each step takes time. Some transactions abort at the end,
+ * like deadlock victims, and are rolled back. With `dirtyReads: true` the model has a common bug:
+ * read-only transactions do not wait their turn, so they see partial changes and changes that are
+ * later rolled back. */
 #include "squall.h"
 
 #define KEYS 1024
