@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Semi-naive evaluation (Bancilhon 1986): in each round a rule is applied to those combinations
- * alone in which at least one condition is met by what the round before has found.
+ * Semi-naive evaluation (Bancilhon 1986): each round applies a rule only to combinations in which
+ * at least one condition matches a tuple derived in the previous round.
  *
- * Whatever is found is a tuple in one array, so a round is a range of it. Tuples with the same word
- * at the same place of the same relation are chained, the latest first, and a condition goes along
- * the chain of its first word that is known. */
+ * All derived tuples are in one array, so a round is a range of it. Tuples with the same term at
+ * the same position of the same relation are chained, newest first. A condition scans the chain of
+ * its first bound term. */
 #include "answer.h"
 
 #define PLACES (PROGRAM_TERMS_MAX + 1) /* the last one: all of the relation */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A line for each thing that a fact says, the name of it first. */
+ * Serialisation of facts: one line per field, starting with the field's name. */
 #include "fact.h"
 
 #include <stdio.h>

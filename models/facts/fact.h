@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Fact: something that somebody has said, and that nobody changes any more. It is a thing with a
- * name of its own (models/objects), a blob such as
+ * Fact: an immutable statement by one author. It is stored as a content-addressed blob
+ * (models/objects), such as
  *
  *     subject bob
  *     attribute member
@@ -12,16 +12,16 @@
  *     height 2
  *     cause 3b18e512dba79e4c8300dd08aeb37f8e728b8dad
  *
- * Its causes are those facts about the same that its author knew and that it takes the place of. */
+ * Its causes are the facts on the same topic that its author knew and that it supersedes. */
 #ifndef SQUALL_MODELS_FACTS_FACT_H
 #define SQUALL_MODELS_FACTS_FACT_H
 
 #include "../objects/object.h"
 
-#define FACT_CAUSES_MAX  64 /* a node stands behind each */
+#define FACT_CAUSES_MAX  64 /* at most one per node */
 #define FACT_READERS_MAX 8
 
-/* Text without a NUL; no line ends in it. */
+/* Text without a terminating NUL and without line breaks. */
 struct word {
     const char *data;
     size_t size;
@@ -42,26 +42,26 @@ struct fact {
     struct word subject;
     struct word attribute;
     struct word value;
-    bool is_denied; /* it says that this does not hold */
-    sq_time from;   /* INT64_MIN: always */
-    sq_time until;  /* INT64_MAX: for ever */
-    sq_time said;   /* by the clock of the author */
+    bool is_denied; /* the fact is negated */
+    sq_time from;   /* start of validity; INT64_MIN: always */
+    sq_time until;  /* end of validity; INT64_MAX: never */
+    sq_time said;   /* when it was stated, by the author's clock */
     struct word author;
-    uint64_t session; /* of the client whose update it is, and its number there; 0: nobody's */
+    uint64_t session; /* session and sequence number of the client's update; 0: not from a client */
     uint64_t sequence;
     uint64_t height; /* greater than that of each cause */
     struct object_name causes[FACT_CAUSES_MAX];
     uint32_t cause_count;
-    struct word readers[FACT_READERS_MAX]; /* who may know of it; none: everybody */
+    struct word readers[FACT_READERS_MAX]; /* who may read the fact; none: everyone */
     uint32_t reader_count;
 };
 
-/* Nothing said yet, which holds always. */
+/* An empty fact that is valid at all times. */
 #define FACT_EMPTY ((struct fact){.from = INT64_MIN, .until = INT64_MAX})
 
-/* Appends the bytes of the fact, and makes the object a blob. */
+/* Appends the serialised fact to the object, and makes the object a blob. */
 void fact_write(struct sq_env *env, const struct fact *fact, struct object *blob);
-/* Words are within the blob. False: it is no fact. */
+/* Parses a blob. The fact's words point into the blob. False: the blob is not a fact. */
 bool fact_read(const struct object *blob, struct fact *fact);
 
 #endif

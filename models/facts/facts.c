@@ -1,22 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `facts`: a store that never changes anything. Each node has a git repository on its disk
- * and goes on without the others (models/branch); what lies there are facts (fact.h), each under
- * its own name, so two stores are merged by having the facts of both, and nothing can be in
- * conflict.
+ * Model `facts`: an append-only store of immutable facts. Each node has a git repository on its
+ * disk and works without the others (models/branch). Each fact (fact.h) is stored under its own
+ * name, so a merge is the union of both stores and never conflicts.
  *
- * What a client writes is the fact value(KEY, VALUE), whose causes are those that its node knew of
- * the same key. What holds follows from all facts (ledger.h), and questions about them are answered
- * by rules (answer.h): as of any time, by what the node knew then or by what it knows now. When it
- * learned what stands in a file of its own beside the repository, as that is true of this node
- * alone.
+ * A client's write becomes the fact value(KEY, VALUE), whose causes are the facts about that key
+ * that its node knew. The current state is derived from all facts (ledger.h), and queries are
+ * evaluated with rules (answer.h). A query can ask about any time, using the node's knowledge then
+ * or now. The time at which a node learned each fact is local to that node, so it is kept in a
+ * separate file next to the repository.
  *
- * WHAT IT PROMISES. As model `branch`. With `order: causes` no update is lost: it stands until
- * somebody who knew it said something else, whatever clocks say. Updates that did not know each
- * other stand beside each other, for a question; a client that reads a key gets one of them.
+ * GUARANTEES. Those of model `branch`. With `order: causes` no update is lost: it holds until an
+ * author that knew it supersedes it, regardless of clocks. A query sees all concurrent updates. A
+ * client that reads the key gets one of them.
  *
- * WHAT IT DOES NOT. With `order: clocks` the last writer wins by the clocks of the nodes. A retry
- * at another node that has not heard of the first attempt is a fact of its own. */
+ * NOT GUARANTEED. With `order: clocks` the last writer wins, by the nodes' clocks. A retry at
+ * another node that has not received the first attempt creates a separate fact. */
 #include "../branch/branch.h"
 #include "../models.h"
 #include "../objects/draft.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What holds at an instant: of the facts of a topic that say something about it (from .. until),
- * those that no other of these replaces. A cause that was replaced by a fact about other times
- * speaks for itself: a deputy for a week leaves the office as it was.
+ * A fact holds at an instant if it is valid then (from .. until) and no other fact of its topic
+ * that is valid then supersedes it. A fact superseded only for other times still holds: after a
+ * deputy's week in office, the original holder is back.
  *
- * Words, topics and updates are found by a hash of 160 bits, in the sets that names of objects are
- * kept in (models/objects). */
+ * Terms, topics and updates are looked up by a 160-bit hash, in the sets used for object names
+ * (models/objects). */
 #include "ledger.h"
 
 #include "../shared/checksum.h"

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One token ahead. Every variable in the head of a rule stands in its body, so what a rule says is
- * finite. Deliberately not here: `not` within rules and questions, as an answer could then be taken
- * back by a fact that comes later, and arithmetic, which could go on for ever. */
+ * Datalog parser with one token of lookahead. Every variable in the head of a rule must occur in
+ * its body, so a rule derives finitely many facts. Deliberately not supported: `not` in rules and
+ * queries, since a later fact could then retract an answer, and arithmetic, which might not
+ * terminate. */
 #include "program.h"
 
 #include <stdio.h>
