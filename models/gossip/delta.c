@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * States, deltas and version vectors as bytes. Numbers take as many bytes as they need, seven bits
- * in each; actors and deeds are written as the distance to the one before.
+ * Wire format of states, deltas and version vectors. Numbers are varints with seven bits per byte.
+ * Actor ids and event numbers are written as the difference from the previous one.
  *
  *     context   (actor, heard) ...
- *     delta     is-state (actor, from, how many deeds from there on, how many are written, deed...)
- * ... deed      distance * 4 + kind, then: an entry's key, size and bytes; or what was removed
+ *     delta     is-state (actor, from, events in the range, events written, event ...) ...
+ *     event     difference * 4 + kind, then an entry's key, size and bytes, or the removed dot
  *
- * A delta is all that its writer has heard of and the reader has not, from each actor without a
- * gap, so what comes of it is what a merge of both states would be, and effects never come before
- * their causes. What was added and removed in between is not in it, as the range says that it was
- * heard of. A state has entries alone: what its writer has heard of and does not have was removed.
- */
+ * A delta contains all events that its writer has seen and its reader has not, without gaps for any
+ * actor. So applying it equals merging both states, and causal order is preserved. An entry both
+ * added and removed within the range is omitted, since the range marks it as seen. A state contains
+ * only entries: an entry that its writer has seen but does not have was removed. */
 #include "store.h"
 
 #include "../plant.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who greets says how much it has heard of, in one number. Who has not heard of the same answers
- * with its version vector; it gets what it lacks, and is asked back if it has something to tell. A
- * message that is lost costs the time until the next greeting, and nobody remembers what others
- * have.
+ * The anti-entropy protocol. A greeting carries a one-word summary of the events that its sender
+ * has seen. A receiver with a different summary replies with its version vector. It then gets the
+ * events that it lacks, and is queried in turn if it has new ones. A lost message delays this until
+ * the next greeting. Nodes keep no record of their peers' state.
  *
- * One node is asked at a time. Else, when a partition ends and TCP delivers all greetings of a
- * minute, each of them would bring the same answer. */
+ * A node queries one peer at a time. Otherwise, when a partition ends and TCP delivers a minute's
+ * greetings together, each would fetch the same delta. */
 #include "store.h"
 
 #include <stdio.h>

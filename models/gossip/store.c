@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Deeds lie in the order in which their actor did them, so a name is found by bisection, and what
- * somebody lacks is the end of the list. */
+ * Event storage. Each actor's events are kept in order, so a dot is found by binary search, and the
+ * events that a peer lacks are a suffix of the list. */
 #include "store.h"
 
 #include "../plant.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the files of models/gossip share: the deeds of each actor, in order. */
+ * Internal interface of models/gossip: the ordered events (deeds) of each actor. */
 #ifndef SQUALL_MODELS_GOSSIP_STORE_H
 #define SQUALL_MODELS_GOSSIP_STORE_H
 
 #include "gossip.h"
 
-/* An entry that is there, or a removal that is still known. Neither: what came of it has gone. */
+/* An event: a live entry or a remembered removal. With neither, it is an obsolete slot. */
 struct gossip_deed {
     uint64_t deed;
     struct gossip_entry *entry;
@@ -15,8 +15,8 @@ struct gossip_deed {
 
 struct gossip_actor {
     uint64_t id;
-    uint64_t heard;     /* all its deeds up to this one have been heard of */
-    uint64_t forgotten; /* removals up to this one are no longer known */
+    uint64_t heard;     /* all events up to this number have been seen */
+    uint64_t forgotten; /* removals up to this number are no longer remembered */
     struct gossip_deed *deeds;
     uint32_t count;
     uint32_t room;
@@ -34,31 +34,31 @@ struct gossip {
     uint32_t key_count;
     uint32_t key_slots;
     uint32_t removals;
-    bool is_untidy;    /* some actor has many deeds of which nothing is left */
-    uint64_t position; /* deeds heard of */
-    uint64_t heard;    /* sum of the hashes of what was heard of: equal where that is equal */
+    bool is_untidy;    /* some actor has many obsolete slots */
+    uint64_t position; /* number of events seen */
+    uint64_t heard;    /* sum of hashes of the version vector: equal for equal vectors */
     uint64_t digest;   /* sum of the hashes of the entries */
-    sq_time asked_at;  /* when somebody was asked who has not answered yet; 0: nobody */
+    sq_time asked_at;  /* time of the pending query to a peer; 0: none */
 };
 
-/* NULL: it was never heard of. */
+/* NULL: the actor is unknown. */
 struct gossip_actor *store_actor(const struct gossip *gossip, uint64_t id);
 struct gossip_actor *store_actor_or_new(struct gossip *gossip, uint64_t id);
-/* The index of its first deed from this one on. */
+/* The index of the actor's first event whose number is at least `deed`. */
 uint32_t store_deeds_from(const struct gossip_actor *actor, uint64_t deed);
-/* All up to `deed` has been heard of. */
+/* Marks the actor's events up to `deed` as seen. */
 void store_hear(struct gossip *gossip, struct gossip_actor *actor, uint64_t deed);
 
-/* Deeds of an actor are put in order. */
+/* An actor's events must be added in order. */
 void store_put_entry(struct gossip *gossip, struct gossip_actor *actor,
                      const struct gossip_entry *entry, const void *data);
 void store_put_removal(struct gossip *gossip, struct gossip_actor *actor, uint64_t deed,
                        struct gossip_dot removed);
-/* The entry goes; its deed keeps its place until the next store_tidy. */
+/* Drops the entry. Its event keeps its slot until the next store_tidy. */
 void store_drop(struct gossip *gossip, struct gossip_deed *deed);
-/* The same for the entry of that name, if it is there. */
+/* Drops the entry with this dot, if it exists. */
 void store_drop_dot(struct gossip *gossip, struct gossip_dot dot);
-/* Frees the places of what has gone, and forgets removals when there are too many. */
+/* Frees obsolete slots, and forgets removals if there are too many. */
 void store_tidy(struct gossip *gossip);
 
 #endif

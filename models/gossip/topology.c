@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who talks to whom. Nodes of a group are numbered from 0; a grid is as wide as it is high, or one
- * wider, and its last row may be short; in a tree node i stands above 2 i + 1 and 2 i + 2. */
+ * Gossip topologies. The nodes of a group are numbered from 0. A grid is square or one column
+ * wider, and its last row may be short. In a tree, node i is the parent of 2 i + 1 and 2 i + 2. */
 #include "gossip.h"
 
 #define NEIGHBOURS_MAX 4
