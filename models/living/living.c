@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `living`: a living database, as Baron describes it. What is stored is raw: changes, in the
- * order of time, in a log on the disk of each node, that nothing is ever removed from. All else are
- * continuous queries over it: views of each key that follow each change (view.h), and what
- * consumers are told of them (results.h).
+ * Model `living`: a living database, as Baron describes it. Each node stores only raw changes, in
+ * time order, in an append-only log on its disk. Everything else is a continuous query over the
+ * log: per-key views that follow each change (view.h), and the results published to consumers
+ * (results.h).
  *
- * Each node is a channel that the others have subscribed to. What its clients change it writes into
- * its log, answers, tells the others, and forgets: it waits for nobody, and sends nothing twice by
- * itself. Each `interval` it says how far its log goes, which reminds whoever missed something to
- * ask for it. So changes travel both ways, and past a broken link by way of others (models/gossip).
+ * Each node is a channel to which the others subscribe. It logs a client's change, responds, and
+ * broadcasts the change once: it waits for no peer and never resends unasked. Every `interval` it
+ * announces the end of its log, so that peers can request the changes that they missed. So changes
+ * travel in both directions, and around a broken link through other nodes (models/gossip).
  *
- * An answer comes from the views of the node that was asked, whoever else can be reached, and says
- * how much of the data it covers (Fox and Brewer's harvest): the share of the nodes whose changes
- * until `staleAfter` ago are in it. With `harvestMin` a node rather refuses than cover less.
+ * A response comes from the views of the queried node, even when other nodes are unreachable. It
+ * reports its coverage (Fox and Brewer's harvest): the fraction of nodes whose changes up to
+ * `staleAfter` ago it includes. With `harvestMin`, a node rejects a request rather than cover less.
  *
- * WHAT IT PROMISES. An answered change is as safe on its node as `storage` says, and is in the log
- * of each node once, in the end. A view is the fold of all that its node's log has, in the order
- * of time, so nodes with the same log show the same. Effects do not come before their causes: a
- * change waits for what its author had heard of.
+ * GUARANTEES. An acknowledged change is as durable on its node as `storage` makes it, and
+ * eventually appears exactly once in every node's log. A view is the fold of its node's log in time
+ * order, so nodes with the same log have the same views. Changes are applied in causal order: each
+ * waits for the changes that its author had seen.
  *
- * WHAT IT DOES NOT. Reads may be old, which the harvest tells. Which of two writes of a register
- * that did not know each other is the later one is a matter of the nodes' clocks, and so is what
- * counts as covered. An update that is sent again counts once, wherever it was sent; but who takes
- * an element again, and asks a node that has not heard of the first time, takes another one. */
+ * NOT GUARANTEED. Reads may be stale, which the harvest shows. The nodes' clocks decide the order
+ * of concurrent writes to a register, and also which changes count as covered. A retried update
+ * counts once, whichever node receives it. But a retried take, at a node that has not seen the
+ * first attempt, takes another element. */
 #include "../gossip/journal.h"
 #include "../models.h"
 #include "../shared/request.h"

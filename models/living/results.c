@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A result covers all changes that the views of its keys have, so how many these are says what the
- * consumer has and what it lacks. Its value follows by the difference that a change makes. */
+ * Publishes query results. A result covers all changes in the views of its keys, so the number of
+ * those changes tracks how far the consumer has got. Its value is updated incrementally, by the
+ * difference that each change makes. */
 #include "results.h"
 
 #include "../plant.h"

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Results: what a node tells the consumer of its views. That is the node of another group that has
- * the same place there. It has a continuous query: what a key reads as, or the sum of what the keys
- * of a group read as, and gets that as an update when it has changed. How much it takes is its
- * affair: it can have no more than some results in a second, let them time out, refuse them, or
- * ignore all for a while. Changes that come meanwhile share the next result. Nobody waits for the
- * consumer, but of what it did not take it is reminded after a while, with the result as it is by
- * then, until it has it. */
+ * Results that a node publishes to the consumer of its views. The consumer is the node with the
+ * same index in another group. It has a continuous query, for the value of a key or the sum over a
+ * group of keys, and receives an update when the result changes.
+ *
+ * The consumer controls the flow. It can limit the results per second, let them time out, reject
+ * them, or ignore them all for a while. Changes in the meantime are coalesced into the next result.
+ * Nothing waits for the consumer. A result that it missed is resent after a delay, with the value
+ * current by then, until the consumer accepts it. */
 #ifndef SQUALL_MODELS_LIVING_RESULTS_H
 #define SQUALL_MODELS_LIVING_RESULTS_H
 
@@ -14,16 +15,16 @@
 
 struct result;
 
-/* Zeros: there is no consumer. */
+/* A zeroed struct has no consumer. */
 struct results {
     struct sq_env *env;
     const struct views *views;
-    const char *consumer; /* the group */
-    uint64_t group_by;    /* keys that share a result; from 1 */
-    sq_time pause;        /* after a result, before the next one */
+    const char *consumer; /* name of the consumer group */
+    uint64_t group_by;    /* keys per result; at least 1 */
+    sq_time pause;        /* delay between two results */
     sq_time remind_after;
-    uint64_t timer_tag;    /* of the reminder of result 0; those of others follow */
-    uint32_t patience;     /* ticks that a reminder may take, or the judge finds that it was lost */
+    uint64_t timer_tag;    /* timer tag for the reminder of result 0; the others follow */
+    uint32_t patience;     /* ticks allowed for a reminder before the checker reports it lost */
     struct result **items; /* by key */
     uint32_t count;
     uint32_t room;
@@ -36,15 +37,15 @@ struct results {
     bool is_ignored;
 };
 
-/* `results` has all from `env` to `patience`. */
+/* The caller must have set the fields from `env` to `patience`. */
 void results_start(struct results *results);
 /* views.on_update */
 void results_on_update(struct results *results, struct view *view);
-/* A timer with the tag of a result. */
+/* Handles the reminder timer of a result. */
 void results_remind(struct results *results, uint64_t key);
-/* The consumer wants none, or all that it has missed. False: there is no consumer. */
+/* Pauses results, or resumes them and sends all missed ones. False: there is no consumer. */
 bool results_ignore(struct results *results, bool is_ignored);
-/* Now and then: was it reminded of each failure? */
+/* Periodically checks that the consumer was reminded of each missed result. */
 void results_tick(struct results *results);
 
 /* For sq_model.names. */

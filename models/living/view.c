@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Changes that came in one message are sorted in together, so nobody takes one of them for late
- * that only stood behind a later one there. */
+ * View maintenance. The changes of one message are sorted in as a batch, so a change does not count
+ * as late merely because it follows a later one in that message. */
 #include "view.h"
 
 #include "../plant.h"

@@ -1,73 +1,72 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Views: what a continuous query makes of the changes in the log, kept for each key. The log is a
- * gossip that nothing is removed from (models/gossip), and a change is one of its entries. A view
- * is the fold of the changes of its key in the order of time, by the type of the values
- * (models/merge). A change that comes in order is folded in; when one comes late, as from beyond a
- * partition, the view of that key is folded anew. */
+ * Materialised views of the change log, one per key. The log is a gossip set without removals
+ * (models/gossip), and each change is one entry. A view is the fold of its key's changes in time
+ * order, according to the value type (models/merge). A change that arrives in order is applied
+ * incrementally. A late one, for example after a partition, causes the key's view to be rebuilt. */
 #ifndef SQUALL_MODELS_LIVING_VIEW_H
 #define SQUALL_MODELS_LIVING_VIEW_H
 
 #include "../gossip/gossip.h"
 #include "../shared/cells.h"
 
-/* A change as it stands in the log. What hung on a condition was decided by the node that took it,
- * so it can be done in whatever order. */
+/* A change as stored in the log. The node that accepted it has already evaluated any condition, so
+ * it can be applied in any order. */
 struct change {
-    uint64_t time;   /* of day at that node, ns, and later than all that it had in its log */
-    uint64_t before; /* the change of the key that its view had last, by its name; 0: none */
+    uint64_t time;   /* wall-clock time at that node in ns, and later than all changes in its log */
+    uint64_t before; /* id of the last change in that node's view of the key; 0: none */
     uint64_t session;
     uint64_t sequence;
     uint64_t value;
     uint64_t other;
     uint16_t kind;     /* enum sq_step_kind */
-    uint16_t is_again; /* the client had sent it before */
-    uint32_t place;    /* of the step in its request, from 0 */
+    uint16_t is_again; /* the request is a retry */
+    uint32_t place;    /* index of the step in its request, from 0 */
 };
 
-/* Of one key. */
+/* The view of one key. */
 struct view {
-    struct view *next_new;               /* of those that have changes which are not folded in */
-    const struct gossip_entry **changes; /* of the log; the first `folded` in the order of time */
+    struct view *next_new;               /* list of views with changes that are not yet folded in */
+    const struct gossip_entry **changes; /* log entries; the first `folded` are in time order */
     uint32_t count;
     uint32_t folded;
     uint32_t room;
-    uint32_t audited;     /* of them, when it was last held against the log */
-    bool has_repetitions; /* changes that a client had sent before */
-    uint32_t rivals;      /* changes that did not know the one before them */
+    uint32_t audited;     /* number of changes at the last comparison with the log */
+    bool has_repetitions; /* some changes come from retries */
+    uint32_t rivals;      /* changes concurrent with their predecessor */
     uint32_t rivals_told;
     uint64_t key;
     struct merge_buffer state;
-    void *note; /* the user's, NULL at first */
+    void *note; /* caller's data, initially NULL */
 };
 
 struct views {
     struct sq_env *env;
     struct gossip *gossip;
     const struct merge_type *type;
-    /* The view has changed. NULL: nobody wants to know. */
+    /* Called when a view has changed. May be NULL. */
     void (*on_update)(struct sq_env *env, struct view *view);
     struct view *first_new;
-    uint64_t latest; /* time of a change in the log */
+    uint64_t latest; /* time of the latest change in the log */
     struct merge_buffer spare;
 };
 
-/* Begin with env, type and on_update; the gossip is there before anything is asked for. */
+/* Set env, type and on_update first. Set gossip before the first query. */
 void views_init(struct views *views);
 
 /* gossip_options.on_change */
 void views_on_change(struct views *views, struct gossip_key *key, const struct gossip_entry *entry);
-/* Folds in what has come since; false: nothing has. */
+/* Folds in the new changes. False: there were none. */
 bool views_update(struct views *views);
-/* For requests on what the views show; to be released. */
+/* Returns cells for applying requests to the views. The caller releases them. */
 struct cells views_cells(struct views *views);
 struct views_request {
     const struct sq_kv_request *kv;
-    const void *steps; /* follow it */
-    bool is_again;     /* its client has sent it before */
+    const void *steps; /* the steps that follow `kv` */
+    bool is_again;     /* the request is a retry */
 };
-/* Puts what the request has changed into the log, unless that has it already; `reply` is what
- * cells_apply answered, and becomes what was answered then. */
+/* Appends the request's changes to the log, unless it already has them. `reply` holds the response
+ * from cells_apply; for a retry it is replaced with the original response. */
 void views_log(struct views *views, const struct views_request *request, struct object *reply);
 
 /* For sq_model.names. */
