@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * Steps of a request on a state that is a list of lines. */
+ * Applies the steps of a request to a state that is a list of lines. */
 #include "types.h"
 
 struct change {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * Counter: a signed number, and the sum of the hashes of the additions behind it, "17 881237". A
- * merge adds what each side has added since. Sums wrap around at 64 bits, so that the order of
- * merges does not matter there either.
+ * Counter: a signed number and the sum of the hashes of its additions, as in "17 881237". A merge
+ * adds each side's increase since the common ancestor. Sums wrap at 64 bits, so the order of merges
+ * does not matter even on overflow.
  *
- * Without the second number both sides would hold the same bytes when both have added 1, and
- * whoever compares files, as git does, would take one addition for the other. */
+ * Without the second number, two sides that each added 1 would have identical bytes. A tool that
+ * compares files, such as git, would then treat the two additions as one. */
 #include "../plant.h"
 #include "types.h"
 

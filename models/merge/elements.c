@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT
  *
- * One pass reads the lines, a hash table with open addressing finds who else has a name, so a merge
- * takes linear time. What the three states begin with is left out: in a log that is most of it. */
+ * A merge takes linear time: one pass parses the lines, and an open-addressing hash table matches
+ * elements by name. The common prefix of the three states is skipped, which in a log is most of the
+ * data. */
 #include "elements.h"
 
 #define SLOTS_MIN  16

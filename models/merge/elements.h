@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
- * Elements: states that are a list of lines, and which of them a merge keeps. Each line has the
- * name of the update that made it, so equal texts are told apart, an update that was sent to both
- * sides is one element, and one that was removed and added again is not the removed one:
+ * Elements: states that are a list of lines, and the rules for which lines a merge keeps. Each line
+ * carries the name of the update that created it. So equal texts stay distinct, an update sent to
+ * both sides is one element, and a re-added element differs from the removed one:
  *
- *     12 3.17 88417      height, name, text
- *        3.17 88417      without height: sets and ropes
+ *     12 3.17 88417        height, name, text
+ *     3.17 88417           without height: sets and ropes
  *
- * The name is the session and its operation, and where a request has several steps, `.` and which
- * of them it was. The height is one more than that of all that the updater saw: an effect stands
- * behind its cause, and no clock is asked. */
+ * The name is the session and its operation number, plus `.` and the step index if the request has
+ * several steps. The height is one more than the greatest height that the updater had seen, which
+ * gives causal order without clocks. */
 #ifndef SQUALL_MODELS_MERGE_ELEMENTS_H
 #define SQUALL_MODELS_MERGE_ELEMENTS_H
 
@@ -22,7 +22,7 @@ struct element {
     uint64_t session;
     uint64_t sequence;
     uint32_t place;
-    uint32_t slot; /* of its name in a trio */
+    uint32_t slot; /* the slot of its name in a struct trio */
 };
 
 enum element_order {
@@ -36,22 +36,22 @@ struct elements {
     uint32_t count;
 };
 
-/* Below 0: `left` stands before `right`. */
+/* Negative: `left` sorts before `right`. */
 int elements_compare(enum element_order order, const struct element *left,
                      const struct element *right);
 int element_compare_names(const struct element *left, const struct element *right);
-uint64_t element_hash(const struct element *element); /* of its name */
+uint64_t element_hash(const struct element *element); /* hash of its name */
 bool element_has_text(const struct element *element, struct merge_bytes text);
 
-/* False when the state is not in this form and order; nothing is to be released then. */
+/* Parses a state. False: its format or order is wrong, and there is nothing to release. */
 bool elements_read(struct elements *elements, struct sq_env *env, struct merge_bytes state,
                    enum element_order order);
 void elements_release(struct elements *elements, struct sq_env *env);
 
-/* Appends the line of an element that is new: `line` is not looked at. */
+/* Appends the line of a new element. element->line is ignored. */
 void element_write(struct merge_buffer *out, const struct element *element);
 
-/* merge_type.apply of all types that are lists. */
+/* merge_type.apply for all list types. */
 enum sq_status elements_apply(struct merge_buffer *out, struct merge_buffer *answer,
                               struct merge_bytes state, const struct merge_update *update,
                               const struct merge_type *type);
@@ -60,7 +60,7 @@ enum side { SIDE_OLD, SIDE_LEFT, SIDE_RIGHT, SIDE_COUNT };
 
 #define ELEMENT_NOWHERE UINT32_MAX
 
-/* Where in each of the three states a name stands. */
+/* The index of one name in each of the three states. */
 struct trio_slot {
     uint32_t index[SIDE_COUNT]; /* or ELEMENT_NOWHERE */
 };
@@ -72,8 +72,8 @@ struct trio {
     uint32_t slot_count;
 };
 
-/* What all three begin with is appended to `out` and not looked at any more. False when one of them
- * is malformed: nothing was appended then, and nothing is to be released. */
+/* Parses the three states. Their common prefix is appended to `out` and then ignored. False: a
+ * state is malformed; nothing was appended, and there is nothing to release. */
 bool trio_open(struct trio *trio, struct merge_buffer *out, const struct merge_bytes *states,
                enum element_order order);
 void trio_release(struct trio *trio);
@@ -84,14 +84,14 @@ static inline const struct trio_slot *trio_find(const struct trio *trio,
     return &trio->slots[element->slot];
 }
 
-/* Both sides have it. */
+/* Do both sides have the element? */
 static inline bool trio_shares(const struct trio *trio, const struct element *element)
 {
     const struct trio_slot *slot = trio_find(trio, element);
     return slot->index[SIDE_LEFT] != ELEMENT_NOWHERE && slot->index[SIDE_RIGHT] != ELEMENT_NOWHERE;
 }
 
-/* It belongs to the result: a side that lacks it never had it. */
+/* Does the merge keep the element? It does unless a side removed it. */
 static inline bool trio_keeps(const struct trio *trio, const struct element *element)
 {
     return trio_shares(trio, element) ||

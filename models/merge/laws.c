@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * Laws that every merge keeps, asked on the states that a run has reached. */
+ * Checks the algebraic laws of merging on the states that a run reaches. */
 #include "types.h"
 
 #include <stdio.h>

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * Register, set, log and queue: lines in an order that they have of themselves. So a merge keeps
- * what both sides have and what either is first to have, and its result does not depend on the
- * order of merges. What one side removed, or wrote over, is gone.
+ * Register, set, log and queue: lists of lines with an intrinsic order. A merge keeps the lines
+ * that both sides have and those that either side added, so its result does not depend on the order
+ * of merges. A line that one side removed or overwrote is dropped.
  *
  * Queues and ropes merge as in Farinier, Gazagnaire and Madhavapeddy, "Mergeable persistent data
- * structures" (JFLA 2015): an element that both sides took is gone once, and what both appended is
- * there. They count how many were taken and search the common part; here elements have names, so
- * that holds after a criss-cross merge, too, where one side is no prefix of the other. */
+ * structures" (JFLA 2015): an element that both sides took is removed once, and the appends of both
+ * sides are kept. The paper counts the taken elements and searches for the common part. Here
+ * elements have names, so the rule also holds after a criss-cross merge, where neither side is a
+ * prefix of the other. */
 #include "../plant.h"
 #include "types.h"
 

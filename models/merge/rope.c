@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MIT
  *
- * Rope: lines in the order in which people put them. What both sides have is the frame; what one
- * side alone has stays behind the line of the frame that it was put behind. Where both inserted at
- * one place, the elder session's line comes first, which leaves what somebody wrote in one go
- * together, and makes the order of merges matter little.
+ * Rope: lines in the order in which users inserted them. The lines common to both sides are
+ * anchors. A line that only one side has stays after the anchor that it was inserted after. If both
+ * sides inserted at one position, the older session's line comes first. This keeps consecutive
+ * insertions together and makes the order of merges mostly irrelevant.
  *
- * It can matter still, when a line was removed that stood between: then two merges of the same
- * three branches differ in the order of some lines. When those are merged, one side's order is
- * taken, and that is a conflict. An order that cannot differ needs a position in each line, as in
- * Weiss, Urso and Molli's Logoot (ICDCS 2009): such a text is nothing to read. */
+ * The order can still matter if a line in between was removed: two merges of the same three
+ * branches may then order some lines differently. Merging those takes one side's order and reports
+ * a conflict. A fully convergent order needs a position in each line, as in Weiss, Urso and Molli's
+ * Logoot (ICDCS 2009), which would make the text unreadable. */
 #include "../plant.h"
 #include "types.h"
 

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MIT
  *
- * Tree: values by their paths, each merged by its own type; a tree within a tree is a longer path.
+ * Tree: values keyed by path, each merged by its own type. A nested tree is a longer path.
  *
  *     company/about/ceo register
- *             3 7.12 88417
+ *         3 7.12 88417
  *     company/visits counter
- *             17 881237
+ *         17 881237
  *
- * Below a path stands the value's state, behind a tab. A value that has no state any more is not
- * there. One that got another type on either side is there with both, and that is a conflict; the
- * next write replaces them. */
+ * Each path is followed by the value's state, indented with a tab. A value with an empty state is
+ * omitted. A value that got a different type on each side is kept with both types, which is a
+ * conflict. The next write replaces both. */
 #include "../plant.h"
 #include "types.h"
 

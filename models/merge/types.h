@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * What the types share, and those that are built in. */
+ * The built-in merge types and their shared helpers. */
 #ifndef SQUALL_MODELS_MERGE_TYPES_H
 #define SQUALL_MODELS_MERGE_TYPES_H
 
@@ -22,8 +22,8 @@ static inline bool merge_bytes_equal(struct merge_bytes left, struct merge_bytes
                                        memcmp(left.data, right.data, left.size) == 0);
 }
 
-/* Where only one side did something, or both have seen the same, the result is a side, for every
- * type. */
+/* Trivial merge, valid for every type: if only one side changed, or both are equal, appends that
+ * side and returns true. */
 static inline bool merge_is_settled(struct merge_buffer *out, const struct merge_bytes *states)
 {
     const bool is_left = merge_bytes_equal(states[SIDE_RIGHT], states[SIDE_OLD]) ||
@@ -36,7 +36,7 @@ static inline bool merge_is_settled(struct merge_buffer *out, const struct merge
     return true;
 }
 
-/* Of a merge without conflicts whose result is in `out` from `begin` on. */
+/* Classifies a conflict-free merge whose result starts at `begin` in `out`. */
 static inline enum merge_outcome merge_judge(const struct merge_buffer *out, size_t begin,
                                              const struct merge_bytes *states)
 {
@@ -48,17 +48,17 @@ static inline enum merge_outcome merge_judge(const struct merge_buffer *out, siz
                : MERGE_CLEAN;
 }
 
-/* A word in decimal, as states have it. */
+/* A 64-bit number in decimal, as written in states. */
 struct merge_digits {
     char data[20];
     uint32_t begin;
 };
 
 struct merge_bytes merge_print(struct merge_digits *digits, uint64_t number);
-/* False when the text is no such number. */
+/* Parses such a number. False: the text is not one. */
 bool merge_scan(struct merge_bytes text, uint64_t *number);
 
-/* What the update writes. */
+/* The text that the update writes. */
 static inline struct merge_bytes merge_written(struct merge_digits *digits,
                                                const struct merge_update *update)
 {
