@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Nodes are found by their parent and name, in a list: a commit touches few of them. */
+ * Draft nodes are found by parent and name with a linear search, since a commit touches few of
+ * them. */
 #include "draft.h"
 
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A tree of trees that is being changed: only what is touched is read, and only what has changed is
- * written, once, however many changes there were. */
+ * Draft: a mutable copy of a nested git tree. Only the subtrees that are accessed are read. Only
+ * modified subtrees are written, once each, however many changes they had. */
 #ifndef SQUALL_MODELS_OBJECTS_DRAFT_H
 #define SQUALL_MODELS_OBJECTS_DRAFT_H
 
@@ -13,7 +13,7 @@
 struct draft_node {
     struct object tree;
     uint32_t parent;
-    char name[DRAFT_NAME_MAX]; /* in the parent */
+    char name[DRAFT_NAME_MAX]; /* name in the parent tree */
     bool is_changed;
 };
 
@@ -24,15 +24,16 @@ struct draft {
     uint32_t capacity;
 };
 
-/* Begins with that tree; none: an empty one. To be released also after an error. */
+/* Starts a draft from `tree`; none: from an empty tree. Release the draft even after an error. */
 enum sq_status draft_begin(struct draft *draft, struct repository *repository,
                            const struct object_name *tree);
 void draft_release(struct draft *draft);
-/* The subtree of that name, empty if there is none. */
+/* Opens the named subtree, which is empty if it does not exist. */
 enum sq_status draft_open(struct draft *draft, uint32_t node, const char *name, uint32_t *child);
-/* Adds, replaces or, with an object of none, removes an entry. No subtree of that name is open. */
+/* Adds or replaces an entry, or removes it if its object is none. No subtree of that name may be
+ * open. */
 void draft_set(struct draft *draft, uint32_t node, const struct tree_entry *entry);
-/* Writes the trees that have changed. Those that are empty are left out, but for the root. */
+/* Writes the modified trees. Empty trees are omitted, except the root. */
 enum sq_status draft_write(struct draft *draft, struct object_name *tree);
 
 #endif

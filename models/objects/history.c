@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Commits are visited by falling generation, so when one is reached all its descendants have been,
- * and what is known of it is final: one pass gives the exact nearest common ancestors, which dates
- * cannot (git's paint_down_to_common needs a second one). */
+ * Commit graph traversal. Commits are visited in descending generation order, so all descendants of
+ * a commit are visited before it, and its state is final when it is reached. One pass therefore
+ * finds the exact nearest common ancestors. Dates cannot do that: git's paint_down_to_common needs
+ * a second pass. */
 #include "history.h"
 
 enum {

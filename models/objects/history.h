@@ -1,31 +1,33 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Questions to the graph of commits: what two have in common, what another repository lacks, what
- * is reachable at all, and what is left of it after a power loss. Sets that are given to be filled
- * are the caller's to release, also after an error. */
+ * Queries on the commit graph: common ancestors, the objects that another repository lacks,
+ * reachability, and recovery after a power loss. The caller releases output sets, even after an
+ * error. */
 #ifndef SQUALL_MODELS_OBJECTS_HISTORY_H
 #define SQUALL_MODELS_OBJECTS_HISTORY_H
 
 #include "records.h"
 
 struct history_comparison {
-    struct object_set only_left; /* commits that no `right` has in its history, newest first */
-    bool has_news;               /* one of them is no merge */
+    struct object_set only_left; /* commits not in the history of any `right`, newest first */
+    bool has_news;               /* one of them is not a merge */
     bool is_vague;               /* a common ancestor may have been squashed */
-    struct object_set nearest;   /* common ancestors that no other one descends from; a criss-cross
-                                    has several. Their order does not depend on the sides */
+    /* Nearest common ancestors; a criss-cross has several. Their order does not depend on which
+     * side is which. */
+    struct object_set nearest;
 };
 
 enum sq_status history_compare(struct repository *repository, const struct object_name *left,
                                const struct object_name *rights, uint32_t right_count,
                                struct history_comparison *comparison);
 
-/* Commits that say where this history stands: `tip`, and its first parents at distances that
- * double. Another repository that has one of them needs no more than what came later. */
+/* Summarises this history as `tip` and its first-parent ancestors at doubling distances. A
+ * repository that has one of these commits needs only the later ones. */
 enum sq_status history_haves(struct repository *repository, const struct object_name *tip,
                              struct object_set *haves);
-/* All that a repository lacks for `tip` when it has what `haves` reach. Nothing comes before what
- * it refers to, so a transfer that breaks off leaves no commit without its content. */
+/* Lists the objects reachable from `tip` that a repository with `haves` lacks. Each object comes
+ * after those that it refers to, so an interrupted transfer leaves no commit without its
+ * content. */
 enum sq_status history_lacking(struct repository *repository, const struct object_name *tip,
                                const struct object_name *haves, uint32_t have_count,
                                struct object_set *lacking);
@@ -34,12 +36,12 @@ enum sq_status history_lacking(struct repository *repository, const struct objec
 enum sq_status history_collect(struct repository *repository, const struct object_name *roots,
                                uint32_t root_count, uint32_t *removed);
 
-/* Commits up to that generation lose their parents, so the history of `tip` ends with the latest of
- * them on each way; what it does not reach any more is removed. Names stay as they are. */
+/* Commits up to `generation` lose their parents, so each path from `tip` ends at the latest such
+ * commit. Objects that become unreachable are removed. Object names do not change. */
 enum sq_status history_squash(struct repository *repository, const struct object_name *tip,
                               uint64_t generation, uint32_t *removed);
 
-/* What `git fsck` finds after a power loss. */
+/* The kinds of damage that `git fsck` finds after a power loss. */
 #define HISTORY_FLAW_MAP(X)                                                                        \
     X(HISTORY_WHOLE, "git.whole", "a repository was whole when its node started")                  \
     X(HISTORY_STALE_LOCK, "git.stale-lock", "a ref was locked by a process that is gone")          \
@@ -57,17 +59,17 @@ enum history_flaw {
 };
 
 struct history_recovery {
-    struct object_name tip; /* of the ref from now on; none: nothing is left */
-    enum history_flaw flaw; /* the first that was found */
+    struct object_name tip; /* new target of the ref; none: no commit is left */
+    enum history_flaw flaw; /* the first flaw found */
     struct object_name object;
-    bool is_replaced; /* the ref was not what it is now */
-    uint32_t removed; /* objects */
+    bool is_replaced; /* the ref was moved */
+    uint32_t removed; /* number of objects removed */
 };
 
-/* For a node that starts: reads all that the ref reaches. When that is not whole, the ref is moved
- * to the newest commit that is, as somebody would do who has no other copy. What cannot be reached
- * afterwards is removed, so whatever has a file is whole. Tells the probes above. An error of the
- * disk, SQ_E_IO say, leaves all as it is: it may pass. */
+/* Startup recovery: reads every object reachable from the ref. If any is damaged, moves the ref to
+ * the newest intact commit, as an operator without another copy would. Then removes unreachable
+ * objects, so that every remaining object file is intact. Reports the probes above. A disk error
+ * such as SQ_E_IO may be transient, so it leaves everything unchanged. */
 enum sq_status history_recover(struct repository *repository, const char *ref,
                                struct history_recovery *recovery);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Buffers, names, and sets of names: an array in order of arrival beside a table with linear
- * probing. A name is a hash already, so its first bytes are its place in the table. */
+ * Object buffers, names and name sets. A set is an array in insertion order plus a hash table with
+ * linear probing. A name is already a hash, so its first bytes are its table index. */
 #include "object.h"
 
 #define SLOTS_FIRST 64

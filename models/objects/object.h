@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Immutable things that are named by the SHA-1 of their bytes, as git names them, and lists and
- * sets of such names. All memory is the node's. */
+ * Git objects, which are immutable and named by the SHA-1 of their bytes, and lists and sets of
+ * object names. All memory belongs to the node. */
 #ifndef SQUALL_MODELS_OBJECTS_OBJECT_H
 #define SQUALL_MODELS_OBJECTS_OBJECT_H
 
@@ -14,7 +14,7 @@ struct object_name {
     uint8_t bytes[OBJECT_NAME_BYTES]; /* all 0: none */
 };
 
-/* With the numbers of git's packs. */
+/* The values are those of git's pack format. */
 enum object_kind {
     OBJECT_NONE = 0,
     OBJECT_COMMIT = 1,
@@ -22,7 +22,7 @@ enum object_kind {
     OBJECT_BLOB = 3,
 };
 
-/* A copy of an object, in a buffer that further objects may be read into. Zeros: none yet. */
+/* A copy of an object, in a buffer that can be reused for other objects. Zeroed: empty. */
 struct object {
     enum object_kind kind;
     size_t size;
@@ -53,7 +53,7 @@ static inline bool object_name_is_none(const struct object_name *name)
 }
 
 void object_name_print(const struct object_name *name, char hex[OBJECT_HEX_SIZE]);
-/* Of the first 40 characters; false when they are not lower-case digits. */
+/* Parses the first 40 characters. False: they are not lower-case hex digits. */
 bool object_name_parse(const char *hex, struct object_name *name);
 
 /* ------------------------------------------------------------------------------------------ sets
@@ -61,12 +61,12 @@ bool object_name_parse(const char *hex, struct object_name *name);
 
 struct object_entry {
     struct object_name name;
-    uint32_t flags; /* the user's */
-    uint64_t word;  /* the same */
+    uint32_t flags; /* for the caller's use */
+    uint64_t word;  /* for the caller's use */
 };
 
-/* Names in the order in which they came, each once. Zeros are an empty set. Entries move when one
- * is added. */
+/* A set of names in insertion order. A zeroed struct is an empty set. Adding a name may move the
+ * entries. */
 struct object_set {
     struct object_entry *entries;
     uint32_t count;
@@ -75,9 +75,9 @@ struct object_set {
     uint32_t slot_count;
 };
 
-/* Index of the name, which is added when it is not there. */
+/* Returns the index of the name, adding it if it is absent. */
 uint32_t object_set_add(struct sq_env *env, struct object_set *set, const struct object_name *name);
-/* The same, or UINT32_MAX when it is not there. */
+/* Returns the index of the name, or UINT32_MAX if it is absent. */
 uint32_t object_set_find(const struct object_set *set, const struct object_name *name);
 bool object_set_has(const struct object_set *set, const struct object_name *name);
 void object_set_release(struct sq_env *env, struct object_set *set);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A tree is a sequence of "MODE NAME\0" and 20 bytes, in order of name, where the name of a tree
- * counts as if it ended with '/'. A commit is text. */
+ * Git's tree and commit formats. A tree is a sequence of "MODE NAME\0" plus 20 bytes, sorted by
+ * name, where a subtree's name sorts as if it ended with '/'. A commit is text. */
 #include "records.h"
 
 #include <stdio.h>

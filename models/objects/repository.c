@@ -2,11 +2,11 @@
  *
  * Loose objects and refs (git's object-file.c and refs/files-backend.c).
  *
- * Objects are zlib streams of stored blocks, which is what git writes with core.looseCompression=0:
- * most of a tree are hashes, and to compress 300 bytes takes twenty times as long as to name them.
- * Streams that git compressed are read as well.
+ * Objects are zlib streams of stored blocks, as git writes them with core.looseCompression=0. A
+ * tree consists mostly of hashes, and compressing 300 bytes takes 20 times as long as hashing them.
+ * Streams that git compressed can be read too.
  *
- * Deliberately not here: packs, packed refs, alternates, reflogs. */
+ * Deliberately not implemented: packs, packed refs, alternates, reflogs. */
 #include "repository.h"
 
 #include <sha1.h>
