@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the nodes of `primary-backup` send each other. */
+ * Messages between the nodes of model `primary-backup`. */
 #ifndef SQUALL_MODELS_PRIMARY_BACKUP_MESSAGE_H
 #define SQUALL_MODELS_PRIMARY_BACKUP_MESSAGE_H
 
@@ -11,7 +11,7 @@ enum message_kind {
     MESSAGE_APPEND =
         1,        /* primary: `count` entries after (position, position_epoch); none: a heartbeat */
     MESSAGE_DUMP, /* primary: a dump of the database at (position, position_epoch) follows */
-    MESSAGE_ACK,  /* backup: joined, and all up to `position` is durable here */
+    MESSAGE_ACK,  /* backup: joined, and all entries up to `position` are durable here */
     MESSAGE_NEED, /* backup: my log ends at (position, position_epoch), send what follows */
     MESSAGE_ALIVE, /* backup: busy */
 };
@@ -22,10 +22,10 @@ struct message {
     uint64_t epoch; /* of the sender */
     uint64_t position;
     uint64_t position_epoch;
-    int64_t stamp; /* primary: its clock when sent; backup: the stamp that it answers */
+    int64_t stamp; /* primary: its clock at sending; backup: the stamp that it echoes */
 };
 
-/* Before each entry of an APPEND. */
+/* The header of each entry of an APPEND. */
 struct message_entry {
     uint64_t epoch;
     uint64_t size;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Requests that wait: a list. */
+ * The request queue, a linked list. */
 #include "queue.h"
 
 #include <assert.h>

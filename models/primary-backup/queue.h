@@ -1,18 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Requests that wait at the primary: for their transaction, and then for the backups. */
+ * Queues of requests at the primary, which wait first for their transaction and then for the
+ * backups. */
 #ifndef SQUALL_MODELS_PRIMARY_BACKUP_QUEUE_H
 #define SQUALL_MODELS_PRIMARY_BACKUP_QUEUE_H
 
 #include "../sqlite/answer.h"
 
-/* A request, first in the queue and then among the unstable. */
+/* A waiting request: first in the input queue, then in the queue of unstable requests. */
 struct waiting {
     struct waiting *next;
     struct sq_reply_to reply_to;
     struct sq_kv_request request;
     struct answer answer;
-    uint64_t position; /* must be stable before the answer */
+    uint64_t position; /* log position that must be stable before the response */
     uint8_t padding[];
 };
 
@@ -24,12 +25,12 @@ struct queue {
 
 void queue_init(struct queue *queue);
 void queue_push(struct queue *queue, struct waiting *one);
-/* The first one; there is one. */
+/* Removes and returns the first request. The queue must not be empty. */
 struct waiting *queue_pop(struct queue *queue);
-/* Answers all of them. */
+/* Responds to all requests in the queue. */
 void queue_answer(struct sq_env *env, struct queue *queue, enum sq_status status, sq_node leader);
 
-/* Answers and frees. */
+/* Responds to the request and frees it. */
 void waiting_answer(struct sq_env *env, struct waiting *one, enum sq_status status, sq_node leader);
 bool waiting_only_looks(const struct waiting *one);
 
