@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Library: what differs between the releases of libraft that a build can have. 0.15 is what Debian
- * ships; 0.18, the last one, is built from its sources (make RAFT_PREFIX=...), as it keeps its
- * struct raft_log to itself. */
+ * Compatibility layer for the supported libraft releases. Debian ships 0.15. The last release,
+ * 0.18, is built from source (make RAFT_PREFIX=...), because its struct raft_log is private. */
 #ifndef SQUALL_MODELS_RAFT_LIBRARY_H
 #define SQUALL_MODELS_RAFT_LIBRARY_H
 
@@ -10,7 +9,7 @@
 
 #include <raft.h>
 
-/* Answer to a request for a pre-vote, or to one for a vote? */
+/* Whether a vote result responds to a pre-vote request or to a vote request. */
 enum library_pre_vote {
     LIBRARY_NOT_SAID,
     LIBRARY_PRE_VOTE,
@@ -21,8 +20,8 @@ enum library_pre_vote {
 
 #include RAFT_LOG_HEADER
 
-/* libraft's default tracer reads the environment and the real clock; this one, whose `impl` is the
- * env, tells who reads the run. */
+/* A tracer that writes to the run's trace; its `impl` is the env. libraft's default tracer would
+ * read the environment and the real clock. */
 static inline void library_tell(struct raft_tracer *tracer, const char *file, unsigned line,
                                 const char *function, unsigned level, const char *message)
 {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Operator. A request lives until libraft has answered it, as an ordinary caller of the library has
- * it: when the call fails it is given back at once.
+ * Operator actions. As for any caller of libraft, a request lives until the library completes it.
+ * If the call itself fails, the request is freed immediately.
  *
- * Who is to stop closes libraft, which fails what it was asked and waits for the disk, and ends his
- * process. raft_recover is for a node that is stopped, so it comes between the two. */
+ * To stop, a node closes libraft, which fails pending requests and waits for the disk. Then the
+ * process exits. raft_recover needs a stopped node, so it runs between those two steps. */
 #include "operator.h"
 
 #include <inttypes.h>

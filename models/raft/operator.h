@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Operator: what somebody with a hand on the group asks of a replica, by signals of the scenario:
- * members come and go, leadership is handed over, nodes stop in order. Each is one call of libraft,
- * with what it says about it in the text trace; as with the real thing only a leader can do most of
- * it, and a request that is refused is not repeated. */
+ * Operator actions on a replica, triggered by scenario signals: membership changes, leadership
+ * transfer and graceful shutdown. Each is one libraft call, whose result goes to the text trace. As
+ * in a real cluster, most actions work only on the leader, and a refused request is not retried. */
 #ifndef SQUALL_MODELS_RAFT_OPERATOR_H
 #define SQUALL_MODELS_RAFT_OPERATOR_H
 
 #include "replica.h"
 
-/* What every model on a replica declares (struct sq_signal). Members are counted from 1. */
+/* The signals that every model built on a replica declares (struct sq_signal). Members are numbered
+ * from 1. */
 #define OPERATOR_SIGNALS                                                                           \
     {"add", "the leader takes member `value` into the group, as a spare (raft_add)", NULL, NULL},  \
         {"assign", "the leader makes member `value` a voter, once it has caught up (raft_assign)", \
@@ -30,7 +30,7 @@
             NULL, NULL                                                                             \
     }
 
-/* What they show. */
+/* The probes that these actions report. */
 #define OPERATOR_NAMES                                                                             \
     {SQ_NAME_PROBE, "raft.membership-changed",                                                     \
      "a change that an operator asked for is committed"},                                          \
@@ -39,7 +39,7 @@
             "the member that leadership was to be handed to leads, as far as the old leader knows" \
     }
 
-/* False: it is none of these signals. */
+/* Handles a signal. False: it is not an operator signal. */
 bool operator_signal(struct replica *replica, const char *name, int64_t value);
 
 #endif

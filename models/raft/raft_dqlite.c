@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `raft-dqlite`: what dqlite is made of, without its server: libraft, libdqlite's VFS and
+ * Model `raft-dqlite`: the components of dqlite without its server: libraft, libdqlite's VFS and
  * SQLite, all unmodified.
  *
- * Only the leader runs SQL. The VFS keeps the database in memory and holds back what a COMMIT has
- * written; these pages are the log entry, and all nodes, the leader too, add them to their database
- * when it has been committed. So a transaction begins only when the one before it has been applied
- * or given up, and, in a new term, when the leader has applied all that was in its log. The content
- * comes back at boot from the last snapshot, pages as well, and the log behind it.
+ * Only the leader runs SQL. The VFS keeps the database in memory and withholds the pages that a
+ * COMMIT writes. These pages form the log entry. Every node, including the leader, applies them to
+ * its database once the entry is committed. So a transaction starts only after the previous one was
+ * applied or aborted and, in a new term, after the leader has applied its whole log. At boot the
+ * database is restored from the last snapshot, which also consists of pages, and the log after it.
  *
- * An entry is u64 pages, u64 number of each, then the pages.
+ * An entry is a u64 page count, a u64 number for each page, then the pages.
  *
- * Nothing here blocks: all runs on the main fiber. SQLite's list of VFSs belongs to the process and
- * the files of dqlite's VFS to a node, so there is one VFS in that list, and `enter` gives it the
- * files of the node whose code runs. It must come before any call to dqlite or the store. */
+ * Nothing here blocks: all code runs on the main fiber. SQLite's list of VFSs belongs to the
+ * process, but the files of dqlite's VFS belong to a node. So the list has one VFS, and `enter`
+ * switches it to the files of the running node. Call `enter` before any call to dqlite or the
+ * store. */
 #include "../models.h"
 #include "../shared/request.h"
 #include "../sqlite/answer.h"

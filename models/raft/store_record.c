@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The bytes of store.h's log: records, headers of segments, and batches of records. */
+ * The on-disk format of the log in store.h: records, segment headers and batches of records. */
 #include "store.h"
 
 #include <assert.h>

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Transport. Messages go out at once. The address that libraft gives is not looked at, only the id:
- * one that names no member is reported (SQ_SEE_STRAY) and dropped, as a transport would fail to
- * connect.
+ * Raft transport. Messages are sent immediately. They are routed by id, and the address that
+ * libraft supplies is ignored. A message whose id is not a member is reported (SQ_SEE_STRAY) and
+ * dropped, as a real transport would fail to connect.
  *
- * Stamps: every AppendEntries carries its sender's clock, and an answer to it carries that back,
- * if it is of the same term. The leader learns since when a follower's election timer cannot have
- * been running, which is what a lease needs. libraft knows nothing of it. */
+ * Timestamps: every AppendEntries carries its sender's clock, and a response in the same term
+ * echoes it. This gives the leader a lower bound on when the follower's election timer was last
+ * reset, which a lease needs. libraft does not see the timestamps. */
 #include "transport.h"
 
 #include "../plant.h"

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How libraft's own back-end writes: once. Where that was cut short it does not go on, but takes
- * the disk of its log for full (uv_writer.c), and fails elsewhere (uv_fs.c). */
+ * Writes without retry, like libraft's own backend. It does not continue after a short write: for
+ * the log it reports a full disk (uv_writer.c), and for other files it fails (uv_fs.c). */
 #ifndef SQUALL_MODELS_RAFT_WRITE_ONCE_H
 #define SQUALL_MODELS_RAFT_WRITE_ONCE_H
 
 #include "squall.h"
 
-/* `cut_short`: what becomes of a write that was. */
+/* `cut_short` is the status to return for a short write. */
 static inline enum sq_status write_once(struct sq_env *env, sq_file file, struct sq_buffer what,
                                         uint64_t offset, enum sq_status cut_short)
 {
@@ -16,7 +16,7 @@ static inline enum sq_status write_once(struct sq_env *env, sq_file file, struct
     return status == SQ_OK && wrote < what.size ? cut_short : status;
 }
 
-/* A new file out of several parts. */
+/* Writes a new file from several buffers. */
 static inline enum sq_status write_parts(struct sq_env *env, sq_file file,
                                          const struct sq_buffer *parts, size_t count)
 {
