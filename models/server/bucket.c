@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * "In the token bucket algorithm, the burst is the maximum bucket size", and "a token counts for a
- * request" (Amazon API Gateway, "Throttling requests"). Tokens come evenly and not in portions as
- * Envoy's may (fill_interval), and nobody waits for one inside of the server, as with nginx'
- * limit_req without `nodelay`.
+ * Token bucket rate limiter. "In the token bucket algorithm, the burst is the maximum bucket size",
+ * and "a token counts for a request" (Amazon API Gateway, "Throttling requests"). Tokens accrue
+ * continuously, not in batches as Envoy's may (fill_interval). Requests never wait for a token
+ * inside the server, as they would with nginx's limit_req without `nodelay`.
  *
- * A token is as many parts as 1000 s have ns, so that each ns brings `rate` of them: no rounding.
- */
+ * A token is divided into as many parts as 1000 s has ns. Each ns thus adds `rate` parts, without
+ * rounding. */
 #include "bucket.h"
 
 #define TOKEN UINT64_C(1000000000000)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Token buckets in front of a server: a request takes a token, or is told when there will be one.
- * A bucket is full at first. */
+ * Token buckets in front of a server. A request takes a token, or learns when the next is
+ * available. A bucket starts full. */
 #ifndef SQUALL_MODELS_SERVER_BUCKET_H
 #define SQUALL_MODELS_SERVER_BUCKET_H
 
@@ -14,17 +14,18 @@ struct bucket {
 };
 
 struct buckets {
-    uint64_t rate;           /* tokens in 1000 s; 0: no limit */
-    unsigned __int128 burst; /* level of a full one */
-    struct bucket *all;      /* in the order of their owners */
+    uint64_t rate;           /* tokens per 1000 s; 0: no limit */
+    unsigned __int128 burst; /* level of a full bucket */
+    struct bucket *all;      /* sorted by owner */
     uint32_t count;
     uint32_t capacity;
 };
 
-/* `rate` tokens in 1000 s and at most `burst` at once; burst 0: those of a second, at least one. */
+/* `rate` is in tokens per 1000 s, and `burst` is the bucket size. A burst of 0 means one second's
+ * tokens, but at least one. */
 void buckets_init(struct buckets *buckets, int64_t rate, int64_t burst);
-/* Takes a token out of the owner's bucket, and returns 0; or, when there is none, how long it will
- * be until there is one. */
+/* Takes a token from the owner's bucket and returns 0. If there is none, returns the time until the
+ * next token. */
 sq_time buckets_take(struct buckets *buckets, struct sq_env *env, uint32_t owner);
 
 #endif

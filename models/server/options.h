@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a scenario can say of a server. */
+ * The scenario options of model `server`. */
 #ifndef SQUALL_MODELS_SERVER_OPTIONS_H
 #define SQUALL_MODELS_SERVER_OPTIONS_H
 
@@ -52,7 +52,7 @@ enum option {
     OPTION_COUNT,
 };
 
-/* Choices, as the options name them. */
+/* The values of the choice options. */
 enum { ON_FULL_DROP, ON_FULL_REJECT };
 enum { CANCELLATION_NONE, CANCELLATION_CLIENT, CANCELLATION_DEADLINE };
 enum { USES_PROCESSOR, USES_TIME };

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How full the server is says how important a request must be. That rises with the cube, as at
- * Netflix' gateway ("Keeping Netflix Reliable Using Prioritized Load Shedding", 2020): hardly at
- * first, so that a small overload costs only the least important, and steeply at the end. Or
- * evenly: "As utilization approaches configured thresholds, we start rejecting requests based on
- * their criticality (higher thresholds for higher criticalities)" (Site Reliability Engineering,
- * chapter 21).
+ * The server's occupancy sets the minimum importance of a request. The threshold rises cubically,
+ * as at Netflix's gateway ("Keeping Netflix Reliable Using Prioritized Load Shedding", 2020):
+ * slowly at first, so that a small overload sheds only the least important requests, and steeply at
+ * the end. Or it rises linearly: "As utilization approaches configured thresholds, we start
+ * rejecting requests based on their criticality (higher thresholds for higher criticalities)" (Site
+ * Reliability Engineering, chapter 21).
  *
- * The four priorities are a third of all importance apart. How full it is, is what is in it now:
- * the SRE book's smoothing over time is not there. */
+ * The four priorities are 1/3 of the importance range apart. Occupancy is the current number of
+ * requests in the server, without the SRE book's smoothing over time. */
 #include "shed.h"
 
 #define PRIORITIES (SQ_PRIORITY_CRITICAL_PLUS - SQ_PRIORITY_SHEDDABLE)
