@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Requests of a store that answers steps (SQ_KV_STEPS) as well as reads and updates. */
+ * Request helpers for stores that support steps (SQ_KV_STEPS) as well as reads and updates. */
 #ifndef SQUALL_MODELS_SHARED_REQUEST_H
 #define SQUALL_MODELS_SHARED_REQUEST_H
 
@@ -18,13 +18,13 @@ static inline struct sq_step request_step(const void *steps, uint32_t index)
     return step;
 }
 
-/* How many they are. */
+/* The number of steps in the request. */
 static inline uint32_t request_step_count(const struct sq_kv_request *request)
 {
     return request->kind == SQ_KV_STEPS ? request->padding / (uint32_t)sizeof(struct sq_step) : 0;
 }
 
-/* True for what sq_kv_decode knows, and for steps of known kinds. */
+/* Decodes a request. True if sq_kv_decode accepts it, or if it has steps of known kinds. */
 static inline bool request_decode(const void *data, size_t size, struct sq_kv_request *request)
 {
     const uint32_t count = sq_steps_count(data, size, request);
@@ -42,7 +42,7 @@ static inline bool request_step_only_looks(const struct sq_step *step)
     return step->kind == SQ_STEP_READ || step->kind == SQ_STEP_LIST || step->kind == SQ_STEP_SCAN;
 }
 
-/* Can it change nothing, whatever the store holds? `steps` follow the request. */
+/* Is the request read-only, whatever the store contains? `steps` follow the request. */
 static inline bool request_only_looks(const struct sq_kv_request *request, const void *steps)
 {
     bool only_looks = request->kind != SQ_KV_UPDATE;
@@ -53,7 +53,7 @@ static inline bool request_only_looks(const struct sq_kv_request *request, const
     return only_looks;
 }
 
-/* May both change the same key? */
+/* Could both requests modify the same key? */
 static inline bool request_collide(const struct sq_kv_request *one, const void *steps_of_one,
                                    const struct sq_kv_request *other, const void *steps_of_other)
 {
