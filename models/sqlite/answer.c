@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Answers. Only those to requests of several steps need memory. */
+ * Buffered responses. Only those to multi-step requests allocate memory. */
 #include "answer.h"
 
 static size_t size_of(const struct sq_kv_reply *whole)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The bytes of a dump, while it is written and read. */
+ * Buffers for writing and reading a database dump. */
 #ifndef SQUALL_MODELS_SQLITE_DUMP_H
 #define SQUALL_MODELS_SQLITE_DUMP_H
 
@@ -25,13 +25,13 @@ static inline void dump_add(struct dump_bytes *bytes, const void *data, size_t s
     bytes->size += size;
 }
 
-/* What is left of a dump. */
+/* The unread part of a dump. */
 struct dump_cursor {
     const uint8_t *at;
     const uint8_t *end;
 };
 
-/* False when so much is not left. */
+/* Reads `size` bytes. False: fewer are left. */
 static inline bool dump_take(struct dump_cursor *cursor, void *result, size_t size)
 {
     if ((size_t)(cursor->end - cursor->at) < size) {

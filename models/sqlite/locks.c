@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The rules are those of unixLock, unixUnlock, unixShmLock and unixShmMap (os_unix.c), without the
- * system's own locks below them: all connections are in one list. It hangs on a slot of the
- * process, so a crash forgets it. A database leaves the list with its last connection, and an index
- * with its last user. */
+ * SQLite's locking rules, as in unixLock, unixUnlock, unixShmLock and unixShmMap (os_unix.c), but
+ * without operating system locks: all connections are in one list. The list is reached through a
+ * slot of the process, so a crash discards it. A database leaves the list with its last connection,
+ * and a WAL index with its last user. */
 #include "locks.h"
 
 #include <assert.h>

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the connections of a node to one database share, as SQLite's unix VFS has it: the locks of
- * the file, and in WAL mode the WAL index with its eight locks. A node stands for all processes on
- * its host that use the database; each connection may be one of them. Databases are known by name.
+ * The state that a node's connections to one database share, as in SQLite's unix VFS: the file
+ * locks and, in WAL mode, the WAL index with its eight locks. A node represents all processes on
+ * its host that use the database, and each connection may be one of them. Databases are identified
+ * by name.
  *
- * Nothing of this is on a disk. A crash of the node takes it away, and with it all locks: the next
- * connection finds no index and builds one from the WAL. */
+ * None of this state is on disk. A node crash discards it, including all locks. The next connection
+ * finds no index and rebuilds it from the WAL. */
 #ifndef SQUALL_MODELS_SQLITE_LOCKS_H
 #define SQUALL_MODELS_SQLITE_LOCKS_H
 
@@ -13,27 +14,28 @@
 
 struct locks_database;
 
-/* What each database of a node begins with. */
+/* The list header at the start of each struct locks_database. */
 struct locks_link {
     struct locks_link *next;
     uint32_t connections;
 };
 
-/* A connection's part. All zero: it shares nothing, and has what it asks for. */
+/* The lock state of one connection. Zeroed: it shares nothing, and every lock is granted. */
 struct locks_holder {
     struct locks_database *database;
-    int level;          /* of the file: SQLITE_LOCK_NONE to SQLITE_LOCK_EXCLUSIVE */
-    uint32_t shared;    /* locks of the index, as bits */
-    uint32_t exclusive; /* the same */
+    int level;          /* file lock: SQLITE_LOCK_NONE to SQLITE_LOCK_EXCLUSIVE */
+    uint32_t shared;    /* shared locks on the index, as bits */
+    uint32_t exclusive; /* exclusive locks on the index, as bits */
     bool has_index;
 };
 
 void locks_open(struct sq_env *env, const char *name, struct locks_holder *holder);
-/* Gives back what the holder has. */
+/* Releases the holder's locks. */
 void locks_close(struct sq_env *env, struct locks_holder *holder);
-/* Where the node keeps its first struct locks_link, or NULL: the same as long as it runs. */
+/* The address of the node's pointer to its first struct locks_link, which may be NULL. The address
+ * is stable while the node runs. */
 void *const *locks_of(struct sq_env *env);
-/* Has any database of the node more than one connection now? Asked at every call of the VFS. */
+/* Does any database of the node have more than one connection? Checked on every VFS call. */
 static inline bool locks_are_shared(void *const *databases)
 {
     const struct locks_link *link = *databases;
@@ -43,11 +45,11 @@ static inline bool locks_are_shared(void *const *databases)
     return link != NULL;
 }
 
-/* xLock and xUnlock: SQLITE_OK or, for the first, SQLITE_BUSY. An EXCLUSIVE lock that readers stand
- * in the way of leaves a PENDING one, which lets no new readers in. */
+/* xLock and xUnlock. xLock returns SQLITE_OK or SQLITE_BUSY. If readers block an EXCLUSIVE lock, a
+ * PENDING lock remains, which keeps new readers out. */
 int locks_raise(struct locks_holder *holder, int level);
 void locks_lower(struct locks_holder *holder, int level);
-/* Has any connection a RESERVED lock or more? */
+/* Does any connection hold a RESERVED or stronger lock? */
 bool locks_are_reserved(const struct locks_holder *holder);
 
 /* xShmMap, xShmLock and xShmUnmap. */

@@ -8,8 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Folded 64x64->128 multiply, as in wyhash; neither operand is ever 0 by chance of a zero
- * argument. */
+/* Folded 64x64->128 multiply, as in wyhash. A zero argument does not make an operand zero. */
 static inline uint64_t mix(uint64_t left, uint64_t right)
 {
     unsigned __int128 product = (unsigned __int128)(left ^ UINT64_C(0x9e3779b97f4a7c15)) *
@@ -33,7 +32,7 @@ static inline uint64_t mix_bytes(uint64_t hash, const void *data, size_t size)
     return mix(mix(hash, word), size);
 }
 
-/* Of a key with its value. */
+/* The hash of a key and its value. */
 static inline uint64_t row_hash(uint64_t key, uint64_t value, const void *padding, size_t size)
 {
     return mix_bytes(mix(mix(UINT64_C(0x9e3779b97f4a7c15), key), value), padding, size);

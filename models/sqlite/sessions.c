@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sessions: a table that is at most half full. */
+ * The session hash table, which is kept at most half full. */
 #include "sessions.h"
 
 #include <assert.h>

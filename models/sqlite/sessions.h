@@ -23,10 +23,10 @@ struct sessions {
 uint64_t session_hash(const struct session *session);
 
 void sessions_init(struct sessions *sessions, struct sq_env *env);
-/* The session; its id is 0 when there is none. Good until the next change. */
+/* Finds a session; the result's id is 0 if there is none. Valid until the table changes. */
 const struct session *sessions_find(const struct sessions *sessions, uint64_t id);
 void sessions_remember(struct sessions *sessions, struct session session);
-/* Empties it, keeps its memory. */
+/* Empties the table but keeps its memory. */
 void sessions_forget(struct sessions *sessions);
 
 #endif

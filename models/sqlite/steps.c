@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Steps. The first failure of a call is kept in `code`, and nothing is asked of SQLite after it. */
+ * Executes multi-step requests in SQL. The first error of a call is kept in `code`, and no SQLite
+ * call follows it. */
 #include "steps.h"
 
 #include <assert.h>

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Steps: the part of a store (kv.h) that answers requests of several steps, SQ_KV_STEPS. Each step
- * is SQL inside a savepoint, so one that cannot be done undoes the others and the transaction
- * around them goes on. Values are in the store's table kv; its own tables are made when a request
- * that may change something comes first:
- *     list(key, place, value)   the places of a key have no gaps; the first one need not be 0
- *     ticket(id, last)          one row: the last number that was given to anybody
- *     answer(id, done, words)   of each session's last such request, for those who ask again
+ * The part of a store (kv.h) that executes multi-step requests, SQ_KV_STEPS. The steps run as SQL
+ * inside a savepoint, so a failing step rolls back the others while the enclosing transaction
+ * continues. Values are in the store's table kv. This module creates its own tables on the first
+ * request that may write:
  *
- * All calls are within the store's own, and those that change something within a transaction.
- * They return a code of SQLite's, of which SQLITE_OK alone is no failure. */
+ *     list(key, place, value)     a key's positions have no gaps, and need not start at 0
+ *     ticket(id, last)            one row: the last number issued
+ *     answer(id, done, words)     response to each session's last such request, for retries
+ *
+ * These functions are called only from the store's own, and those that write only inside a
+ * transaction. They return an SQLite result code; anything but SQLITE_OK is an error. */
 #ifndef SQUALL_MODELS_SQLITE_STEPS_H
 #define SQUALL_MODELS_SQLITE_STEPS_H
 
@@ -21,26 +22,26 @@ struct steps;
 struct steps *steps_new(struct sq_env *env, struct sqlite3 *db);
 void steps_free(struct steps *steps);
 
-/* Does the steps that follow the request, or none of them, and keeps the answer. */
+/* Executes all steps that follow the request, or none of them, and stores the response. */
 int steps_do(struct steps *steps, const struct sq_kv_request *request, const void *data);
-/* Finds the answer and leaves no trace. A request that only looks (shared/request.h) needs no
+/* Computes the response without changing anything. A read-only request (shared/request.h) needs no
  * transaction. */
 int steps_look(struct steps *steps, const struct sq_kv_request *request, const void *data);
-/* Fetches the answer that the session's last request got. */
+/* Loads the stored response to the session's last request. */
 int steps_recall(struct steps *steps, uint64_t session);
-/* The answer that the last of these calls has found: SQ_OK, SQ_E_PRECONDITION, or SQ_E_TIMEOUT when
- * it is forgotten. */
+/* The status from the last of these calls: SQ_OK, SQ_E_PRECONDITION, or SQ_E_TIMEOUT if the
+ * response is no longer stored. */
 enum sq_status steps_status(const struct steps *steps);
-/* It is followed by its words. Good until the next call. */
+/* The reply from that call, followed by its words. Valid until the next call. */
 const struct sq_kv_reply *steps_reply(const struct steps *steps);
 
-/* How the sum of the rows' hashes has changed since this was asked last. */
+/* The change in the sum of the row hashes since the last call of this function. */
 uint64_t steps_change(struct steps *steps);
-/* The sum for the tables of its own, by scanning them. */
+/* Computes the hash sum of this module's tables by scanning them. */
 int steps_sum(struct steps *steps, uint64_t *sum);
-/* Adds the contents of the tables of its own; nothing when they are empty. */
+/* Appends this module's tables to a dump; nothing if they are empty. */
 int steps_dump(struct steps *steps, struct dump_bytes *bytes);
-/* Replaces them by what is left of a dump. SQLITE_MISMATCH: it is damaged. */
+/* Replaces this module's tables with the rest of a dump. SQLITE_MISMATCH: it is damaged. */
 int steps_load(struct steps *steps, struct dump_cursor *cursor);
 
 #endif

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Pauses are drawn evenly from nothing to twice the interval, so that the rounds of several
- * connections meet. A backup takes PAGES pages a step and lets others in between; when somebody has
- * written meanwhile, SQLite begins it anew (sqlite.org/backup.html). */
+ * Checkpoint and backup loops. Pauses are uniform between zero and twice the interval, so that the
+ * rounds of several connections overlap. A backup copies PAGES pages per step and lets other
+ * connections run in between. If one of them writes, SQLite restarts the backup
+ * (sqlite.org/backup.html). */
 #include "upkeep.h"
 #include "vfs.h"
 
