@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A transaction is a branch: it begins at the newest revision, changes what it has read from there
- * in memory, and sees nothing of others. One fiber ends them, as many at a time as wait. A request
- * of one step needs no branch: it is done when its turn comes. */
+ * A transaction is a branch. It starts at the newest revision, modifies the data that it read in
+ * memory, and is isolated from other transactions. One fiber commits them, taking all waiting ones
+ * as a batch. A single-step request needs no branch: it is applied when its turn comes. */
 #include "../plant.h"
 #include "../shared/request.h"
 #include "tree.h"

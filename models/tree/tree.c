@@ -1,23 +1,24 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `tree`: a configuration tree with transactions and watches, as Xen's xenstored keeps it on
- * Irmin (Scott, "Using Irmin to add fault-tolerance to the Xenstore database", 2014).
+ * Model `tree`: a configuration tree with transactions and watches, like Xen's xenstored on Irmin
+ * (Scott, "Using Irmin to add fault-tolerance to the Xenstore database", 2014).
  *
- * The first node is the store: a git repository on its disk. A request is a transaction, whose
- * client takes `stepTime` from one step to the next; it sees the revision that was the newest when
- * it began, and its own changes. When others were faster to commit, `strategy` says what becomes of
- * it (Irmin's names): `set` puts the whole tree as it saw it, `test-and-set` aborts it, and `merge`
- * has the changes of both, unless they are of one value. A request of one step is never refused.
+ * The first node is the store, with a git repository on its disk. A request is a transaction, whose
+ * client takes `stepTime` between steps. It sees the revision that was newest when it began, plus
+ * its own changes. If others commit first, `strategy` (with Irmin's names) decides the outcome:
+ * `set` overwrites the whole tree with the transaction's version, `test-and-set` aborts it, and
+ * `merge` keeps the changes of both unless they affect the same value. A single-step request is
+ * never rejected.
  *
  * Every other node is a domain that watches its own part of the tree (watches.c).
  *
- * WHAT IT PROMISES. An answered transaction is durable. With `merge` there is snapshot isolation,
- * with `test-and-set` transactions are serializable. Each committed change below a watched path is
- * told to who watches it at least once, whoever crashes; of a value that changed several times
- * since the last event the newest is told.
+ * GUARANTEES. An acknowledged transaction is durable. `merge` provides snapshot isolation, and
+ * `test-and-set` provides serializability. Each committed change below a watched path is delivered
+ * to the watcher at least once, whichever node crashes. If a value changed several times since the
+ * last event, the newest value is delivered.
  *
- * WHAT IT DOES NOT. A transaction that is sent again is a new one. `set` loses what others wrote.
- * What has come and gone between two events is not told. Nobody removes old revisions. */
+ * NOT GUARANTEED. A retried transaction is a new transaction. `set` loses concurrent writes. A
+ * value created and deleted between two events is not reported. Old revisions are never removed. */
 #include "tree.h"
 
 #include "../models.h"

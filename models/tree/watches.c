@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Watches. Each has a ref on the store's disk, which is a commit that all was told of, so what is
- * still to be told is the difference between two trees, also after a crash:
+ * Watches. Each has a ref on the store's disk that points to the last fully delivered commit. So
+ * the pending changes are the difference between two trees, even after a crash:
  *
  *     git diff refs/watches/domain-1 main -- local/domain/1
  *
- * One event of a watch is under way at a time and is sent until it is heard; what is committed
- * meanwhile shares the next one. The ref follows every `interval`, so what was told since may be
- * told again after a crash, and nothing is left out.
+ * A watch has one event in flight at a time, which is resent until it is acknowledged. Commits in
+ * the meantime are coalesced into the next event. The ref advances every `interval`, so changes
+ * delivered since then may be repeated after a crash, but none is lost.
  *
- * Events say what the paths lead to from now on. A watcher has a copy made of them, whose name as a
- * tree of git must be that of the store: so it sees whether it was told everything. */
+ * Events carry the new values of paths. A watcher builds a copy from them, whose git tree hash must
+ * equal the store's. This verifies that it received every change. */
 #include "../plant.h"
 #include "tree.h"
 
