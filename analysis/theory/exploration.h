@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How many different runs there may be: what arrives, times the orders in which it may. */
+ * Estimates the number of possible runs: the possible input values times their arrival orders. */
 #ifndef SQUALL_ANALYSIS_EXPLORATION_H
 #define SQUALL_ANALYSIS_EXPLORATION_H
 
 #include "sim/base/text.h"
 
-/* Whole numbers; `bits` need not be one: log2(400) stands for one of 400 values. */
+/* All fields are integers except `bits`: log2(400) represents one of 400 values. */
 struct exploration {
-    double numbers;   /* that are sent */
-    double bits;      /* of each */
-    double loose;     /* of them, those that may be lost, a bit more each, and come in any order */
-    double receivers; /* each of which sees its own values and order */
+    double numbers;   /* how many numbers are sent */
+    double bits;      /* bits per number */
+    double loose;     /* how many may be lost (one more bit each) and arrive in any order */
+    double receivers; /* each receiver sees its own values and order */
 };
 
 /* The decimal logarithm of ((2^bits)^(numbers - loose) (2^(bits + 1))^loose loose!)^receivers. */

@@ -1,22 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A scenario as theory sees it. */
+ * Derives the inputs of the theoretical predictions from a scenario. */
 #ifndef SQUALL_ANALYSIS_PREDICT_SCENARIO_H
 #define SQUALL_ANALYSIS_PREDICT_SCENARIO_H
 
 #include "analysis/theory/predict_text.h"
 #include "sim/spec/run.h"
 
-/* Fills in what the scenario says of the first load that is no trigger, its clients, the server
- * that it calls (the options of a model named as those of `server`), and the first trigger. What
- * theory does not know of, or what had to be read in some way, is added to `notes`, a line each.
- * The capacity stays 0 where the model does not state it. False when the scenario has no such
- * load. */
+/* Fills the request from the scenario's first non-trigger load, its clients, the server that it
+ * calls (model options with the same names as in `server`), and the first trigger. Each setting
+ * that the theory does not model, or that needed interpretation, adds a line to `notes`. The
+ * capacity stays 0 if the model does not state it. False: the scenario has no such load. */
 bool predict_from_spec(const struct run_spec *spec, struct predict_request *request,
                        struct text *notes, struct err *err);
 
-/* How long the nodes of a scenario take on average until all have heard of what one did, in
- * seconds: of the model crdt with any two talking. Below 0: theory does not know. */
+/* Mean time in seconds until an update has reached all nodes, for model crdt with gossip between
+ * any two nodes. Negative: there is no prediction for this scenario. */
 double predict_agreement_s(const struct run_spec *spec);
 
 #endif
