@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `presence`: who is online, as Phoenix Tracker keeps it (phoenix_pubsub 2): no single source
- * of truth, no single point of failure. A person is a key. An update connects him to the node that
- * gets it, for `stay`; he is online as long as one of his connections lasts. A read asks whether he
- * is, and each node answers from its own memory.
+ * Model `presence`: tracks online users like Phoenix Tracker (phoenix_pubsub 2), with no single
+ * source of truth and no single point of failure. A user is a key. An update connects the user to
+ * the receiving node for `stay`, and the user is online while any of their connections lasts. A
+ * read asks whether a user is online, and each node responds from its own memory.
  *
- * Only the node that has a connection says that it came or went. Each `broadcastPeriod` it tells
- * all others what is new, with how much it has heard of from everybody; when there is nothing to
- * tell, it is silent for `maxSilentPeriods`. Who finds by these clocks that he missed something
- * asks (models/gossip). A node that was not heard of for `downPeriod` is down: its people are not
- * shown, until it is heard of again. After `permdownPeriod` it is forgotten for good. A new process
- * on the same node takes the place of the old one at once, and the old one's people are gone.
+ * Only the node that owns a connection announces its joins and leaves. Every `broadcastPeriod` it
+ * broadcasts its changes with its version vector. Without changes, it stays silent for
+ * `maxSilentPeriods`. A node that sees from these vectors that it missed changes requests them
+ * (models/gossip). A node that is silent for `downPeriod` is down: its users are hidden until it is
+ * heard from again. After `permdownPeriod` it is forgotten permanently. A new process on the same
+ * node replaces the old one immediately, and the old one's users are removed.
  *
- * People of a node are taken from others only while it was heard of itself. So nobody brings those
- * back whom one has forgotten, as others have them a little longer.
+ * A node's users are accepted from third parties only while that node has been heard from directly.
+ * So peers that keep forgotten users slightly longer cannot bring them back.
  *
- * WHAT IT PROMISES. When all can talk and nobody comes or goes, all show the same people after two
- * periods, and these are online.
+ * GUARANTEES. If all nodes are connected and no user joins or leaves, all nodes show the same users
+ * after two periods, and those users are online.
  *
- * WHAT IT DOES NOT. Who was connected to a node that died is a ghost until it is down, and the
- * people beyond a partition are ghosts, then missing. */
+ * NOT GUARANTEED. The users of a dead node are ghosts (shown, but offline) until the node is marked
+ * down. Users across a partition are first ghosts, then missing. */
 #include "../gossip/gossip.h"
 #include "../models.h"
 #include "../plant.h"
