@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A history may have a million cases of one anomaly: all are counted, one is told. */
+ * Anomaly counts. A history may have a million cases of one anomaly: all are counted, and one is
+ * reported. */
 #include "analysis/history/anomalies.h"
 
 #include "sim/base/base.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What can go wrong among transactions, which promises forbid it, and where it was found. Names and
- * meanings are those of Elle (Kingsbury & Alvaro, VLDB 2020) after Adya (1999), and so is the table
- * of what forbids what (elle.consistency-model). Keys are read one by one and never by a predicate,
- * so G2-item is all of G2. What rests on the order of a client's operations (-process) or on real
- * time (-realtime) only the strict promise forbids. */
+ * Transaction anomalies, the consistency models that forbid them, and the cases found. Names,
+ * meanings and the table of forbidden anomalies (elle.consistency-model) follow Elle (Kingsbury &
+ * Alvaro, VLDB 2020), after Adya (1999). There are no predicate reads, so G2-item is all of G2.
+ * Only strict serializability forbids anomalies that depend on client order (-process) or on real
+ * time (-realtime). */
 #ifndef SQUALL_ANALYSIS_ANOMALIES_H
 #define SQUALL_ANALYSIS_ANOMALIES_H
 
@@ -14,8 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Neither of repeatable read and snapshot isolation is stronger than the other; else a later one
- * promises more. */
+/* Consistency models, weakest first. Repeatable read and snapshot isolation are incomparable. */
 enum transactions_promise {
     TRANSACTIONS_READ_UNCOMMITTED,
     TRANSACTIONS_READ_COMMITTED,
@@ -26,31 +25,31 @@ enum transactions_promise {
     TRANSACTIONS_PROMISE_COUNT
 };
 
-/* Sets of promises, as bits. */
+/* Bit sets of consistency models. */
 #define PROMISES_ALL        0x3F
-#define PROMISES_COMMITTED  0x3E /* read committed and what promises more */
-#define PROMISES_REPEATABLE 0x3C /* repeatable read, snapshot isolation, and what promises both */
-#define PROMISES_SNAPSHOT   0x38 /* snapshot isolation and what promises more */
-#define PROMISES_ITEM       0x34 /* repeatable read and what promises more */
+#define PROMISES_COMMITTED  0x3E /* read committed and stronger */
+#define PROMISES_REPEATABLE 0x3C /* repeatable read, snapshot isolation and stronger */
+#define PROMISES_SNAPSHOT   0x38 /* snapshot isolation and stronger */
+#define PROMISES_ITEM       0x34 /* repeatable read and stronger */
 #define PROMISES_STRICT     0x20
 
-/* ANOMALY(symbol, name, weakest promise that it breaks, promises that forbid it). The worst first.
- * The last fifteen are cycles of transactions of which each depends on the one before: on what it
- * wrote (ww, wr), or because that one did not see what it wrote (rw). */
+/* ANOMALY(symbol, name, weakest model violated, models that forbid it), most severe first. The last
+ * fifteen are dependency cycles: each transaction depends on a write of the previous one (ww, wr),
+ * or the previous one missed its write (rw). */
 #define ANOMALY_MAP(X)                                                                             \
-    /* a list has the same element twice, or a value was read that nobody has written */           \
+    /* a list has a duplicate element; a read returned a value that was never written */           \
     X(DUPLICATE, "duplicate-elements", READ_UNCOMMITTED, PROMISES_ALL)                             \
     X(THIN_AIR, "thin-air-read", READ_UNCOMMITTED, PROMISES_ALL)                                   \
-    /* what a failed transaction wrote was read; it was built upon */                              \
+    /* a write of a failed transaction was read; it was built upon */                              \
     X(G1A, "G1a", READ_COMMITTED, PROMISES_COMMITTED)                                              \
     X(DIRTY_UPDATE, "dirty-update", READ_COMMITTED, PROMISES_COMMITTED)                            \
     /* two lists of one key diverge, or a list contradicts the order of a transaction's appends */ \
     X(INCOMPATIBLE, "incompatible-order", READ_COMMITTED, PROMISES_COMMITTED)                      \
-    /* a value was read that its own transaction has replaced */                                   \
+    /* a read returned an intermediate value, which its writer later overwrote */                  \
     X(G1B, "G1b", READ_COMMITTED, PROMISES_COMMITTED)                                              \
-    /* a transaction has read what it wrote only later */                                          \
+    /* a transaction read its own later write */                                                   \
     X(FUTURE, "future-read", READ_COMMITTED, PROMISES_COMMITTED)                                   \
-    /* a transaction does not see what it has itself written or read before */                     \
+    /* a transaction contradicts its own earlier writes or reads */                                \
     X(INTERNAL, "internal", SNAPSHOT_ISOLATION, PROMISES_SNAPSHOT)                                 \
     /* two transactions have read the same version and both replaced it */                         \
     X(LOST_UPDATE, "lost-update", SNAPSHOT_ISOLATION, PROMISES_REPEATABLE)                         \
@@ -82,19 +81,19 @@ enum anomaly {
 
 /* "G-single-realtime" */
 const char *anomaly_name(enum anomaly anomaly);
-/* Name of the weakest promise that it breaks; of repeatable read and snapshot isolation the latter,
- * where it breaks both. */
+/* Name of the weakest model that the anomaly violates. Snapshot isolation is chosen if it violates
+ * both that and repeatable read. */
 const char *anomaly_breaks(enum anomaly anomaly);
 
 /* "snapshot-isolation" */
 const char *transactions_promise_name(enum transactions_promise promise);
-/* False: there is no such promise. */
+/* Returns false if no consistency model has this name. */
 bool transactions_promise_find(const char *name, enum transactions_promise *promise);
 
-/* One kind of them in a history. */
+/* The cases of one anomaly in a history. */
 struct anomaly_case {
     uint64_t count;
-    uint32_t operations[FINDING_OPERATIONS_MAX]; /* of the one that is told */
+    uint32_t operations[FINDING_OPERATIONS_MAX]; /* of the reported case */
     uint32_t operation_count;
     struct text text;
 };
@@ -106,12 +105,12 @@ struct anomalies {
 
 void anomalies_init(struct anomalies *anomalies, const struct chronicle *chronicle);
 void anomalies_release(struct anomalies *anomalies);
-/* Counts one more between these two operations, which may be the same. Returns the text to fill if
- * it is the first of its kind, else NULL. */
+/* Counts a case between two operations, which may be the same. Returns the text to fill for the
+ * first case of this anomaly, else NULL. */
 struct text *anomalies_add(struct anomalies *anomalies, enum anomaly anomaly, uint32_t first,
                            uint32_t second);
-/* The worst of those found that the promise forbids; ANOMALY_COUNT: there is none. Worse is what
- * breaks more promises. */
+/* The most severe anomaly found that the model forbids, or ANOMALY_COUNT if there is none. An
+ * anomaly is more severe if it violates more models. */
 enum anomaly anomalies_worst(const struct anomalies *anomalies, enum transactions_promise promise);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The elements of a key stand in the order in which they were added first. A read is held against
- * those that were added before it had ended: in one pass over them it is known which are missing,
- * and whom the last one of each client that is there belongs to. */
+ * Splits lists and sets into one register per element. A key's elements are ordered by their first
+ * addition. Each read is compared with the elements added before it ended. One pass over them finds
+ * the missing elements and each client's last element that is present. */
 #include "analysis/history/apart.h"
 
 #include "sim/base/arena.h"

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * COUNTER. All starts and ends are gone through in their order, with four sums for each key: what
- * was asked for so far, growth and shrinkage apart, and what of it is certain. A read holds them as
- * they were at its start against those at its end.
+ * Counter checker: scans all invocations and completions in order, with four sums per key: the
+ * increments and the decrements requested so far, and the certain part of each. A read is checked
+ * against the sums at its start and at its end.
  *
- * BANK. Transfers add up to 0, so the accounts of a group of nodes hold together what they held at
- * first whenever one operation reads them all. A group where something else was added is no bank.
- */
+ * Bank checker: transfers sum to 0, so an operation that reads all accounts of a node group must
+ * see the initial total. A group with any other addition is not treated as a bank. */
 #include "analysis/history/balances.h"
 
 #include "analysis/history/machine.h"

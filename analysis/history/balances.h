@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The judges of counters and banks (analysis/history/elements.h): keys that grow and shrink. */
+ * Checkers for counters and banks (analysis/history/elements.h), whose keys grow and shrink. */
 #ifndef SQUALL_ANALYSIS_BALANCES_H
 #define SQUALL_ANALYSIS_BALANCES_H
 

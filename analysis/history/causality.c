@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Nodes are numbered client after client, so the one before a node is its neighbour and a clock is
- * a count. The order is Kahn's. What is left where there is none hangs on a cycle: going back from
- * any of it leads onto one. */
+ * The causal graph. Nodes are numbered client by client, so a node's predecessor is adjacent and a
+ * clock entry is a count. Sorting uses Kahn's algorithm. If it fails, every remaining node depends
+ * on a cycle, and walking backwards from any of them reaches one. */
 #include "analysis/history/causality.h"
 
 #include "sim/base/base.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who can have known of what: reads and writes of registers, each client's in its order, and which
- * write each read saw. Together they are causality (Lamport 1978; Ahamad et al. 1995). Every value
- * is written once to its key, so who wrote what was read is known.
+ * The causal order of register reads and writes (Lamport 1978; Ahamad et al. 1995): each client's
+ * program order plus the reads-from relation. Every value is written once per key, so the writer of
+ * each value read is known.
  *
- * A step of a transaction counts as an operation by itself. Writes of unknown outcome that nobody
- * saw are left out, and so are keys that are no registers. Memory is 4 bytes for each step and each
- * client that writes. */
+ * Each step of a transaction counts as a separate operation. Unobserved writes of unknown outcome
+ * are omitted, as are keys that are not registers. Memory is 4 bytes per step and writing
+ * client. */
 #ifndef SQUALL_ANALYSIS_CAUSALITY_H
 #define SQUALL_ANALYSIS_CAUSALITY_H
 
@@ -20,31 +20,31 @@ struct causality_node {
     uint32_t step; /* in the chronicle */
     uint32_t key;
     uint32_t session;
-    uint32_t source; /* of a read: the write that it saw; NONE: it found nothing */
-    uint32_t reader; /* a list: of a write the first that saw it, of a read the next one */
-    uint32_t edge;   /* the last edge that begins here; NONE */
+    uint32_t source; /* reads: the write observed; NONE: the read found no value */
+    uint32_t reader; /* linked list: a write's first reader, or a read's next reader */
+    uint32_t edge;   /* the last outgoing edge, or NONE */
     bool is_write;
 };
 
 struct causality_session {
-    uint32_t first; /* of its nodes */
+    uint32_t first; /* index of its first node */
     uint32_t count;
-    uint32_t column; /* in the clocks; NONE: it writes nothing */
+    uint32_t column; /* in the vector clocks; NONE: the client never writes */
 };
 
-/* `from` is older than `to`, since `reader` had to know `from` and saw `to`. */
+/* `from` precedes `to`, because `reader` had to know `from` and observed `to`. */
 struct causality_edge {
     uint32_t from;
     uint32_t to;
     uint32_t reader;
-    uint32_t next; /* that begins there; NONE */
+    uint32_t next; /* next edge out of `from`, or NONE */
 };
 
-/* Nodes of one kind by key, those of a key in their order. */
+/* Index of the reads or of the writes, grouped by key and in node order within a key. */
 struct causality_shelf {
     uint32_t *nodes;
-    uint32_t *ends;   /* by place in `nodes`: where those of the same client end */
-    uint32_t *starts; /* by key, and one more */
+    uint32_t *ends;   /* by position in `nodes`: the end of the same client's entries */
+    uint32_t *starts; /* by key, plus one final entry */
 };
 
 struct causality {
@@ -52,7 +52,7 @@ struct causality {
     struct arena arena;
     struct anomalies anomalies;
     struct versions versions;
-    struct causality_node *nodes; /* client after client, each in its order */
+    struct causality_node *nodes; /* grouped by client, in program order */
     uint32_t count;
     struct vec sessions; /* struct causality_session */
     uint32_t columns;
@@ -60,9 +60,9 @@ struct causality {
     struct causality_shelf reads;
     struct vec edges; /* struct causality_edge */
     uint32_t *order;  /* after causality_sort */
-    uint32_t ordered; /* nodes in it */
-    /* After causality_tick: for each node a row of `columns` words: how many nodes of that client
-     * come before it, or are it. */
+    uint32_t ordered; /* number of nodes in `order` */
+    /* Vector clocks, set by causality_tick. Each node has a row of `columns` words: the number of
+     * that client's nodes that precede or equal it. */
     uint32_t *clocks;
 };
 
@@ -70,11 +70,11 @@ void causality_init(struct causality *causality, const struct chronicle *chronic
 void causality_release(struct causality *causality);
 
 void causality_link(struct causality *causality, const struct causality_edge *edge);
-/* Forgets all edges. */
+/* Removes all edges. */
 void causality_unlink(struct causality *causality);
-/* Puts the nodes into an order that keeps to causality and to the edges. False: there is none. */
+/* Sorts the nodes topologically by causality and the edges. Returns false on a cycle. */
 bool causality_sort(struct causality *causality);
-/* After causality_sort. False: it would take more than 256 MiB. */
+/* Computes the vector clocks, after causality_sort. False if they would exceed 256 MiB. */
 bool causality_tick(struct causality *causality);
 
 static inline const uint32_t *causality_row(const struct causality *causality, uint32_t node)
@@ -86,19 +86,19 @@ causality_session_of(const struct causality *causality, uint32_t node)
 {
     return vec_at(&causality->sessions, causality->nodes[node].session);
 }
-/* Does `past`, which is of a client that writes, come before `node`, or is it the same? */
+/* True if `past` causally precedes or equals `node`. `past` must belong to a writing client. */
 bool causality_knows(const struct causality *causality, uint32_t node, uint32_t past);
-/* Of a shelf's key: the last node before `limit`; NONE: there is none of the client of `limit`. */
+/* The key's last node on the shelf before `limit`; NONE if the client of `limit` has none. */
 uint32_t causality_before(const struct causality *causality, const struct causality_shelf *shelf,
                           uint32_t key, uint32_t limit);
-/* The last one before `limit` of those at the places [from, until); NONE: there is none. */
+/* The last node before `limit` among the shelf positions [from, until), or NONE. */
 uint32_t causality_last(const struct causality_shelf *shelf, uint32_t from, uint32_t until,
                         uint32_t limit);
 
-/* That the reader had to know this write, and saw another one or nothing. */
+/* Prints that the reader had to know this write, but observed another write or no value. */
 void causality_print_miss(struct text *text, const struct causality *causality, uint32_t reader,
                           uint32_t write);
-/* After a causality_sort that was false: a short cycle, a line for each of its steps. */
+/* Reports a short cycle, one line per step. Call it after causality_sort returned false. */
 void causality_tell_cycle(const struct causality *causality, struct finding *finding);
 
 #endif

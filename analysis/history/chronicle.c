@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Four vectors that point into each other, so a history of a million operations is a handful of
- * blocks. Texts are found by the hash of their bytes; two texts of one hash, which no feasible
- * history has, would count as different ones all the same. */
+ * History storage: four vectors that index into each other, so a million operations take a handful
+ * of allocations. Strings are looked up by hash. Two strings with the same hash, which no feasible
+ * history has, would still count as different. */
 #include "analysis/history/chronicle.h"
 
 #include "sim/base/base.h"

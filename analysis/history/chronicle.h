@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A history, as judges read it: who asked what, when, and what was answered, of any workload and
- * from any source: a run of ours (analysis/history/record.h) or a file of somebody else's. What
- * judges of histories work on; they know nothing of where it comes from.
+ * A chronicle is the operation history that checkers read: clients, requests, times and responses.
+ * It covers any workload and any source, either a squall run (analysis/history/record.h) or an
+ * external file. Checkers do not know the source.
  *
- * An operation is one step or several that take effect together (a transaction). Kinds of steps and
- * the meaning of their words are those of squall.h; results stand in `values`, one after another.
- * Numbers are signed, and CHRONICLE_NIL is "nothing": no value, or one that was never written.
- * Keys, and values that are no numbers, are numbers of texts in `names`. */
+ * An operation is one step, or several that take effect together (a transaction). Step kinds and
+ * their arguments are defined in squall.h. Results are stored consecutively in `values`. Numbers
+ * are signed, and CHRONICLE_NIL means no value, or never written. Keys and non-numeric values are
+ * numbers that refer to strings in `names`. */
 #ifndef SQUALL_ANALYSIS_CHRONICLE_H
 #define SQUALL_ANALYSIS_CHRONICLE_H
 
@@ -22,7 +22,7 @@
 #define CHRONICLE_NIL     INT64_MIN
 #define CHRONICLE_PENDING UINT64_MAX
 #define CHRONICLE_UNKNOWN UINT32_MAX
-/* Texts are the values from here on: a number of that size in a file is read as a text too. */
+/* Values from here on denote strings. A number this large in a file is also read as a string. */
 #define CHRONICLE_TEXTS (INT64_C(1) << 62)
 /* Processes from this number on have a name. */
 #define CHRONICLE_NAMED (UINT32_C(1) << 31)
@@ -32,25 +32,25 @@ struct chronicle_step {
     uint32_t key;   /* index in `keys` */
     int64_t value;  /* as in struct sq_step */
     int64_t other;  /* the same */
-    uint32_t first; /* of its results in `values` */
-    uint32_t count; /* of its results; CHRONICLE_UNKNOWN: nobody knows them */
+    uint32_t first; /* index of its first result in `values` */
+    uint32_t count; /* number of results; CHRONICLE_UNKNOWN: they are not known */
 };
 
 struct chronicle_operation {
     uint64_t id;             /* in its source, for messages: `:index` of a file, id in a run */
-    uint64_t start;          /* places in the order of all invocations and completions; each is */
-    uint64_t finish;         /* taken once. PENDING: it may take effect at any time, or never */
-    sq_time invoked;         /* ns; -1: the source does not say */
+    uint64_t start;          /* positions in the order of all invocations and completions; each */
+    uint64_t finish;         /* is unique. PENDING: it may take effect at any time, or never */
+    sq_time invoked;         /* ns; -1: not given by the source */
     sq_time completed;       /* ns; -1: the same, or it has not completed */
-    uint32_t process;        /* who asks for one thing after another */
-    sq_node answered_by;     /* whose answer completed it; SQ_NODE_NONE: nobody's, or not known */
+    uint32_t process;        /* the client, which issues requests sequentially */
+    sq_node answered_by;     /* the responding node; SQ_NODE_NONE: none, or not known */
     uint32_t first_step;     /* in `steps` */
     uint32_t step_count;     /* >= 1 */
     enum sq_outcome outcome; /* OK; FAIL: it has certainly not happened; INFO: unknown */
     bool is_refused;         /* FAIL, because the store found that a `compare` did not match */
 };
 
-/* What a key holds before anything is done with it. */
+/* The initial value of a key. */
 struct chronicle_initial {
     uint32_t key;
     int64_t value;
@@ -63,7 +63,7 @@ struct chronicle {
     struct vec values;     /* int64_t */
     struct vec keys;       /* int64_t: a number, or a text as below */
     struct map key_of;     /* value -> index in keys */
-    struct vec initials; /* struct chronicle_initial; others: what judges are told, else nothing */
+    struct vec initials; /* struct chronicle_initial; other keys: the checker's option, else nil */
     struct vec names;    /* char *, of the texts */
     struct map name_of;  /* hash of a text -> index in names */
     /* Renumbered log offsets (offsets.h); both are empty in other histories. */
@@ -71,20 +71,20 @@ struct chronicle {
     struct vec offset_starts; /* uint32_t: index in `offsets` by key, then their total count */
     struct vec process_names; /* int64_t: text of each process from CHRONICLE_NAMED on */
     bool has_strings;  /* values are quoted strings, nil is "", and ADD concatenates (prefixes.h) */
-    bool has_elements; /* its registers are elements of lists (apart.h): for words */
-    bool is_mutex;     /* its one value is 1 while it is held, else nil: for words */
+    bool has_elements; /* for messages: its registers are list elements (apart.h) */
+    bool is_mutex;     /* for messages: its one value is 1 while locked, else nil */
 };
 
 void chronicle_init(struct chronicle *chronicle);
 void chronicle_release(struct chronicle *chronicle);
 void chronicle_clear(struct chronicle *chronicle);
 
-/* The value that stands for a text. */
+/* The value that represents a string. */
 int64_t chronicle_text(struct chronicle *chronicle, const char *text);
-/* Index of a key, which is made when it is new. */
+/* Index of a key. A new key is created. */
 uint32_t chronicle_key(struct chronicle *chronicle, int64_t key);
 
-/* Begins an operation, without steps, as the newest one; good until the next. */
+/* Appends an operation without steps. The pointer is valid until the next call. */
 struct chronicle_operation *chronicle_add(struct chronicle *chronicle, uint32_t process,
                                           uint64_t start);
 /* Adds a step to the newest operation; its results are not known yet. */
@@ -106,7 +106,7 @@ static inline struct chronicle_step *chronicle_step_at(const struct chronicle *c
     ASSERT(index < operation->step_count);
     return vec_at(&chronicle->steps, operation->first_step + index);
 }
-/* Of a step whose results are known; they may be none. */
+/* The results of a step. They must be known, and may be empty. */
 static inline const int64_t *chronicle_results(const struct chronicle *chronicle,
                                                const struct chronicle_step *step)
 {
@@ -120,7 +120,7 @@ int64_t chronicle_offset(const struct chronicle *chronicle, uint32_t key, int64_
 /* The number or name of a process. */
 void chronicle_print_process(struct text *text, const struct chronicle *chronicle,
                              uint32_t process);
-/* As a person writes it: `7`, `nil`, `x`. */
+/* Prints a value in readable form: `7`, `nil`, `x`. */
 void chronicle_print_value(struct text *text, const struct chronicle *chronicle, int64_t value);
 /* "append 7 to key x", "read key 3 -> 5", "list key x -> [1 2]", "change key 3 from 1 to 2". */
 void chronicle_print_step(struct text *text, const struct chronicle *chronicle,

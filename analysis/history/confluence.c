@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Operations have the same ids in all orders, and keys the same indices, as both are counted in the
- * order of the questions. What a key has in the end is what the closing audit reads. */
+ * The confluence checker. Operation ids and key indices are the same in all delivery orders,
+ * because both are assigned in request order. A key's final value is the one that the closing audit
+ * reads. */
 #include "analysis/history/confluence.h"
 
 #include "sim/base/arena.h"

@@ -1,21 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Confluence (Hellerstein & Alvaro, "Keeping CALM: when distributed consistency is easy", 2020):
- * what needs no agreement is what is monotone. The same updates are delivered in several orders,
- * and a query is monotone if in each of them
+ * Confluence checker (Hellerstein & Alvaro, "Keeping CALM: when distributed consistency is easy",
+ * 2020): only monotone queries need no coordination. The same updates are delivered in several
+ * orders. A query is monotone if these conditions are met in each order:
  *
- *     two-answers   it has the same answer in the end
- *     taken-back    what was answered on the way stays true: the last answer has it
- *     shrunk        no replica answers with less than it had answered before
- *     first-come    what an update answers (who got the element, did the condition hold) does not
- *                   depend on who came first
+ *   two-answers   its final result is the same
+ *   taken-back    intermediate results stay true: the final result contains them
+ *   shrunk        no replica returns less than it returned before
+ *   first-come    an update's response (who got the element, whether the condition was met) does
+ *                 not depend on arrival order
+ * A violation has the name of the condition, and is shown with two orders that disagree.
  *
- * or else it breaks the promise by that name, and is shown with two orders that disagree.
- *
- * Numbers that are added to grow upwards, lists and sets by elements, and a register once: from
- * nothing to a value. Who asks for something may not depend on answers; where that is otherwise in
- * another order, nothing is known. What nobody knows the outcome of, or what has another one,
- * leaves out its keys. */
+ * Counters grow upwards, lists and sets grow by elements, and a register grows once, from nil to a
+ * value. Requests must not depend on responses: if they differ in another order, the result is
+ * unknown. The keys of an operation with an unknown or differing outcome are excluded. */
 #ifndef SQUALL_ANALYSIS_CONFLUENCE_H
 #define SQUALL_ANALYSIS_CONFLUENCE_H
 
@@ -29,7 +27,7 @@ struct confluence {
     uint32_t node_count;
 };
 
-/* `finding` is initialised, and empty; its operations are of the first order. */
+/* `finding` must be initialised and empty. Its operations refer to the first order. */
 void confluence_judge(const struct confluence *confluence, struct finding *finding);
 
 #endif

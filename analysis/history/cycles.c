@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Strongly connected components (Tarjan 1972 in the form of Pearce 2016: one number a node, no
- * recursion) of the whole graph first: a history without a cycle is done after that. In what is
- * left, each kind of cycle is a pattern: edges that it may have and one that it must have, the
+ * Cycle search. It first computes the strongly connected components of the whole graph (Tarjan
+ * 1972, in the form of Pearce 2016: one number per node, no recursion), which settles an acyclic
+ * history. Each kind of cycle is then a pattern: a set of allowed edges and one required edge, the
  * pivot. A pivot lies on such a cycle if and only if both its ends are in one component of the
- * graph of those edges. Then breadth-first search leads from one end back to the other.
+ * graph of allowed edges. Breadth-first search then finds the path from one end back to the other.
  *
- * That no two rw follow each other is kept in the state of a walk: each node is there twice, as
- * reached by a rw and as reached otherwise. Snapshot isolation forbids just these cycles (Cerone &
- * Gotsman, "Analysing Snapshot Isolation", PODC 2016).
+ * To exclude consecutive rw edges, the walk has two states per node: reached by a rw edge, and
+ * reached otherwise. Snapshot isolation forbids exactly these cycles (Cerone & Gotsman, "Analysing
+ * Snapshot Isolation", PODC 2016).
  *
- * Nodes that stand for no operation cost a walk nothing, so the shortest one has the fewest
- * operations. */
+ * Auxiliary nodes have no cost in a walk, so the shortest walk has the fewest operations. */
 #include "analysis/history/cycles.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Finds cycles in a graph of dependencies, and of each kind the shortest. Whether there is one that
- * a promise forbids is decided exactly; looking for a shorter one, or for one with a single rw
- * among those whose rw are apart, ends with a budget of steps. */
+ * Finds the shortest cycle of each kind in a dependency graph. The existence of a cycle that a
+ * consistency model forbids is decided exactly. A step budget limits the search for a shorter
+ * cycle, and for a single-rw cycle among those with nonadjacent rw edges. */
 #ifndef SQUALL_ANALYSIS_CYCLES_H
 #define SQUALL_ANALYSIS_CYCLES_H
 
@@ -11,7 +11,7 @@
 
 #include <stdint.h>
 
-/* Adds them to the anomalies, with a line of text for each edge. Returns the steps that it took. */
+/* Adds the cycles to the anomalies, with one line of text per edge. Returns the steps used. */
 uint64_t cycles_find(const struct dependencies *graph, struct anomalies *anomalies);
 
 #endif

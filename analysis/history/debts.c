@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The distance between what accounts hold and what a read has seen is the sum of their differences;
- * only the accounts that the operation adds to count for how it changes. */
+ * The distance between the account balances and the values that a read observed is the sum of their
+ * differences. Only the accounts that an operation adds to affect the change in distance. */
 #include "analysis/history/debts.h"
 
 static int64_t balance_of(const struct plays *plays, uint32_t key)

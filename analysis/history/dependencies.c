@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * All edges are told twice, first to count them and then to put them in their places, so no list of
- * them is ever held beside the graph.
+ * Builds the dependency graph. Edges are generated twice, first to count them and then to store
+ * them, so no separate edge list is needed.
  *
- * Who reads the last certain version of a key and writes the key as well must not reach itself
- * through the key's node, and gets edges of its own to the others. Two such transactions are a
- * cycle already, so a third one gets none, and the number of edges stays linear. */
+ * A transaction that reads a key's last certain version and also writes the key must not reach
+ * itself through the key's node, so it gets direct edges to the other writers. Two such
+ * transactions already form a cycle. A third gets no edges, which keeps the edge count linear. */
 #include "analysis/history/dependencies.h"
 
 #include "analysis/history/later.h"

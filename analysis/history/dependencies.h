@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who must have taken place before whom, as a graph: the direct serialization graph of Adya (1999)
- * with the order of each client's operations and that of real time. The nodes are the operations of
- * the chronicle, and behind them some that stand for no operation and keep the number of edges
- * linear: one for each key, between those who read its last certain version and all who wrote
- * something after it; and a chain of moments, between all who had ended and all who began later. */
+ * The dependency graph: Adya's direct serialization graph (1999), plus client order and real-time
+ * order. Its nodes are the chronicle's operations, followed by auxiliary nodes that keep the edge
+ * count linear. One auxiliary node per key links the readers of its last certain version to all
+ * later writers. A chain of time nodes links completed operations to those that began later. */
 #ifndef SQUALL_ANALYSIS_DEPENDENCIES_H
 #define SQUALL_ANALYSIS_DEPENDENCIES_H
 
@@ -17,8 +16,8 @@
 /* Kinds of edges, as bits. */
 enum dependency {
     DEPENDENCY_WW = 1,        /* wrote the version before */
-    DEPENDENCY_WR = 2,        /* wrote what was read */
-    DEPENDENCY_RW = 4,        /* read the version before, and so missed what was written */
+    DEPENDENCY_WR = 2,        /* wrote the version that was read */
+    DEPENDENCY_RW = 4,        /* read the previous version, and so missed the write */
     DEPENDENCY_PASS = 8,      /* out of a key's node: the other half of a rw */
     DEPENDENCY_PROCESS = 16,  /* the same client, earlier */
     DEPENDENCY_REALTIME = 32, /* had ended before the other one began */
@@ -28,24 +27,26 @@ enum dependency {
 
 struct dependency_edge {
     uint32_t to;
-    uint32_t about; /* version: WW and TIMED_WW the earlier one or, behind the end of what is
-                       certain, the later one; else what was read, or not seen */
-    uint8_t kind;   /* enum dependency */
+    /* version. WW, TIMED_WW: the earlier one, or the later one beyond the certain order. Otherwise
+     * the version read or missed */
+    uint32_t about;
+    uint8_t kind; /* enum dependency */
 };
 
 struct dependencies {
     const struct versions *versions;
     uint32_t operation_count;
     uint32_t node_count;
-    uint32_t *first; /* edge of each node; one more at the end */
+    uint32_t *first; /* first edge of each node, plus one final entry */
     struct dependency_edge *edges;
-    uint32_t *later; /* for each version of a register one that was written after it had been, or
-                        NONE; NULL: real time says nothing */
+    /* for each register version, one written after its write ended, or NONE; NULL: real time gives
+     * no order */
+    uint32_t *later;
 };
 
 struct dependencies_options {
-    bool has_time;              /* edges of clients and of real time */
-    bool has_linearizable_keys; /* ww and rw may rest on the times of writes */
+    bool has_time;              /* add client-order and real-time edges */
+    bool has_linearizable_keys; /* ww and rw edges may be inferred from write times */
 };
 
 void dependencies_init(struct dependencies *graph, const struct versions *versions,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The format is that of github.com/edn-format/edn and, for JSON, of RFC 8259, read without
- * recursion: what is open stands in `open`, and a value knows how many behind it are its own. Tags
- * are passed over, so `#jepsen.history.Op{...}` is a map. More is accepted than either format
- * allows, where it can mean one thing only: a comma too many, or none. */
+ * A non-recursive parser for EDN (github.com/edn-format/edn) and JSON (RFC 8259). Open collections
+ * are kept in `open`, and each value records how many following values it contains. Tags are
+ * skipped, so `#jepsen.history.Op{...}` is a map. Unambiguous deviations from both formats are
+ * accepted: an extra or a missing comma. */
 #include "analysis/history/edn.h"
 
 #include "sim/base/base.h"

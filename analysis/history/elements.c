@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Elements are numbered as they are added; then every read is gone through, and each element keeps
- * the little that decides about it. Of a set the last read that began is all that is asked whether
- * something is gone, as in set-full: who was missing before, and is there again, was late. Of a log
- * it is the last poll that should reach the record, found for all records of a key together by
- * going back through its polls.
+ * Element checkers. Elements are numbered as they are added. All reads are then scanned, and each
+ * element keeps the little state that decides its fate. In a set, only the read that began last
+ * decides whether an element is lost, as in set-full: an element that was missing and reappears was
+ * merely late. In a log, the last poll that should reach a record decides. One backward pass over a
+ * key's polls finds it for all records.
  *
- * Who took an element of unknown outcome nobody knows: such takes may have got as many elements as
- * there are of them. */
+ * Each take of unknown outcome may have removed one unidentified element. */
 #include "analysis/history/elements.h"
 
 #include "analysis/history/balances.h"

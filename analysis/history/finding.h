@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a judge of histories has found: the same value for a scenario's check, for `squall
- * check-history` and for the page. */
+ * The result of a history checker, shared by scenario checks, `squall check-history` and the HTML
+ * report. */
 #ifndef SQUALL_ANALYSIS_FINDING_H
 #define SQUALL_ANALYSIS_FINDING_H
 
@@ -10,8 +10,8 @@
 #include <stdint.h>
 
 enum finding_verdict {
-    FINDING_NONE,     /* the promise was kept */
-    FINDING_VIOLATED, /* it was broken, as the finding says */
+    FINDING_NONE,     /* the guarantee was met */
+    FINDING_VIOLATED, /* it was violated, as the finding describes */
     FINDING_UNKNOWN,  /* the budget ended before it was decided */
 };
 
@@ -21,12 +21,12 @@ struct finding {
     enum finding_verdict verdict;
     const char
         *anomaly;       /* its name in the literature: "G-single-realtime", "lost-update"; static */
-    const char *breaks; /* the weakest promise that it breaks: "snapshot-isolation"; static */
-    uint32_t operations[FINDING_OPERATIONS_MAX]; /* indices in the chronicle, in the order told */
+    const char *breaks; /* the weakest model violated: "snapshot-isolation"; static */
+    uint32_t operations[FINDING_OPERATIONS_MAX]; /* chronicle indices, in report order */
     uint32_t operation_count;
-    uint64_t other_order; /* 1 + another order of delivery that shows the contrary; 0: none */
-    uint64_t compared; /* what the promise was put to the test with; 0: it was not */
-    uint64_t spent;    /* of the budget, in steps */
+    uint64_t other_order; /* 1 + a delivery order that disagrees; 0: none */
+    uint64_t compared; /* number of comparisons made; 0: the guarantee was not tested */
+    uint64_t spent;    /* steps used of the budget */
     struct text text;  /* what happened, in a sentence or a few lines */
 };
 

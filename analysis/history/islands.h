@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One side of a cut network by itself: is what clients were told there causally consistent
- * (weaker.h), whatever the other sides do? The history of an island is what its nodes have
- * answered: all writes up to its end, and the reads since it was cut off. What a read saw of
- * others' writes is left out, as nobody there can know what these rest on; and so are keys that are
- * neither registers nor lists or sets that only grow. */
+ * Checks one side of a network partition (an island) for causal consistency (weaker.h), regardless
+ * of the other sides. An island's history consists of the operations that its nodes served: all
+ * writes up to its end, and the reads since the partition began. Values read from other sides'
+ * writes are omitted, because the island cannot know their dependencies. Keys other than registers
+ * and grow-only lists or sets are omitted too. */
 #ifndef SQUALL_ANALYSIS_ISLANDS_H
 #define SQUALL_ANALYSIS_ISLANDS_H
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The text is read twice. First each completion finds its invocation, so that then an operation can
- * be added as a whole: what was asked and what was answered stand in one record, that of the
- * completion, unless nothing was answered. Besides the text and the chronicle this takes 56 bytes
- * for each record.
+ * The Jepsen history reader, in two passes. The first pairs each completion with its invocation.
+ * The second adds each operation as a whole, taking request and response from the completion
+ * record, unless there was no response. It needs 56 bytes per record besides the text and the
+ * chronicle.
  *
- * In a step 0 means that a register has no value (squall.h). The tests of others write it as a
- * value like any other, so there it is the text "0". */
+ * In a step, 0 means that a register has no value (squall.h). External tests write 0 as an ordinary
+ * value, so it is read as the string "0". */
 #include "analysis/history/jepsen.h"
 
 #include "analysis/history/jepsen_events.h"

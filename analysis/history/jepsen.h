@@ -1,30 +1,30 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Histories in Jepsen's form, in EDN or JSON, as a chronicle: maps with :type, :f, :value and
- * :process, in the order in which things happened. What :f and :value may be is what the tests of
- * Jepsen, Knossos and Elle write:
+ * Reads a Jepsen history, in EDN or JSON, into a chronicle. Records are maps with :type, :f, :value
+ * and :process, in chronological order. :f and :value take the forms that the tests of Jepsen,
+ * Knossos and Elle write:
  *
- *     register, cas-register    read 5 · write 5 · cas [5 6]
- *     multi-register            txn [[read x 5] [write y 6]] · read {x 5} · write {y 6}
- *     mutex                     acquire · release
- *     append                    append 5 · read [5 6]
- *     set                       add 5 · read [5 6]
- *     counter                   add 5 · read 5
- *     queue                     enqueue 5 · dequeue 5 · drain [5 6]
- *     list-append               txn [[append x 5] [r x [5 6]]]
- *     rw-register               txn [[w x 5] [r x 5]]
- *     bank                      transfer {from x, to y, amount 5} · read {x 5, y 6}
- *     log                       send [[send x 5]], then [[send x [OFFSET 5]]]
- *                               poll [[poll]], then [[poll {x [[OFFSET 5] [OFFSET 6]]}]]
- *     unique-ids                generate 5
- *     kv                        get "ab" · put "a" · append "b"
+ *   register, cas-register   read 5 · write 5 · cas [5 6]
+ *   multi-register           txn [[read x 5] [write y 6]] · read {x 5} · write {y 6}
+ *   mutex                    acquire · release
+ *   append                   append 5 · read [5 6]
+ *   set                      add 5 · read [5 6]
+ *   counter                  add 5 · read 5
+ *   queue                    enqueue 5 · dequeue 5 · drain [5 6]
+ *   list-append              txn [[append x 5] [r x [5 6]]]
+ *   rw-register              txn [[w x 5] [r x 5]]
+ *   bank                     transfer {from x, to y, amount 5} · read {x 5, y 6}
+ *   log                      send [[send x 5]], then [[send x [OFFSET 5]]]
+ *                            poll [[poll]], then [[poll {x [[OFFSET 5] [OFFSET 6]]}]]
+ *   unique-ids               generate 5
+ *   kv                       get "ab" · put "a" · append "b"
  *
- * Who transfers something must have it, unless the map says {overdraft true}. A poll that was asked
- * for may stand beside its value, as :from (an offset) and :limit (how many records at most); what
- * is not there of such a poll was not there. Both are of ours, and judges of others pass them over.
- * Where one key is asked, the value may be [KEY VALUE], or the key stand in :key. Keys and values
- * may be anything. A process is a number or a name. Only records of :nemesis are skipped. An :ok
- * record must repeat the request of its invocation. */
+ * A transfer needs sufficient funds, unless the map has {overdraft true}. A poll may give its
+ * request next to its value, as :from (an offset) and :limit (the maximum number of records). A
+ * record missing from such a poll did not exist. Both are squall extensions, which other checkers
+ * ignore. For a single-key operation the value may be [KEY VALUE], or the key may be in :key. Keys
+ * and values may be anything. A process is a number or a name. Only records of :nemesis are
+ * skipped. An :ok record must repeat the request of its invocation. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_H
 #define SQUALL_ANALYSIS_JEPSEN_H
 
@@ -61,19 +61,18 @@ struct jepsen_source {
     const char *text; /* UTF-8 */
     size_t size;
     enum jepsen_model model;
-    bool
-        is_nil_unknown; /* a read of nil says nothing, as for Knossos; else that there is nothing */
-    size_t wrong_at;    /* set with an error: its place, in bytes */
+    bool is_nil_unknown;      /* a read of nil is an unknown result, as in Knossos; else no value */
+    size_t wrong_at;          /* set on an error: its byte offset */
     uint64_t backwards_count; /* set: records whose time is below that of an earlier record */
     size_t backwards_at;      /* the first of them, in bytes */
 };
 
 const char *jepsen_model_name(enum jepsen_model model);
 bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *err);
-/* A value that a history of this model may have, from its text in EDN. */
+/* Parses a value of this model from EDN text. */
 bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const char *text,
                   int64_t *value, struct err *err);
-/* What accounts hold at first, from {KEY BALANCE ...} in EDN. */
+/* Parses the initial balances from {KEY BALANCE ...} in EDN. */
 bool jepsen_balances(struct chronicle *chronicle, const char *text, struct err *err);
 /* Fills a chronicle that has no operations yet. */
 bool jepsen_read(struct chronicle *chronicle, struct jepsen_source *source, struct err *err);

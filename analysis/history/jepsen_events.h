@@ -12,11 +12,11 @@
 #define JEPSEN_UNPAIRED   UINT32_MAX
 
 struct jepsen_event {
-    size_t at; /* of its record */
+    size_t at; /* byte offset of its record */
     int64_t id;
-    int64_t time;   /* ns; -1: the record does not say */
-    uint64_t place; /* the first of its places in the order of all invocations and completions */
-    uint32_t takes; /* of both records of a drain: the dequeues that it stands for; else 0 */
+    int64_t time;   /* ns; -1: not given by the record */
+    uint64_t place; /* its first position in the order of all invocations and completions */
+    uint32_t takes; /* both records of a drain: the number of dequeues it represents; else 0 */
     uint32_t process;
     uint32_t pair;           /* of an invocation: its completion, or JEPSEN_UNPAIRED */
     enum sq_outcome outcome; /* OPEN: an invocation */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * As the tests of Jepsen, Knossos and Elle have them. Knossos spells out what a transaction of its
- * multi-register does, Elle does not. */
+ * Operation names as in the tests of Jepsen, Knossos and Elle. Knossos spells out the step names of
+ * a multi-register transaction; Elle abbreviates them. */
 #include "analysis/history/jepsen_words.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the models of Jepsen call the steps of a chronicle. */
+ * The names of chronicle steps in each Jepsen model. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_WORDS_H
 #define SQUALL_ANALYSIS_JEPSEN_WORDS_H
 
@@ -28,7 +28,7 @@ static inline bool jepsen_is_reading(uint32_t kind)
            kind == SQ_STEP_ID;
 }
 
-/* Are its operations lists of steps? */
+/* True if the model's operations are lists of steps. */
 static inline bool jepsen_has_transactions(enum jepsen_model model)
 {
     return model == JEPSEN_MULTI_REGISTER || model == JEPSEN_LIST_APPEND ||

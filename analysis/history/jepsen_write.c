@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Invocations and completions have places in one order. That somebody gave up has none, as nothing
- * follows from it: it is written when its time has come, or at the end. */
+ * The Jepsen history writer. Invocations and completions have positions in one order. A client
+ * timeout has no position, because it implies nothing: it is written at its time, or at the end. */
 #include "analysis/history/jepsen_write.h"
 
 #include "analysis/history/jepsen_words.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A chronicle in Jepsen's form (analysis/history/jepsen.h), for the judges of others. */
+ * Writes a chronicle as a Jepsen history (analysis/history/jepsen.h), for external checkers. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_WRITE_H
 #define SQUALL_ANALYSIS_JEPSEN_WRITE_H
 
@@ -10,18 +10,18 @@
 
 struct jepsen_target {
     FILE *out;
-    enum jepsen_model model; /* one that tells all that is written */
+    enum jepsen_model model; /* must be able to express every step written */
     bool is_json;
-    bool has_key; /* only this one, and values without their key; not for transactions */
+    bool has_key; /* write only `key`, and omit it from values; not for transactions */
     int64_t key;
 };
 
-/* Has the model a word for every step of the history? */
+/* True if the model can express every step of the history. */
 bool jepsen_tells(const struct chronicle *chronicle, enum jepsen_model model);
-/* The first of them that has. False: none does, and `err` names a step. */
+/* Chooses the first such model. Returns false if there is none; `err` then names a step. */
 bool jepsen_choose(const struct chronicle *chronicle, enum jepsen_model *model, struct err *err);
-/* A record a line, in the order of time. An answer that cannot be told is `info`. Returns how many
- * operations were written. */
+/* Writes one record per line, in time order. A response that cannot be expressed becomes `info`.
+ * Returns the number of operations written. */
 uint64_t jepsen_write(const struct chronicle *chronicle, const struct jepsen_target *target);
 
 #endif

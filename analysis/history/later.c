@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The versions of each key, in order of the start of their writers, with the one that ended first
- * among those from each on: what began after a moment is the rest of the key's versions from a
- * place that a binary search finds. */
+ * Sorts each key's versions by the start of their writers, and records for each suffix the version
+ * whose write ended first. The writes that began after a given time are a suffix, found by binary
+ * search. */
 #include "analysis/history/later.h"
 
 #define NONE VERSIONS_NONE

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The order of a register's versions as far as time tells it: a value whose write had ended before
- * another write began is older than that one's. */
+ * The real-time order of a register's versions: a version is older than another if its write ended
+ * before the other write began. */
 #ifndef SQUALL_ANALYSIS_LATER_H
 #define SQUALL_ANALYSIS_LATER_H
 
@@ -9,9 +9,9 @@
 
 #include <stdint.h>
 
-/* For every version of a register, the one whose write ended first among those that began after its
- * own had ended; NONE: there is none, or it is no register. NULL: there are no registers. Good as
- * long as the arena of the versions. */
+/* For each register version, the version whose write ended first among those that began after its
+ * own ended. NONE: there is none, or the key is not a register. Returns NULL if there are no
+ * registers. The array lives in the arena of the versions. */
 uint32_t *later_versions(const struct versions *versions);
 
 #endif

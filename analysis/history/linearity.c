@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A history is linearizable if and only if what was done with each object is (Herlihy & Wing,
- * theorem 1). An object is a key, or several that operations of more than one step, or scans, hold
- * together. Registers with unique values are decided by zones.h, queues by queue.h, and
- * everything else by search.h.
+ * The linearizability checker. A history is linearizable if and only if each object's subhistory is
+ * (Herlihy & Wing, theorem 1). An object is a key, or several keys joined by multi-step operations
+ * or scans. zones.h decides registers with unique values, queue.h decides queues, and search.h
+ * decides the rest.
  *
- * A violation is told by the operations whose answers contradict each other. Weakening an operation
- * (it may take effect whenever it likes, or never, with any answer) never makes a history worse, so
- * the fewest that must not be weakened are found by halving, as in QuickXplain (Junker 2004): the
- * search is asked once more for each half. */
+ * A violation is reported as the operations whose responses contradict each other. A weakened
+ * operation may take effect at any time, or never, with any response. Weakening never makes a
+ * history worse, so bisection finds the fewest operations that must stay unweakened, as in
+ * QuickXplain (Junker 2004). The search is rerun for each half. */
 #include "analysis/history/linearity.h"
 
 #include "analysis/history/elements.h"

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One store for the whole history, changed in place, with a log of changes for the way back: a step
- * costs the same however much the store holds. What is there has a number, the sum over the keys of
- * a hash of (key, value, list); that of a list is a polynomial of its elements modulo 2^61 - 1, so
- * it follows an element that comes at the end or goes at the front; that of a set is a sum. Two
- * different stores have the same number by a chance of one in 2^50 or less.
+ * The model store. One store serves the whole history and is changed in place, with an undo log, so
+ * a step's cost does not depend on the store's size. The state's fingerprint is the sum over all
+ * keys of a hash of (key, value, list). A list's hash is a polynomial of its elements modulo 2^61 -
+ * 1, which is updated on an append or a removal from the front. A set's hash is a sum. Two
+ * different states collide with a probability of at most 2^-50.
  *
- * Elements that a list or a set is seen to hold had their place, or their turn, from the beginning:
- * an element at place 5 was appended when the list had five, and one that is in a set of nine but
- * in none of seven was the eighth or the ninth. What was never seen came after all that was.
- * Without this a search would learn of a wrong order only when the list is read, too late to find
- * the mistake. */
+ * Reads of a list or set fix the positions of its elements in advance. An element at position 5 was
+ * appended when the list had five. An element in a set of nine but in no set of seven was the
+ * eighth or ninth. Unobserved elements come after all observed ones. Without this, the search would
+ * detect a wrong order only at the read, too late to find the mistake. */
 #include "analysis/history/machine.h"
 
 #include "sim/base/hash.h"

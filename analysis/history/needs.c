@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * For each value that is read or expected, who still has to see it and who may still write it. When
- * all finish in their order there is a second rule: of a value that is written only once, no reader
- * may begin after the next write must have been. */
+ * Tracks the remaining readers and possible writers of each value that is read or expected. If all
+ * operations finish in their order, a second rule applies: no reader of a value that is written
+ * only once may begin after the next write must have taken effect. */
 #include "analysis/history/needs.h"
 
 #include "sim/base/hash.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run in one order of delivery: what its clients asked and were told, by whom, and who had which
- * updates by then. The same run in other orders (run_spec.delivery_order) has the same questions.
- */
+ * The record of a run in one delivery order: requests, responses, responding nodes, and the updates
+ * that each node had by then. The same run in other orders (run_spec.delivery_order) has the same
+ * requests. */
 #ifndef SQUALL_ANALYSIS_ORDERING_H
 #define SQUALL_ANALYSIS_ORDERING_H
 
@@ -10,7 +10,7 @@
 #include "analysis/history/spread.h"
 #include "sim/spec/run.h"
 
-/* A process began. */
+/* The start of a process. */
 struct ordering_life {
     sq_node node;
     sq_time time;
@@ -26,15 +26,15 @@ struct ordering {
     uint32_t audit;        /* the first operation of the closing audit; how many there are */
 };
 
-/* Makes the same run in another order of delivery (run_spec.delivery_order), of which `order` is
- * the number among all, the run's own being 0, and shows it to the observer. False: it was cut
+/* Callback that reruns with another delivery order (run_spec.delivery_order) and reports to the
+ * observer. `order` is that order's number; the original run is 0. Returns false if the run was cut
  * short. */
 struct ordering_again {
     bool (*run)(void *context, uint64_t order, const struct sq_observer *observer);
     void *context;
 };
 
-/* In place: the observer points to it. */
+/* Initialises in place. The struct must not move, because the observer points to it. */
 void ordering_init(struct ordering *order);
 void ordering_release(struct ordering *order);
 void ordering_begin(struct ordering *order, const struct run_spec *spec);

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A queue is linearizable if and only if none of these is found: an element taken that was not
- * appended, or taken twice; one that was certainly appended before another and certainly taken
- * after it, or never though the other was; a take that found nothing while at every moment of it an
- * element was certainly there.
+ * The queue checker. A queue is linearizable if and only if none of these occurs:
+ * - An element is taken that was not appended, or is taken twice.
+ * - An element was certainly appended before another, but is certainly taken after it, or is never
+ *   taken although the other is.
+ * - A take finds the queue empty, although an element was certainly present throughout.
  *
- * A take of unknown outcome may have removed one element that nobody else took. Such an element has
- * a deadline: the first answer that needs it to be gone. Elements in order of their deadlines get
- * takes in order of their starts; if that fails, every other way does. With those takes the history
- * is judged as if they were known, which may find nothing wrong, but does not prove the contrary
- * where a take found nothing: then it is left undecided. */
+ * A take of unknown outcome may have removed one element that no other take returned. Such an
+ * element has a deadline: the first response that requires it to be gone. Elements in deadline
+ * order are matched with takes in start order. If that fails, every matching fails. The history is
+ * then checked as if those takes were known. If that check fails at a take that found the queue
+ * empty, it proves no violation, and the result is undecided. */
 #include "analysis/history/queue.h"
 
 #include "sim/base/base.h"

@@ -1,30 +1,28 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The search of Wing & Gong (1993) with the memory of Lowe (2017): operations are placed one after
- * another, each of them possible as long as no other one that is still to be placed had finished
- * before it began; the same set of placed operations with the same store is looked at once. What is
- * different from their list of invocations and returns:
+ * The linearizability search of Wing & Gong (1993), with the memoization of Lowe (2017). Operations
+ * are placed one by one. An operation is eligible if no unplaced operation finished before it
+ * began. Each pair of placed set and store state is visited once. These rules differ from their
+ * list of invocations and returns:
+ * - LOOKS FIRST. A read-only operation that fits is placed immediately, and no alternative is
+ *   tried: any order that has it later can also have it here.
+ * - WHO FINISHES FIRST is tried first, as in Lowe's just-in-time order, because placing an
+ *   operation earlier than necessary is a guess. Operations of unknown outcome come last.
+ * - NEEDLESS GUESSES. An operation of unknown outcome is omitted if it changes nothing, if its
+ *   write is never observed, or if the next operation gives the same state without it. A valid
+ *   order with the fewest such operations has none of these. It is also postponed while the next
+ *   operation can go first with the same result: some order has each as late as possible.
+ * - LAST CHANCES. A value is not overwritten while an operation must still read it and none will
+ *   write it again. Most wrong branches therefore end immediately, instead of at the reader.
+ * - TWINS. Of two indistinguishable operations, the one that began and finished first is placed
+ *   first, because the two are interchangeable.
  *
- * LOOKS FIRST. An operation that changes nothing and fits now is placed at once, and nothing else
- * is tried in its stead: an order in which it comes later can have it here as well.
- * WHO FINISHES FIRST comes first, as in Lowe's just-in-time order: placing an operation before it
- * must be is a guess. Those of unknown outcome come last.
- * NEEDLESS GUESSES. An operation of unknown outcome is left out when it changes nothing, when
- * nobody ever sees what it writes, and when the next one leads to the same store without it. For of
- * all orders that explain the answers, one with the fewest of them has none of these. It waits as
- * long as the next one can come first with the same end: there is an order in which each is as late
- * as can be.
- * LAST CHANCES. A value is not replaced as long as somebody must still read it and nobody will
- * write it again. So most wrong turns end at once, and not when the reader's time has come. TWINS.
- * Of two operations that nobody can tell apart, of which one began and finished first, that one is
- * placed first: the two can change places.
+ * In a search by client order, a client's next operation enters the lists once the previous one is
+ * placed, and the rules based on time do not apply.
  *
- * Where only each client's own order counts, its next operation is in the lists when the one before
- * has been placed, and the rules that rest on time do not apply.
- *
- * Sets are 128-bit sums of random-looking words of their members; with a store's number added they
- * are what is remembered. A collision could hide an order; its chance is below one in 2^50. The
- * memory has a limit, and then forgets: that costs time, and no truth. */
+ * A set is represented by the 128-bit sum of a pseudo-random word per member. The memo key is that
+ * sum plus the store's fingerprint. A collision could hide an order, with a probability below
+ * 2^-50. The memo is bounded and then forgets entries, which costs time but not correctness. */
 #include "analysis/history/search.h"
 
 #include "analysis/history/debts.h"

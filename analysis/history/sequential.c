@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The question is NP-complete (Gibbons & Korach 1997), so what is quickly known comes first: what
- * is linearizable is sequential, and what breaks causal convergence is not. The rest is the search
- * of linearity.h. Where its budget ends first, causal memory may still tell that there is no
- * order. */
+ * The sequential consistency checker. The problem is NP-complete (Gibbons & Korach 1997), so cheap
+ * tests come first: a linearizable history is sequential, and one that violates causal convergence
+ * is not. Other histories go to the search of linearity.h. If its budget runs out, the causal
+ * memory checker may still prove that no order exists. */
 #include "analysis/history/sequential.h"
 
 #include "analysis/history/weaker.h"

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Is a history sequentially consistent (Lamport 1979): is there one order of all operations that
- * keeps each client's own and explains every answer? As linearity.h, but real time counts for
- * nothing, and all keys are judged together, since each by itself may be in order and the whole
- * not.
- */
+ * Checks sequential consistency (Lamport 1979): one order of all operations must respect each
+ * client's order and explain every response. Unlike in linearity.h, real time is ignored. All keys
+ * are checked together, because each key may be consistent while the whole history is not. */
 #ifndef SQUALL_ANALYSIS_SEQUENTIAL_H
 #define SQUALL_ANALYSIS_SEQUENTIAL_H
 

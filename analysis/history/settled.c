@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One pass notes what was added to each key, a second one who took it, and holds the last reads
- * against that. Then every element is asked whether it was seen. */
+ * The final-state checker. One pass records the additions to each key. A second records the takes
+ * and compares the final reads with both. Each element is then checked for having been seen. */
 #include "analysis/history/settled.h"
 
 #include "analysis/history/machine.h"

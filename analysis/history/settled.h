@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What must be true in the end of stores that answer on every side of a partition and merge
- * afterwards: not what each read saw, but what is there when all has reached everybody.
+ * Checks the final state of stores that serve every side of a partition and merge afterwards. It
+ * checks the state after all updates have propagated, and not individual reads.
  *
- *     lost         what was added for certain is not there for all who look, and nobody took it
- *     unexpected   it is there, and nobody added it
- *     repeated     one read has it twice
- *     back         it is there again, though somebody had taken it before the end
- *     wrong-sum    a counter is not the sum of what was added
+ *   lost         an element certainly added, and never taken, is missing from a final read
+ *   unexpected   an element is present that was never added
+ *   repeated     one read has an element twice
+ *   back         an element is present again, although it was taken before the end
+ *   wrong-sum    a counter is not the sum of its additions
  *
- * Two clients may have taken one element on two sides: that is what such a store is for, and it is
- * counted. What nobody knows the outcome of may have happened, once, or not. A key with steps of
- * which one says nothing about the others is passed over. */
+ * Two clients may take the same element on two sides. Such stores allow this by design, and it is
+ * counted. An operation of unknown outcome took effect at most once. A key whose steps cannot be
+ * checked against each other is skipped. */
 #ifndef SQUALL_ANALYSIS_SETTLED_H
 #define SQUALL_ANALYSIS_SETTLED_H
 
 #include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
 
-/* Operations from index `end` on look at what is there in the end: the whole of it, or take one
- * element after another until there is none. `finding` is initialised, and empty. */
+/* Operations from index `end` on read the final state, either whole or by taking elements until
+ * none is left. `finding` must be initialised and empty. */
 void settled_judge(const struct chronicle *chronicle, uint32_t end, struct finding *finding);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each process has a list of what it got. What an update rests on is the list of its maker up to
- * there, so nothing is copied for an update. */
+ * Update propagation. Each process has a list of the updates that it received. An update's
+ * dependencies are a prefix of its maker's list, so nothing is copied per update. */
 #include "analysis/history/spread.h"
 
 #include "sim/base/base.h"

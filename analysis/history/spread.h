@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who has which updates, and in which order they came to him, as nodes tell it (SQ_SEE_UPDATED,
- * SQ_SEE_HEARD). A process is one life of a node. */
+ * Tracks which process has which updates, and their arrival order, as nodes report them
+ * (SQ_SEE_UPDATED, SQ_SEE_HEARD). A process is one incarnation of a node. */
 #ifndef SQUALL_ANALYSIS_SPREAD_H
 #define SQUALL_ANALYSIS_SPREAD_H
 
@@ -18,15 +18,15 @@
 struct spread_item {
     uint64_t author;
     uint64_t number;
-    uint32_t next; /* that the same process got; NONE */
+    uint32_t next; /* next item of the same process, or NONE */
 };
 
 struct spread_update {
     uint64_t author;
     uint64_t number;
-    uint64_t operation; /* of the client who asked for it; UINT64_MAX: none */
+    uint64_t operation; /* the client operation that requested it; UINT64_MAX: none */
     uint32_t maker;     /* process */
-    uint32_t last;      /* of the maker's items before it; NONE: he had none */
+    uint32_t last;      /* the maker's last item before it, or NONE */
     uint32_t next;      /* of the same author; NONE */
 };
 
@@ -36,7 +36,7 @@ struct spread_process {
     uint32_t last;
 };
 
-/* An update is at a process from now on. */
+/* The arrival of an update at a process. */
 struct spread_arrival {
     sq_time time;
     uint64_t event;
@@ -50,11 +50,11 @@ struct spread {
     struct vec processes;    /* struct spread_process */
     struct vec arrivals;     /* struct spread_arrival, makers' own ones as well */
     struct map process_of;   /* (node, incarnation) -> index */
-    struct map first_of;     /* author -> his first update */
-    struct map last_of;      /* author -> his last update */
+    struct map first_of;     /* author -> first update */
+    struct map last_of;      /* author -> last update */
     struct map has;          /* (process, author) -> number */
-    struct map reached;      /* (process, author) -> the last of his updates that has arrived */
-    struct map requests;     /* client -> how many he has made */
+    struct map reached;      /* (process, author) -> the author's last update that has arrived */
+    struct map requests;     /* client -> number of requests made */
     struct map operation_of; /* session << 32 | sequence -> operation */
 };
 
@@ -62,9 +62,9 @@ void spread_init(struct spread *spread);
 void spread_release(struct spread *spread);
 void spread_clear(struct spread *spread);
 
-/* Each client's in their order. */
+/* Each client's operations must come in order. */
 void spread_on_invoke(struct spread *spread, const struct sq_operation *operation);
-/* One of the two. */
+/* Takes an SQ_SEE_UPDATED or SQ_SEE_HEARD event. */
 void spread_on_seen(struct spread *spread, const struct sq_seen *seen);
 
 /* Up to which number the process has the author's updates; 0: none of them. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The search is asked only where another judge gave up. */
+ * Runs the linearizability search only if another checker gave up. */
 #include "analysis/history/stronger.h"
 
 #include "analysis/history/linearity.h"

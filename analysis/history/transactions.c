@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Versions, dependencies, cycles, and the worst of what was found. */
+ * The transaction checker: builds versions and dependencies, finds cycles, and reports the most
+ * severe anomaly. */
 #include "analysis/history/transactions.h"
 
 #include "analysis/history/cycles.h"

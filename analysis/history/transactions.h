@@ -1,23 +1,21 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Judge of transactions by cycles of their dependencies, as Elle does it (Kingsbury & Alvaro, VLDB
- * 2020; Adya 1999). An operation of a chronicle is a transaction. Keys are lists (append, list) or
- * registers (write, read); every value is written once to its key.
+ * Checks transactions for dependency cycles, like Elle (Kingsbury & Alvaro, VLDB 2020; Adya 1999).
+ * Each operation of a chronicle is a transaction. Keys are lists (append, list) or registers
+ * (write, read). Every value is written once per key.
  *
- * A history of lists that were read to their end is decided exactly. Registers do not tell the
- * order of their versions: it is taken only where it is certain, because the initial version comes
- * first, because a transaction read one version and wrote the next, or because one write had ended
- * before another began. So a finding about them is always right, but not all is found. What a part
- * of a list shows counts for nothing.
+ * A history of lists that were read to their end is decided exactly. Registers do not reveal their
+ * version order, so it is inferred only where certain: the initial version comes first, a
+ * transaction read one version and wrote the next, or one write ended before another began.
+ * Findings about registers are therefore sound but incomplete. Partial list reads are ignored.
  *
- * INFO: what somebody has read of such a transaction has happened, and so has the rest of it. FAIL:
- * nothing of it has.
+ * An INFO transaction committed in full if any of its writes was read. A FAIL transaction had no
+ * effect.
  *
- * The verdict is unknown when a key has the same value twice, or steps of another kind, and the
- * other keys break nothing. `compared` is the number of reads. `operations` are those of the
- * shortest cycle in its order, and the text has a line for each. Time and memory grow with the
- * history: a million operations of two or three steps take a second or two, and 210 MB beside the
- * chronicle. */
+ * The verdict is unknown if a key has a duplicate value or another kind of step, and the other keys
+ * show no violation. `compared` is the number of reads. `operations` are those of the shortest
+ * cycle, in order, and the text has a line for each. Time and memory grow with the history: a
+ * million operations of two or three steps take 1 to 2 s, and 210 MB besides the chronicle. */
 #ifndef SQUALL_ANALYSIS_TRANSACTIONS_H
 #define SQUALL_ANALYSIS_TRANSACTIONS_H
 
@@ -30,12 +28,12 @@
 
 struct transactions_options {
     enum transactions_promise promise;
-    /* Every register by itself is known to be linearizable: the order of its writes in time is that
-     * of its versions. Without it only the strict promise may use it. */
+    /* Each register is known to be linearizable, so the real-time order of its writes is its
+     * version order. If false, only strict serializability may use that order. */
     bool has_linearizable_keys;
-    /* NULL, or ANOMALY_COUNT places for how often each was found, forbidden or not. Those of
-     * -process and -realtime are looked for only where the promise is strict. A cycle counts once
-     * for all that hang together, under the worst name. */
+    /* NULL, or ANOMALY_COUNT counters of the anomalies found, forbidden or not. The -process and
+     * -realtime anomalies are searched only for strict serializability. Connected cycles count
+     * once, as the most severe anomaly. */
     uint64_t *counts;
 };
 

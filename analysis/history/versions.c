@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Four passes over the steps. The first numbers what was written. The second finds the longest list
- * that was read of each key, its trunk. The third holds every other list against the trunk, which
- * is one comparison of memory as long as it begins like it, and looks at the elements of the trunk
- * and of those that do not. The fourth follows each transaction through its steps.
+ * Infers versions in four passes over the steps. The first numbers the writes. The second finds
+ * each key's longest list read, its trunk. The third compares every other list with the trunk, by
+ * one memory comparison if it is a prefix, and inspects the elements of the trunk and of the
+ * diverging lists. The fourth follows each transaction through its steps.
  *
- * What lists contradict each other about has no order here, so no cycle rests on it. */
+ * Versions on which lists disagree get no order, so no cycle depends on them. */
 #include "analysis/history/versions.h"
 
 #include "sim/base/base.h"

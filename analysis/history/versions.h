@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The versions of every key in a history of transactions: who wrote them, who read which, and which
- * is certain to follow which. Finds on the way what needs no cycle to be wrong. */
+ * The versions of every key in a transaction history: their writers, their readers, and their order
+ * where it is certain. Also finds the anomalies that need no cycle. */
 #ifndef SQUALL_ANALYSIS_VERSIONS_H
 #define SQUALL_ANALYSIS_VERSIONS_H
 
@@ -16,12 +16,12 @@
 /* No version, no operation, no step. */
 #define VERSIONS_NONE UINT32_MAX
 
-/* What one step wrote, or the initial version of a key, which is the one with the key's index. */
+/* The value written by one step, or a key's initial version, whose index is the key's index. */
 struct version {
     int64_t value;
     uint32_t key;
     uint32_t writer;   /* operation; NONE: the initial version */
-    uint32_t before;   /* what its writer wrote to the key just before it */
+    uint32_t before;   /* its writer's previous write to the key */
     uint32_t next;     /* the version that is certain to follow */
     uint32_t updater;  /* the first operation that read it and then wrote the key */
     uint32_t seen;     /* 1 + the last step that showed it; 0: none did */
@@ -35,11 +35,11 @@ struct version_key {
     uint32_t last;  /* version that was written last, by start of its writer */
     /* Lists: the longest one that was read. */
     uint32_t trunk;   /* its step, or NONE */
-    uint32_t reader;  /* whose step that is */
-    uint32_t certain; /* as much of it as no other list contradicts */
+    uint32_t reader;  /* the operation of that step */
+    uint32_t certain; /* length of its prefix that no other list contradicts */
     uint32_t end;     /* the version after which `next` ends, */
-    uint32_t open;    /* and how many transactions wrote something that follows it in some order */
-    bool is_unclear;  /* nothing can be said of this key */
+    uint32_t open;   /* and the number of transactions whose writes follow it in an unknown order */
+    bool is_unclear; /* this key cannot be analysed */
 };
 
 struct versions {
@@ -49,12 +49,12 @@ struct versions {
     struct version *items;
     uint32_t count;
     struct version_key *keys;
-    /* For every step of the chronicle: the version that it wrote, or the one that it read from
-     * somebody else; NONE: it says nothing. */
+    /* For each step of the chronicle: the version that it wrote, or read from another transaction;
+     * NONE: the step gives no information. */
     uint32_t *of_step;
     bool *has_happened;  /* for every operation */
     uint64_t compared;   /* reads */
-    struct text unclear; /* why the first unclear key is; "": there is none */
+    struct text unclear; /* why the first unclear key is unclear; "": there is none */
     uint32_t *slots;     /* version by key and value */
     uint32_t slot_mask;
 };
@@ -68,7 +68,7 @@ static inline bool versions_is_list(const struct version_key *key)
 {
     return (key->kinds & (1 << SQ_STEP_APPEND | 1 << SQ_STEP_LIST)) != 0;
 }
-/* Does it follow the end of what is certain, in an order that nobody knows? */
+/* True if the version follows the key's certain versions, in an unknown order. */
 static inline bool versions_is_open(const struct versions *versions, const struct version *version)
 {
     return version->writer != VERSIONS_NONE && !version->is_placed && version->is_final &&

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * For every read the writes are found that it has to know, of each client the last one to its key:
- * those before it are older by causality. What the read saw must be newer than all of them, so
- * there is an edge to it from each. The promise is kept if no edge goes against causality by
- * itself, and, but for `causal`, if all of them and causality together have no cycle.
+ * Checkers for weak consistency models. For each read they find the writes that it must know: each
+ * client's last such write to the key, since earlier ones precede it causally. The observed write
+ * must be newer than all of them, so each gets an edge to it. The history passes if no single edge
+ * contradicts causality and, except for `causal`, the edges and causality together are acyclic.
  *
- * Causal memory has an order for each client. An edge there may let a read know more, so edges are
- * added until there is no new one (the saturation of Bouajjani et al., section 6). Whoever reads
- * once at most has nothing to add. */
+ * Causal memory has one order per client. An edge there may extend what a read must know, so edges
+ * are added up to a fixed point (the saturation of Bouajjani et al., section 6). A client with at
+ * most one read adds none. */
 #include "analysis/history/weaker.h"
 
 #include "analysis/history/apart.h"

@@ -1,32 +1,32 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Judges of promises below linearizability: what a client must know when it reads, and whether it
- * saw something older. Of registers, each value written once to its key, and of lists and sets,
- * where each element is there or not (apart.h); in which order is not asked. Of transactions each
- * step counts by itself.
+ * Checkers for consistency models weaker than linearizability. They determine the writes that a
+ * read must know, and whether it returned an older value. They support registers, with each value
+ * written once per key, and lists and sets, by element presence (apart.h) and not by order. Each
+ * step of a transaction counts separately.
  *
  * Causal consistency has three variants (Bouajjani, Enea, Guerraoui & Hamza, "On verifying causal
- * consistency", POPL 2017), found by their bad patterns, in polynomial time:
+ * consistency", POPL 2017), checked by their bad patterns in polynomial time:
  *
- *     causal              no read misses what it may have known of (CyclicCO, WriteCOInitRead,
- *                         ThinAirRead, WriteCORead)
- *     causal-convergence  and all clients see concurrent writes in one order (CyclicCF)
- *     causal-memory       or else each client sees them in an order of its own, which stays
- *                         (CyclicHB, WriteHBInitRead)
+ *   causal              no read misses a write in its causal past (CyclicCO, WriteCOInitRead,
+ *                       ThinAirRead, WriteCORead)
+ *   causal-convergence  also, all clients see concurrent writes in one order (CyclicCF)
+ *   causal-memory       instead, each client sees them in its own fixed order
+ *                       (CyclicHB, WriteHBInitRead)
  *
- * The guarantees of sessions (Terry et al., "Session guarantees for weakly consistent replicated
- * data", PDIS 1994) ask for one order of all writes, which keeps to causality, so that each read
- * sees the last of those that it has to know:
+ * The session guarantees (Terry et al., "Session guarantees for weakly consistent replicated data",
+ * PDIS 1994) require one order of all writes that respects causality, in which each read sees the
+ * last of the writes that it must know:
  *
- *     read-your-writes      what its client has written
- *     monotonic-reads       what its client has seen
- *     monotonic-writes      of a client whose write the operation sees, the earlier writes
- *     writes-follow-reads   of a client whose write the operation sees, what it had read before it
- *     pram                  the first three together, and for good: what is seen stays seen
+ *   read-your-writes     its client's writes
+ *   monotonic-reads      the writes that its client has seen
+ *   monotonic-writes     the earlier writes of a client whose write the operation sees
+ *   writes-follow-reads  the writes that such a client had read before that write
+ *   pram                 the first three together, permanently: a write once seen stays seen
  *
- * What an operation sees is what a replica holds, so the two about writes are put to the test by
- * operations that read several keys. Each weaker promise is kept by whoever keeps a stronger one:
- * sequential > causal-convergence > pram, causal > the others. */
+ * An operation sees the state of one replica, so the two guarantees about writes are tested by
+ * operations that read several keys. A stronger model implies the weaker ones: sequential >
+ * causal-convergence > pram, causal > the others. */
 #ifndef SQUALL_ANALYSIS_WEAKER_H
 #define SQUALL_ANALYSIS_WEAKER_H
 
@@ -45,7 +45,7 @@
     X(WRITES_FOLLOW_READS, "writes-follow-reads", NULL)                                            \
     X(PRAM, "pram", NULL)
 
-/* Symbol, name, and what a cycle is called by which it is broken. */
+/* Symbol, name, and the name of a cycle that violates the model. */
 enum weaker_promise {
 #define WEAKER_ENUM(symbol, name, cycle) WEAKER_##symbol,
     WEAKER_MAP(WEAKER_ENUM)
@@ -54,12 +54,12 @@ enum weaker_promise {
 };
 
 const char *weaker_name(enum weaker_promise promise);
-/* False: there is no such promise. */
+/* Returns false if no consistency model has this name. */
 bool weaker_find(const char *name, enum weaker_promise *promise);
 
-/* `finding` is initialised, and empty. `compared`: reads that had something to know. Unknown: a key
- * has the same value twice, or the history is too large for its clocks (causality.h), or for the
- * orders of causal-memory. */
+/* `finding` must be initialised and empty. `compared` counts the reads that had to know a write.
+ * The verdict is unknown if a key has a duplicate value, or the history is too large for its vector
+ * clocks (causality.h) or for the orders of causal-memory. */
 void weaker_judge(const struct chronicle *chronicle, enum weaker_promise promise,
                   struct finding *finding);
 

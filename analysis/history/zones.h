@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Is the history of one read/write register linearizable (Herlihy & Wing 1990)? Decided without a
- * search, in n log n, where every written value is unique (Gibbons & Korach, "Testing shared
- * memories", SIAM J. Comput. 26(4), 1997, section 4; restated by Golab, Li & Shah, PODC 2011). */
+ * Checks linearizability of one read/write register (Herlihy & Wing 1990) with unique written
+ * values. It needs no search and takes n log n (Gibbons & Korach, "Testing shared memories", SIAM
+ * J. Comput. 26(4), 1997, section 4; restated by Golab, Li & Shah, PODC 2011). */
 #ifndef SQUALL_ANALYSIS_ZONES_H
 #define SQUALL_ANALYSIS_ZONES_H
 
@@ -27,7 +27,7 @@ struct zones_operation {
 
 enum zones_reason {
     ZONES_NONE,
-    ZONES_PHANTOM, /* ids[0] read a value that nobody wrote */
+    ZONES_PHANTOM, /* ids[0] read a value that was never written */
     ZONES_FUTURE,  /* ids[0] finished before ids[1], the write of what it read, started */
     /* value of ids[0..1] and value of ids[2..3] were each seen before and after the other */
     ZONES_TORN,
@@ -44,19 +44,19 @@ struct zones_report {
     uint64_t values[2];
 };
 
-/* Can zones decide: is no value written twice, and 0 never? `operations` are sorted by start. */
+/* True if zones apply: no value is written twice, and 0 never. `operations` are sorted by start. */
 bool zones_are_known(const struct zones_operation *operations, uint32_t count);
-/* Is it linearizable? For those histories only. */
+/* True if the history is linearizable. Requires zones_are_known. */
 bool zones_judge(const struct zones_operation *operations, uint32_t count,
                  struct zones_report *report);
 
-/* How the caller names what is his. */
+/* Callbacks that print the caller's operations and values. */
 struct zones_words {
     void (*add_operation)(struct text *text, const void *context, uint64_t id);
     void (*add_value)(struct text *text, const void *context, uint64_t value);
     const void *context;
 };
-/* Why it is not, in a sentence. */
+/* Describes the violation in a sentence. */
 void zones_describe(struct text *text, const struct zones_report *report,
                     const struct zones_words *words);
 
