@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table of formats, and what all writers rely on. */
+ * The table of output formats, and the helpers that all writers share. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"

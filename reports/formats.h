@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Formats: documents of what campaigns came to. A format judges nothing; all that it says is in
- * struct outcome. One document holds all scenarios of a command. */
+ * Output formats for campaign results. A format evaluates nothing: all its content comes from
+ * struct outcome. One document covers all scenarios of a command. */
 #ifndef SQUALL_REPORTS_FORMATS_H
 #define SQUALL_REPORTS_FORMATS_H
 
@@ -15,28 +15,28 @@ typedef void format_writer(struct text *out, const struct outcome *outcomes, uin
 struct format {
     const char *name;
     const char *summary;
-    format_writer *write; /* NULL: text, which is printed while a campaign goes on */
+    format_writer *write; /* NULL: text, which is printed while a campaign runs */
 };
 
 /* NULL: `err` names the nearest format, or all of them. */
 const struct format *format_find(const char *name, struct err *err);
-/* In the order of formats.def; NULL behind the last one. */
+/* In the order of formats.def; NULL after the last one. */
 const struct format *format_at(uint32_t index);
-/* Adds the document. A status that no claim stands for (the campaign was ended from outside, or did
- * not begin) gets a claim of its own, so that no format shows less than the exit status. */
+/* Appends the document. An exit status that no claim explains (the campaign was interrupted, or
+ * never started) gets its own claim, so that every format reflects the exit status. */
 void format_add(const struct format *format, const struct outcome *outcomes, uint32_t count,
                 struct text *out);
 
 /* "nodes=5, check: linearizable"; without a label where there is none. Unique in an outcome. */
 void format_claim_name(struct text *out, const struct outcome *outcome,
                        const struct outcome_claim *claim);
-/* The claim was judged, and holds. One that could not be decided is none of these, even where it
- * decides nothing. */
+/* True if the claim was evaluated and passed. An undecided claim never passes, even if it does not
+ * affect the exit status. */
 static inline bool format_holds(const struct outcome_claim *claim)
 {
     return claim->status == EXIT_HELD && !claim->is_open && !claim->is_idle;
 }
-/* The scenario was left out, or not begun: its status 0 is no pass. */
+/* True if the scenario was skipped or never started. Its status 0 is then not a pass. */
 static inline bool format_is_skipped(const struct outcome *outcome)
 {
     return outcome->status == EXIT_HELD && outcome->runs == 0;

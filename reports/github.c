@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Workflow commands of GitHub Actions: an annotation for each claim that does not hold, at the line
- * of the scenario that asks for it. GitHub keeps ten errors and ten warnings of a step; what is
- * beyond them is counted in the tenth. */
+ * GitHub Actions workflow commands: an annotation for each claim that did not pass, at the scenario
+ * line that specifies it. GitHub keeps ten errors and ten warnings per step, so the tenth counts
+ * the remainder. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * JUnit XML: a suite for each scenario, a test case for each claim. A seed is never a test case: a
- * million of them would end every viewer.
+ * JUnit XML: a suite per scenario and a test case per claim. A seed is never a test case, because a
+ * million of them would overwhelm any viewer.
  *
- * The format has no word for "unknown". Jenkins and GitLab call a job whose other cases pass green
- * when one was skipped, so a claim that makes the exit status "unknown" is an error, which both
- * show in red. Skipped is what could not be decided and decides nothing. */
+ * The format has no "unknown" status. Jenkins and GitLab show a job as green if one case is skipped
+ * and the others pass. A claim that makes the exit status "unknown" is therefore an error, which
+ * both show in red. An undecided claim that does not affect the exit status is skipped. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Markdown as GitHub and GitLab show it: for each scenario what does not hold, with the command
- * that repeats it, and its cells. GitHub refuses a summary above 1 MiB, so each scenario has a
- * share of that; tables end where it ends, and say how many rows are left out. */
+ * Markdown for GitHub and GitLab. For each scenario it lists the claims that did not pass, with
+ * replay commands, and the cells. GitHub rejects a summary above 1 MiB, so each scenario gets a
+ * part of that limit. Tables are truncated there and state the number of omitted rows. */
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
 #include "reports/text/comebacks.h"

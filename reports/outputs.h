@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Outputs: where the outcome of a command goes, and in which formats. --format NAME prints to the
- * terminal, --format NAME=FILE writes a file; text is printed unless another format has the
- * terminal. On GitHub Actions annotations and the job's summary come by themselves.
+ * The destinations and formats of a command's outcome. --format NAME prints to the terminal, and
+ * --format NAME=FILE writes a file. Text is printed unless another format uses the terminal. On
+ * GitHub Actions, annotations and the job summary are added automatically.
  *
- *     outputs_add for each --format; outputs_open before the first run;
- *     text, while the campaigns go on, to outputs.text;
- *     outputs_write once with all outcomes, and outputs_release. */
+ *   outputs_add for each --format; outputs_open before the first run;
+ *   text goes to outputs.text while the campaigns run;
+ *   outputs_write once with all outcomes, and outputs_release. */
 #ifndef SQUALL_REPORTS_OUTPUTS_H
 #define SQUALL_REPORTS_OUTPUTS_H
 
@@ -26,7 +26,7 @@ struct output {
 };
 
 struct outputs {
-    struct output items[OUTPUTS_MAX + 1]; /* text comes by itself */
+    struct output items[OUTPUTS_MAX + 1]; /* one more for the implicit text output */
     uint32_t count;
     FILE *text; /* not NULL between outputs_open and outputs_write */
     struct guard guard; /* of `text`, when that goes to a file */
@@ -37,11 +37,11 @@ bool outputs_add(struct outputs *outputs, const char *argument, struct err *err)
 /* Opens the files, so that a wrong path is found before anything runs. Call outputs_release also
  * when it fails. */
 bool outputs_open(struct outputs *outputs, struct err *err);
-/* Writes all documents; a file gets its name when it is whole. False: ERR_SYSTEM for the first
- * that could not be written; the others are there. */
+/* Writes all documents. A file gets its final name once it is complete. On failure, reports
+ * ERR_SYSTEM for the first file that could not be written; the others are still written. */
 bool outputs_write(struct outputs *outputs, const struct outcome *outcomes, uint32_t count,
                    struct err *err);
-/* Removes what did not become whole. */
+/* Removes incomplete files. */
 void outputs_release(struct outputs *outputs);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * TAP 14 (testanything.org): a subtest for each scenario, in it a test point for each claim, and
- * for those that say something a block of YAML, whose strings are written as JSON ones.
- * TAP 13 has no subtests, so its claims form one list and are named after their scenarios. */
+ * TAP 14 (testanything.org): a subtest per scenario, with a test point per claim. A claim with
+ * details gets a YAML block, whose strings are written as JSON strings. TAP 13 has no subtests, so
+ * its claims form one list and are named after their scenarios. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads canonical text with one pass over its bytes. Whatever stands in a damaged file, each step
- * consumes a byte or ends its block, and blocks nest at most DEPTH_MAX deep. */
+ * A single-pass parser for canonical text. Even in a damaged file, each step consumes a byte or
+ * ends its block, and blocks nest at most DEPTH_MAX deep. */
 #include "reports/html/canonical.h"
 
 #include "sim/base/base.h"

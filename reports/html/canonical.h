@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Canonical text: a scenario as squall normalises it, which is what a results file keeps. It is a
- * small part of YAML (sim/input/yaml.c, yaml_write): blocks indented by two spaces, flow style for
- * what fits one line, texts plain or in double quotes. This reads that part and nothing else. */
+ * Parses canonical text, the normalised scenario stored in a results file. It is a small subset of
+ * YAML (sim/input/yaml.c, yaml_write): blocks indented by two spaces, flow style for values that
+ * fit on one line, and plain or double-quoted strings. No other YAML is supported. */
 #ifndef SQUALL_REPORTS_CANONICAL_H
 #define SQUALL_REPORTS_CANONICAL_H
 
@@ -17,13 +17,13 @@ struct canonical {
     const struct canonical *next;
 };
 
-/* The tree of `text`, in the arena. What is not canonical is left out. */
+/* Parses `text` into a tree in the arena. Non-canonical parts are omitted. */
 const struct canonical *canonical_read(struct arena *arena, const char *text);
 /* The node at "client.retry", or NULL. `node` may be NULL. */
 const struct canonical *canonical_at(const struct canonical *node, const char *path);
-/* The scalar there; "" when there is none. */
+/* The scalar at the path, or "" if there is none. */
 const char *canonical_text(const struct canonical *node, const char *path);
-/* The node on one line: "[a, b]", "{a: b}". For people: nothing is quoted. */
+/* The node on one line, for display: "[a, b]", "{a: b}". Nothing is quoted. */
 const char *canonical_flow(struct arena *arena, const struct canonical *node);
 uint32_t canonical_count(const struct canonical *node);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A picture inside a page (RFC 2397), so that the page is one file. */
+ * Embeds an image as a data URI (RFC 2397), so that the page is a single file. */
 #ifndef SQUALL_REPORTS_DATA_URI_H
 #define SQUALL_REPORTS_DATA_URI_H
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Numbers as texts for people. */
+ * Number formatting for the HTML report. */
 #include "reports/html/number.h"
 
 #include "sim/base/text.h"

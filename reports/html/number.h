@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Numbers as people read them. The texts live in the arena. */
+ * Formats numbers for display. The strings live in the arena. */
 #ifndef SQUALL_REPORTS_NUMBER_H
 #define SQUALL_REPORTS_NUMBER_H
 
@@ -8,15 +8,15 @@
 
 #include <stdint.h>
 
-#define DASH "\xe2\x80\x93" /* stands for a number that is not known */
+#define DASH "\xe2\x80\x93" /* shown for an unknown number */
 
-/* "12 345 678", with thin spaces: for what is counted one by one. */
+/* An exact count, grouped with thin spaces: "12 345 678". */
 const char *number_grouped(struct arena *arena, int64_t number);
-/* "12 300 000": three digits that count. */
+/* Three significant digits: "12 300 000". */
 const char *number_about(struct arena *arena, int64_t number);
-/* "12 300", "0.0263": three digits that count, of any size. */
+/* Three significant digits at any magnitude: "12 300", "0.0263". */
 const char *number_short(struct arena *arena, double value);
-/* "99.93%", "96%": the first digit of what is missing to 100 %. */
+/* "99.93%", "96%": precise to the first digit of the gap to 100%. */
 const char *number_percent(struct arena *arena, double share);
 /* "1.2 s", "15 ms". */
 const char *number_seconds(struct arena *arena, double value);

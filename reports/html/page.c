@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the sections share: escaped text, queries over the cells of the page, figures. */
+ * Helpers shared by the report sections: escaped text, queries over the page's cells, and
+ * figures. */
 #include "reports/html/page.h"
 
 #include "reports/html/data_uri.h"

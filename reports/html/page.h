@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The page while it is written, and what its sections share. What was judged comes from the
- * outcome, how it was run from the results file; nothing is judged here. */
+ * The state of the HTML page being written, shared by its sections. Verdicts come from the outcome,
+ * and run details from the results file. Nothing is evaluated here. */
 #ifndef SQUALL_REPORTS_PAGE_H
 #define SQUALL_REPORTS_PAGE_H
 
@@ -13,13 +13,13 @@
 
 #define ROWS_SHOWN 400 /* of a table with a row for each estimate */
 
-/* A table whose head is written with its first row, so that one without rows leaves nothing. */
+/* A table whose header is written with its first row, so an empty table produces no output. */
 struct table {
     const char *before; /* HTML above it */
     const char *heads;
     const char *head; /* of the next field */
     uint32_t rows;
-    uint32_t open; /* rows above a fold that has the others; 0: no fold */
+    uint32_t open; /* rows shown before the rest is collapsed; 0: never collapsed */
 };
 
 struct page {
@@ -31,12 +31,12 @@ struct page {
     const struct canonical *scenario;
     const char *cell_ids; /* "(1,2,3)" for IN */
     struct table table;
-    const struct plot_figure *shown; /* the run at the top of the page, of all timelines; or NULL */
-    bool has_experiment;             /* the cells are points of one */
-    bool is_single;                  /* pictures are inside the page */
-    bool is_whole;                   /* false: one could not be read, and `err` says why */
-    struct err *err;                 /* of the whole page */
-    bool has_runs; /* something was run that checks can judge: not only estimated fleets */
+    const struct plot_figure *shown; /* the timeline shown at the top of the page, or NULL */
+    bool has_experiment;             /* the cells are points of an experiment */
+    bool is_single;                  /* images are embedded in the page */
+    bool is_whole;   /* false: an image could not be read, and `err` has the reason */
+    struct err *err; /* of the whole page */
+    bool has_runs;   /* there are runs for checks to evaluate, not only fleet estimates */
 };
 
 /* Each writes its part of the page, or nothing when it has nothing to show. */
@@ -59,7 +59,7 @@ bool section_timelines(struct page *page, struct err *err);
 
 /* -------------------------------------------------------------------------- for the sections */
 
-/* Asks the results file; each %s in `sql` stands for the list of cells. */
+/* Queries the results file. Each %s in `sql` is replaced by the list of cells. */
 bool page_ask(struct page *page, const char *sql,
               bool (*on_row)(void *context, const struct results_row *row), struct err *err);
 /* "all runs" for the only cell of a scenario without a sweep. */
@@ -70,7 +70,7 @@ enum plot_section page_section_of(const struct page *page, const struct plot_fig
 /* Adds all figures of a section. */
 void page_figures(struct page *page, enum plot_section section);
 
-/* The verdicts of the four arms as a table of coloured boxes. False: the sweep is no table. */
+/* Writes the four-arm verdicts as a grid of coloured boxes. False if the sweep is not a grid. */
 bool page_verdict_grid(struct page *page);
 
 /* `heads`: titles, separated by '|'; a leading '#' marks a number. Both texts must outlive the
@@ -78,11 +78,11 @@ bool page_verdict_grid(struct page *page);
 void table_begin(struct page *page, const char *before, const char *heads);
 void table_row_begin(struct page *page);
 void table_field(struct page *page, const char *class, const char *string);
-/* A field whose HTML is written between the two. */
+/* The caller writes the field's HTML between these two calls. */
 void table_field_begin(struct page *page, const char *class);
 void table_field_end(struct page *page);
 void table_number(struct page *page, int64_t value);
-/* So many significant digits; a dash for NaN. */
+/* Prints this many significant digits, or a dash for NaN. */
 void table_digits(struct page *page, int digits, double value);
 void table_row_end(struct page *page);
 /* False: there was no row, and nothing is written. */

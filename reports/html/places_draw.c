@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * For each cell its name, a strip for each place, and two lines of what it cost. */
+ * Draws the chart of regions: for each cell its name, a strip per region, and two lines of
+ * costs. */
 #include "reports/html/places_draw.h"
 
 #include "reports/html/svg.h"

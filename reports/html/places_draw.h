@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The picture of places (plot_places.c), small enough for a phone. */
+ * The chart of regions (plot_places.c), sized for a phone. */
 #ifndef SQUALL_REPORTS_PLACES_DRAW_H
 #define SQUALL_REPORTS_PLACES_DRAW_H
 

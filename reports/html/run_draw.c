@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * From the top: what the lines are, the lines, the time, and a bar for each fault with its name
- * above it. */
+ * Draws a run's timeline. From the top: the legend, the curves, the time axis, and a labelled bar
+ * for each fault. */
 #include "reports/html/run_draw.h"
 
 #include "reports/html/number.h"

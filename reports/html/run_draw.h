@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One run over time, small enough for a phone: what was asked and answered, and under it when which
- * fault was there. The picture that gnuplot draws of the same run has more; its letters are too
- * small when it is as narrow as this. */
+ * The timeline of one run, sized for a phone: offered load and goodput, with the faults below. The
+ * gnuplot chart of the same run shows more, but its text is too small at this width. */
 #ifndef SQUALL_REPORTS_RUN_DRAW_H
 #define SQUALL_REPORTS_RUN_DRAW_H
 

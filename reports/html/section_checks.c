@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What was asked for, and what was seen: checks, rare events and thresholds. */
+ * Report section: the configured checks, rare events and thresholds, with their results. */
 #include "reports/html/page.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What clients saw over time: in each place, where there are several and more than one cell; else
- * in the run that tells most, one that did not pass or the first. */
+ * Report section: the clients' view over time. It is shown per region if there are several regions
+ * and cells. Otherwise it shows the most informative run: one that did not pass, or the first. */
 #include "reports/html/page.h"
 
 #include "reports/html/places_draw.h"

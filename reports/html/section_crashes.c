@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What came of power losses after every I/O, a line for each cell. */
+ * Report section: the results of a power loss after every I/O, one row per cell. */
 #include "reports/html/canonical.h"
 #include "reports/html/page.h"
 #include "reports/text/crashes.h"

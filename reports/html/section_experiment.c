@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An experiment: its pictures first, then a fold for all the rest. Runs that stick are no failure
- * here. */
+ * Report section for an experiment: its charts, then a collapsed block with the rest. Runs that do
+ * not recover are not failures here. */
 #include "reports/html/page.h"
 
 bool section_experiment(struct page *page, struct err *err)

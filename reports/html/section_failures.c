@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs that did not pass, and known defects: what happened, and the command that repeats it. The
- * outcome has the failures; those of an experiment, which is not judged, are asked from the results
- * file. */
+ * Report section: runs that did not pass, and known bugs, each with a description and a replay
+ * command. Failures come from the outcome. An experiment has no outcome, so its failures are read
+ * from the results file. */
 #include "reports/html/page.h"
 
 #include "analysis/story/moments.h"

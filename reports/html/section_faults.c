@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults that struck, by name: how often, for how long, and whom. Victims are counted. */
+ * Report section: injected faults by name, with their count, duration and number of targets. */
 #include "reports/html/page.h"
 
 #include "sim/base/hash.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Estimated fleets: the pictures, what was estimated, and what the exact model says. */
+ * Report section for fleet estimates: the charts, the estimates, and the exact model's values. */
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"

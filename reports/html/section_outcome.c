@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The top of the page: how the campaign ended, what was asked, and what did not hold. A claim that
- * several cells break is one line. */
+ * The top of the page: the campaign's result, its expectations, and the claims that did not pass. A
+ * claim that fails in several cells takes one line. */
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"

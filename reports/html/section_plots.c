@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which section shows which picture, and those that no other section shows. */
+ * Assigns charts to report sections, and shows the charts that belong to no other section. */
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What clients saw, a line for each place where they stand. */
+ * Report section: client-side results, one row per region. */
 #include "reports/html/page.h"
 
 #include "reports/text/comebacks.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How well the shards of a store have served, a line for each cell. */
+ * Report section: success rates of a store's shards, one row per cell. */
 #include "reports/html/page.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The system as a picture, with the calls that were measured. Files of older programs hold no
- * measured calls: the picture has no figures then. */
+ * Report section: the topology diagram with the measured calls. Results files of older versions
+ * have no measured calls, so their diagram has no numbers. */
 #include "reports/html/page.h"
 #include "reports/html/system.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Nobody measures a font here: widths are estimated, wider rather than narrower. */
+ * SVG labels. Fonts are not measured: text widths are estimated, erring on the wide side. */
 #include "reports/html/svg.h"
 
 #include "reports/html/html.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads who calls whom, and what is broken where, out of a scenario's canonical text. */
+ * Extracts the call graph and the fault targets from a scenario's canonical text. */
 #include "reports/html/system.h"
 
 #include "sim/base/base.h"

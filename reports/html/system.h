@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A picture of the system that a scenario describes: loads and groups of nodes one below the other,
- * an arrow for each that calls another one, and the faults of each. It is one column, so it reads
- * the same on a phone and on a desk. */
+ * The topology diagram of a scenario: loads and node groups stacked vertically, with an arrow per
+ * call and the faults of each. It has one column, so it looks the same on a phone and a desktop. */
 #ifndef SQUALL_REPORTS_SYSTEM_H
 #define SQUALL_REPORTS_SYSTEM_H
 
@@ -19,11 +18,11 @@
 
 /* A load or a group of nodes. */
 struct system_actor {
-    const char *name;   /* "store"; "store-*": all that are numbered so */
+    const char *name;   /* "store"; "store-*": all numbered groups of that name */
     const char *detail; /* "raft-sqlite, 3 nodes" */
-    uint32_t groups;    /* that it stands for */
+    uint32_t groups;    /* number of groups that it represents */
     bool is_load;
-    uint32_t depth; /* calls between the clients and it */
+    uint32_t depth; /* distance from the clients, in calls */
     uint32_t fault_count;
     const char *faults[SYSTEM_FAULTS_MAX];
 };
@@ -41,7 +40,7 @@ struct system {
 
 void system_read(struct system *system, struct arena *arena, const struct canonical *scenario);
 void system_release(struct system *system);
-/* Adds what was measured to an arrow, which is there when the scenario draws it. */
+/* Measured traffic, added to an arrow if the scenario has that arrow. */
 struct system_call {
     const char *caller;
     const char *callee;
@@ -50,7 +49,7 @@ struct system_call {
     double measured_s;
 };
 void system_count(struct system *system, const struct system_call *call);
-/* Adds the picture as an SVG element. */
+/* Adds the diagram as an SVG element. */
 void system_draw(const struct system *system, struct text *out);
 
 #endif

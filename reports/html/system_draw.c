@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Draws a system as SVG. Each actor is a box with a line of text for its name, for each of its
- * callers and for each fault. What it calls leaves at its left edge, runs down (or up) a track
- * beside the boxes, and ends in an arrow at the line that the callee has for it. So texts never
- * meet lines, and each text has a line of its own. */
+ * Draws the topology as SVG. Each actor is a box with one text line for its name, for each caller
+ * and for each fault. An outgoing call leaves at the left edge, follows a vertical track next to
+ * the boxes, and ends in an arrow at the callee's line for that caller. Text therefore never
+ * crosses a line or other text. */
 #include "reports/html/number.h"
 #include "reports/html/svg.h"
 #include "reports/html/system.h"

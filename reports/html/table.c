@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Tables of the page, written row by row into its text. Each field has the title of its column with
- * it: on a phone, a row is a card, and there is no head above it. */
+ * HTML tables, written row by row. Each field carries its column title, because on a phone a row is
+ * shown as a card without a table header. */
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"

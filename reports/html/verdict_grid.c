@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Verdicts of a sweep as a picture that is a table: a box for each cell, its colour and its word
- * the verdict, divided where the seeds disagree; beside each row what decides it. On a phone a row
- * is its name, its boxes side by side, and the sentence below them. */
+ * The verdict grid of a sweep. Each cell is a box whose colour and word give the verdict, split
+ * where the seeds disagree. The deciding factor is shown next to each row. On a phone, a row is its
+ * name, its boxes side by side, and that sentence below them. */
 #include "reports/html/page.h"
 
 #include "reports/text/grid.h"

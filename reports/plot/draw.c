@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * gnuplot as a child process.
+ * Runs gnuplot as a child process.
  *
- * There is no shell between us and gnuplot: the child is started by execvp with a fixed list of
- * arguments. `-d` keeps the user's ~/.gnuplot out, LC_ALL=C the user's decimal comma. The script is
- * a file and not a pipe, so that it can be run again by hand and gives the same picture.
+ * No shell is involved: the child is started by execvp with a fixed argument list. `-d` ignores the
+ * user's ~/.gnuplot, and LC_ALL=C avoids a decimal comma. The script is a file and not a pipe, so
+ * that it can be rerun by hand and gives the same chart.
  *
- * gnuplot does not notice that a disk is full: it ends with status 0 and leaves a picture that is
- * cut off. So each picture is drawn under a temporary name, which the variable `picture` tells the
- * script, and gets its own when it ends as a file of its format must end. */
+ * gnuplot does not notice a full disk: it exits with status 0 and leaves a truncated image. Each
+ * chart is therefore drawn under a temporary name, passed in the variable `picture`. It is renamed
+ * only if it has the ending that its file format requires. */
 #include "reports/plot/draw.h"
 
 #include "sim/base/base.h"

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * gnuplot as a program: it draws the pictures of a report from their scripts. */
+ * Runs the gnuplot program to draw a report's charts from their scripts. */
 #ifndef SQUALL_REPORTS_DRAW_H
 #define SQUALL_REPORTS_DRAW_H
 
 #include "reports/plot/gnuplot.h"
 
-/* The program is what GNUPLOT names, else "gnuplot" in the PATH. Writes "gnuplot 5.4 patchlevel 4"
- * to `version`. False (ERR_SYSTEM): there is none. */
+/* Finds the program named by GNUPLOT, else "gnuplot" in the PATH. Writes "gnuplot 5.4 patchlevel 4"
+ * to `version`. Fails with ERR_SYSTEM if there is none. */
 bool gnuplot_version(char *version, size_t size, struct err *err);
 
-/* Runs `gnuplot -d plot/NAME.gp` in `folder` for each of the names, as many at a time as there are
- * processors. A picture appears under its name when it is whole, and replaces an older one then.
- * False (ERR_SYSTEM): the error names the first script that failed, with gnuplot's words, or the
- * first picture that could not be written. The others are drawn all the same. */
+/* Runs `gnuplot -d plot/NAME.gp` in `folder` for each name, one process per CPU at a time. A chart
+ * gets its final name, replacing an older file, once it is complete. On failure (ERR_SYSTEM), the
+ * error names the first failed script with gnuplot's message, or the first chart that could not be
+ * written. The other charts are still drawn. */
 bool gnuplot_draw(const char *folder, enum report_format format, const char *const *names,
                   uint32_t count, struct err *err);
 

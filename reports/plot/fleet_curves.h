@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the pictures of a fleet's downtime share: their lines, the frame and the legend. */
+ * Shared parts of the fleet downtime charts: the lines, the frame and the legend. */
 #ifndef SQUALL_REPORTS_FLEET_CURVES_H
 #define SQUALL_REPORTS_FLEET_CURVES_H
 
@@ -10,14 +10,14 @@
 #define CURVES_WIDTH 772u /* of a panel, CSS pixels */
 #define CURVE_KINDS  3
 
-/* An estimate is as precise as the scenario asks for, or less, or only a bound: no outage was seen.
- */
+/* An estimate has the requested precision, has less, or is only a bound (no outage was
+ * observed). */
 enum curve_kind { CURVE_REACHED, CURVE_OPEN, CURVE_BOUND };
 
 /* gnuplot's types of points. */
 struct curve_shape {
     int filled;
-    int hollow; /* less precise than the scenario asks for */
+    int hollow; /* less precise than requested */
 };
 extern const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT];
 
@@ -37,9 +37,9 @@ struct curves {
     uint32_t line_count;
     uint32_t left_out;           /* series */
     uint32_t clients;            /* cells that clients measured */
-    uint32_t chosen[CURVES_MAX]; /* the series of the lines */
-    double x_room;               /* behind the last place, for names; in units of the x axis */
-    double lowest_s;             /* of what is drawn */
+    uint32_t chosen[CURVES_MAX]; /* series index of each line */
+    double x_room;   /* space for names after the last position, in units of the x axis */
+    double lowest_s; /* of the plotted values */
     double highest_s;
     double ratio_low;
     double ratio_high;
@@ -51,17 +51,17 @@ struct curves {
 
 /* Chooses the series that have a line. Variants are thinned out evenly when they are too many. */
 void curves_choose(struct curves *curves);
-/* Writes data/fleet-*.csv, which all pictures read, and finds the ends of their axes. */
+/* Writes data/fleet-*.csv, which all charts read, and finds their axis ranges. */
 bool curves_write(struct curves *curves, struct err *err);
-/* Is the point an estimate, and not only the exact model? */
+/* True if the point is an estimate, and not only the exact model. */
 bool curve_is_estimate(const struct fleet_point *point);
-/* Was it measured on the real code? Events of that are none of the fleet. */
+/* True if the point was measured on the real code, whose events are not fleet events. */
 bool curve_asks_code(const struct fleet_point *point);
-/* Events that an interval of ten per cent needs; NaN: cannot be told. */
+/* Number of events needed for a confidence interval of 10%; NaN if it cannot be estimated. */
 double curve_price(const struct fleet_point *point);
-/* Was the line measured in episodes of the real code? */
+/* True if the line was measured in episodes of the real code. */
 bool curve_is_measured(const struct curve *curve);
-/* Makes room for a value between two ends, unless it is no positive number. */
+/* Extends the range to include the value, if it is a positive number. */
 void curve_widen(double *low, double *high, double value);
 
 /* ------------------------------------------------------------ plot_fleet.c: frame and legend */
@@ -71,23 +71,23 @@ struct plot_panel curves_begin(struct curves *curves, struct figure *figure, con
 /* Writes the script and releases the figure. */
 bool curves_end(struct curves *curves, struct figure *figure, const char *title,
                 const char *caption, struct err *err);
-/* Adds the finding, and below it what is drawn. */
+/* Adds the heading: the finding, and below it a description of the chart. */
 void curves_heading(struct figure *figure, const char *finding, const char *below);
-/* Explains in a caption what stands beside each other. */
+/* A caption sentence that explains what adjacent points have in common. */
 const char *curves_places(const struct curves *curves);
-/* Has a method any point of that kind? -1: of any kind. */
+/* True if the method has a point of that kind; -1 matches any kind. */
 bool curves_have(const struct curves *curves, enum estimate_method method, int kind);
-/* How far a method's points stand beside their place, so that none covers another; `has_lines`: the
- * points of each line stand apart, too. */
+/* Offset of a method's points from their position, so that none overlap. With `has_lines`, the
+ * points of different lines are separated too. */
 double curves_shift(const struct curves *curves, uint32_t line, enum estimate_method method,
                     bool has_lines);
 const char *curves_title(const struct curves *curves, uint32_t line);
 /* The size of the legend; `is_named`: the lines are not in it. */
 struct plot_key curves_key(const struct curves *curves, bool has_bounds, bool is_named);
-/* Adds the methods to the legend, in grey: shapes say the method, colours the line. */
+/* Adds the methods to the legend, in grey: shapes denote the method, and colours the line. */
 void curves_add_key(const struct curves *curves, struct figure *figure, bool has_bounds);
 
-/* ------------------------------------------------------------ the pictures */
+/* ------------------------------------------------------------ the charts */
 
 bool fleet_draw_logarithmic(struct curves *curves, struct err *err);
 bool fleet_draw_linear(struct curves *curves, struct err *err);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the pictures of a fleet show: which lines there are, and data/fleet-*.csv. */
+ * Data of the fleet charts: chooses the lines and writes data/fleet-*.csv. */
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Downtime in a year against the number of machines, on a logarithmic and on a linear axis.
+ * Charts of downtime per year against the number of machines, on a logarithmic and a linear axis.
  *
- * What was measured in episodes of real code is not held to its model: its line goes through the
- * points, and the model is dotted beside it. A few lines have their names at their ends, where a
- * reader looks for them; more have a legend. Where twenty decades hide the intervals of what was
- * measured, a corner that no line crosses shows them closely. */
+ * For episodes of real code, the line goes through the measured points, and the model is a separate
+ * dotted line. A few lines are labelled at their ends; more lines get a legend. Where twenty
+ * decades hide the confidence intervals of the measurements, an inset in a free corner magnifies
+ * them. */
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 

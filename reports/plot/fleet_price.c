@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What each estimator has to simulate for an interval of ten per cent. */
+ * Chart of the simulation effort that each estimator needs for a confidence interval of 10%. */
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 

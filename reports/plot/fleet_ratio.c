@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Estimates over the exact model: over twenty decades an interval of ten per cent cannot be seen,
- * so it has a picture of its own. */
+ * Chart of the ratio of estimates to the exact model. It is separate because a confidence interval
+ * of 10% is invisible on an axis of twenty decades. */
 #include "reports/plot/fleet_curves.h"
 #include "reports/plot/fleet_story.h"
 

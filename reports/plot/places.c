@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The run is one of a seed that all cells have kept, so that the rows show the same clients. */
+ * Loads the data of the region chart. It uses a seed that all cells have kept, so that the rows
+ * show the same clients. */
 #include "reports/plot/places.h"
 
 #include "reports/plot/plot.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What clients of each place were given, a row for each cell: over time, in one run, the share of
- * operations that were answered in time (the gauge client.answered.PLACE), and what that cost, as
- * far as thresholds of the scenario ask for it. */
+ * Client results by region, one row per cell: the fraction of operations that succeeded in time
+ * (the gauge client.answered.PLACE) over one run, and the costs for which the scenario has
+ * thresholds. */
 #ifndef SQUALL_REPORTS_PLACES_H
 #define SQUALL_REPORTS_PLACES_H
 
@@ -12,11 +12,11 @@
 #define PLACES_MAX      6
 
 enum place_cost {
-    PLACE_LATE,      /* 99 % of the answers came within this, ms */
-    PLACE_OLD,       /* the oldest read, s */
-    PLACE_GONE,      /* acknowledged writes newer than what is left in the end */
-    PLACE_CONFLICTS, /* that nodes met */
-    PLACE_AGREED,    /* after this, s, all nodes held the same again */
+    PLACE_LATE,      /* p99 latency, ms */
+    PLACE_OLD,       /* age of the stalest read, s */
+    PLACE_GONE,      /* acknowledged writes newer than the final value */
+    PLACE_CONFLICTS, /* conflicts that nodes encountered */
+    PLACE_AGREED,    /* time until all nodes converged, s */
     PLACE_COST_COUNT,
 };
 
@@ -24,16 +24,16 @@ struct places_row {
     const struct report_cell *cell;
     const struct report_run *run;
     const char *title;
-    double costs[PLACE_COST_COUNT]; /* over all seeds; NaN: nobody asked, or nobody said */
+    double costs[PLACE_COST_COUNT]; /* over all seeds; NaN: not requested, or not reported */
 };
 
-/* A stretch of time with the same share. */
+/* A time span with a constant success rate. */
 struct places_bin {
     uint32_t row;
     uint32_t place;
     double start_s;
     double end_s;
-    double share; /* answered in time */
+    double share; /* fraction that succeeded in time */
 };
 
 struct places {
@@ -49,7 +49,7 @@ struct places {
 /* Texts live in the arena of the data. False: there is nothing to release. */
 bool places_load(struct places *places, struct report_data *data, struct err *err);
 void places_release(struct places *places);
-/* Is it known of any row? */
+/* True if any row has this cost. */
 bool places_has(const struct places *places, enum place_cost cost);
 /* "473 ms", "fresh", "0", a dash. */
 const char *places_cost_text(struct arena *arena, enum place_cost cost, double value);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How long nodes take to hold the same again, against how many they are, beside what theory says
- * (model_value of the model "gossip"); and the bytes that they sent, where a threshold asks for
- * them. Both axes of nodes are logarithmic: what grows like log n is a straight line. */
+ * Chart of convergence time against the number of nodes, compared with theory (model_value of the
+ * model "gossip"). It also shows the bytes sent, if they have a threshold. Both node axes are
+ * logarithmic, so log n growth is a straight line. */
 #include "reports/plot/plot.h"
 
 #include "sim/base/base.h"

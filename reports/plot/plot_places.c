@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A row for each cell: a strip over time for each place, filled as high as the share of operations
- * that were answered in time, and beside it what that cost (places.h). */
+ * Chart of regions, one row per cell. Each region has a strip over time, filled to the fraction of
+ * operations that succeeded in time. The costs (places.h) are shown next to the strips. */
 #include "reports/plot/places.h"
 #include "reports/plot/plot.h"
 #include "sim/base/base.h"

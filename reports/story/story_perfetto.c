@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A viewer draws what overlaps on one track as if one were inside of the other, and refuses what is
- * not: so spans that overlap are laid on tracks of their own. A flow joins two slices, and most
- * messages leave at the instant at which their handler ends: each end of a message has a slice of a
- * nanosecond. Times are microseconds with three decimals, so nothing is rounded. */
+ * Perfetto trace output. A viewer nests spans that overlap on one track, and rejects spans that do
+ * not nest, so overlapping spans get separate tracks. A flow joins two slices, and most messages
+ * are sent at the instant their handler ends, so each end of a message gets a 1 ns slice. Times are
+ * microseconds with three decimals, so nothing is rounded. */
 #include "reports/story/write_story.h"
 
 #include "sim/base/base.h"

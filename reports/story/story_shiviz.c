@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * ShiViz (Beschastnikh et al., CACM 2016) draws a log by its vector clocks and not by time: each
- * event has the number of events that are known of each host, its own included. The first line of
- * the file is the expression that reads the others, the second would part several executions. */
+ * ShiViz output (Beschastnikh et al., CACM 2016). ShiViz draws a log by its vector clocks and not
+ * by time: each event has the number of known events of each host, including its own. The first
+ * line of the file is the expression that parses the others. The second would separate several
+ * executions. */
 #include "reports/story/write_story.h"
 
 #include "sim/base/base.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each event has a row, in the order in which they began, so the distance of two rows says nothing
- * about time: the text of the row does. What lasts ends between the rows of what began before and
- * after its end, which makes messages slant and overtake each other as they did. In the narrow form
- * texts are above what they are about, in the wide one beside it. */
+ * The SVG space-time diagram. Each event has a row, in order of start. Row distance does not
+ * represent time; the row's text gives it. A span ends between the rows of the events that began
+ * before and after its end, so messages slant and overtake each other as they did in the run.
+ * Labels are above their events in the narrow form, and next to them in the wide form. */
 #include "reports/story/write_story.h"
 
 #include "reports/html/svg.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lines for a terminal and diagrams for tickets: both tell one event after another. */
+ * A story as terminal lines or as a Mermaid diagram. Both list the events in order. */
 #include "reports/story/write_story.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A story in the forms that people and their tools read. All texts in it are those of users and of
- * models: each writer escapes them for its format. */
+ * Output formats of a story. Its strings come from users and models, so each writer escapes them
+ * for its format. */
 #ifndef SQUALL_REPORTS_WRITE_STORY_H
 #define SQUALL_REPORTS_WRITE_STORY_H
 
@@ -13,7 +13,7 @@ void story_write_text(const struct story *story, struct text *out);
 void story_write_mermaid(const struct story *story, struct text *out);
 
 enum story_form {
-    STORY_ALONE,  /* a file of its own, in light and dark */
+    STORY_ALONE,  /* a standalone file, with light and dark themes */
     STORY_WIDE,   /* inside a page that has story_style */
     STORY_NARROW, /* the same, for 400 pixels */
 };
@@ -24,8 +24,9 @@ void story_write_svg(const struct story *story, enum story_form form, struct tex
 /* Chrome's JSON, which ui.perfetto.dev reads: a process is a node or a load. */
 void story_write_perfetto(const struct story *story, struct text *out);
 
-#define STORY_SHIVIZ_MAX 2000 /* what its page can draw */
-/* ShiViz's log with vector clocks, of the first STORY_SHIVIZ_MAX events; how many there are. */
+#define STORY_SHIVIZ_MAX 2000 /* the most events that the ShiViz page can draw */
+/* Writes a ShiViz log with vector clocks, of the first STORY_SHIVIZ_MAX events. Returns the number
+ * of events. */
 uint32_t story_write_shiviz(const struct story *story, struct text *out);
 
 /* "left out: 12 operations, 31 messages"; "" when nothing is. */

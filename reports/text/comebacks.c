@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Not known is said only beside what is known, or instead of it. */
+ * Formats recovery summaries. "not known" follows the known results, or stands alone without
+ * any. */
 #include "reports/text/comebacks.h"
 
 struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A picture has a column of characters for each part of the time. A column stands on the windows
- * that begin in its part, or, where windows are longer than that, on the one that lies over it. */
+ * Terminal timelines. Each character column covers one time slice. It summarises the windows that
+ * begin in that slice or, if windows are longer than a slice, the window that covers it. */
 #include "reports/text/course.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The course of runs in a terminal: goodput, sends, operations that wait, and latency over time,
- * one picture for each run, side by side and on the same scales. */
+ * Terminal timelines of goodput, attempts, waiting operations and latency. There is one chart per
+ * run, side by side and on the same scales. */
 #ifndef SQUALL_REPORTS_COURSE_H
 #define SQUALL_REPORTS_COURSE_H
 
@@ -16,7 +16,7 @@ struct course {
     const struct run_result *result; /* with all its windows */
 };
 
-/* `width`: columns of the terminal. `has_blocks`: it can show those of Unicode. */
+/* `width`: terminal columns. `has_blocks`: the terminal can show Unicode block characters. */
 void course_write(const struct course *courses, uint32_t count, uint32_t width, bool has_blocks,
                   FILE *out);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run that was struck looked at one image of the disk. The code under test detects what is wrong
- * when it says that its data are damaged (the check sqlite.integrity, whatever the store); it dies
- * when its process does; it has lost something when another check is violated. */
+ * Counts crash test results. Each run with a power loss tests one disk image. The result is
+ * "detected" if the code under test reports corrupt data (the check sqlite.integrity, for any
+ * store), "died" if its process dies, and "lost" if another check is violated. */
 #include "reports/text/crashes.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What came of power losses after every I/O (`crashAt: every-io`), cell by cell. */
+ * The results of a power loss after every I/O (`crashAt: every-io`), per cell. */
 #ifndef SQUALL_REPORTS_TEXT_CRASHES_H
 #define SQUALL_REPORTS_TEXT_CRASHES_H
 
@@ -8,18 +8,17 @@
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/results.h"
 
-/* Of a cell: images of the disk from which a node had to start, and those that it did not survive.
- */
+/* One cell's count of disk images that a node restarted from, and of those it did not survive. */
 struct crashes {
     int64_t images;
     int64_t lost;
     int64_t detected;
     int64_t died;
-    bool is_all; /* a later seed found no more of them */
+    bool is_all; /* a later seed found no further images */
 };
 
 bool crashes_are_asked(const struct asked *asked);
-/* `crashes`: room for each cell of the outcome. */
+/* `crashes` must have one element per cell of the outcome. */
 bool crashes_read(struct results *results, const struct outcome *outcome, struct crashes *crashes,
                   struct err *err);
 /* Adds "survives all 400", or "loses 12, detects 3 of 400"; and "there are" when there are no more.

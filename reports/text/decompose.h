@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The part of a summary that is about decompositions: where the downtime comes from, episodes that
- * did not recover, and whether a run with accelerated faults agrees. */
+ * The summary section on decompositions: the sources of downtime, episodes that did not recover,
+ * and whether a run with accelerated faults agrees. */
 #ifndef SQUALL_REPORTS_TEXT_DECOMPOSE_H
 #define SQUALL_REPORTS_TEXT_DECOMPOSE_H
 
@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-/* Nothing but findings when `is_quiet`. */
+/* With `is_quiet`, prints only findings. */
 void text_decompositions(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
                          FILE *out);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Read from the labels of the cells: they say what people see of a sweep, and stand in its order. A
- * label is a list of parts, "preset=none rate=9/s"; a value may have spaces in it, but what follows
- * one is only a part when it has a name. */
+ * Derives the grid from the cell labels, which show the sweep as users see it and are in sweep
+ * order. A label is a list of parts, "preset=none rate=9/s". A value may contain spaces: the text
+ * after a space starts a new part only if it has a name. */
 #include "reports/text/grid.h"
 
 #include "sim/base/base.h"

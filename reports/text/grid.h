@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Grid: the cells of a sweep as a table. What turns fastest runs across: the last axis, with those
- * that are zipped with it; all others run down. */
+ * Arranges the cells of a sweep as a grid. The fastest-varying axis (the last one, with those
+ * zipped with it) forms the columns. All other axes form the rows. */
 #ifndef SQUALL_REPORTS_TEXT_GRID_H
 #define SQUALL_REPORTS_TEXT_GRID_H
 
@@ -9,20 +9,20 @@
 #include "sim/base/text.h"
 
 struct grid {
-    uint32_t columns; /* cell i stands in row i / columns and column i % columns */
+    uint32_t columns; /* cell i is in row i / columns and column i % columns */
     uint32_t rows;
-    uint32_t down; /* so many parts of a label ("rate=9/s") name its row, the others its column */
+    uint32_t down; /* number of label parts ("rate=9/s") that name the row; the rest, the column */
 };
 
-/* False: the cells are no table of at least two rows and two columns. */
+/* Returns false unless the cells form a grid of at least two rows and two columns. */
 bool grid_find(const struct outcome_cell *cells, uint32_t count, struct grid *grid);
-/* Where the column's parts of the label begin: behind those of the row, and a space. */
+/* The start of the label's column parts, after the row parts and a space. */
 const char *grid_column(const struct grid *grid, const char *label);
 /* Adds "preset" and "none" for "preset=none", ", " between parts; `end`: of the part of a label. */
 void grid_add_names(struct text *text, const char *label, const char *end);
 void grid_add_values(struct text *text, const char *label, const char *end);
-/* The index-th different sentence about what decides the verdicts of a row, NULL behind the last
- * one. `columns`: for which, "" when it is about the whole row. */
+/* The index-th distinct explanation of a row's verdicts, or NULL after the last. `columns` receives
+ * the columns that it applies to, or "" for the whole row. */
 const char *grid_because(const struct grid *grid, const struct outcome_cell *cells, uint32_t row,
                          uint32_t index, struct text *columns);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Nothing is judged here: every mark and every sentence is that of a claim. */
+ * The text summary. Nothing is evaluated here: every mark and sentence comes from a claim. */
 #include "reports/text/text.h"
 
 #include "analysis/outcome/baseline.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Text: an outcome as every campaign prints it at its end. Tables that only explain (estimates,
- * what clients saw, differences) are read from the results. */
+ * The text summary that every campaign prints at its end. Explanatory tables (estimates, client
+ * results, differences) are read from the results file. */
 #ifndef SQUALL_REPORTS_TEXT_H
 #define SQUALL_REPORTS_TEXT_H
 
@@ -9,10 +9,10 @@
 
 #include <stdio.h>
 
-/* `is_quiet`: only what did not hold. False: `err` says why the results cannot be read. */
+/* With `is_quiet`, prints only claims that did not pass. Fails if the results cannot be read. */
 bool text_write(struct results *results, const struct asked *asked, const struct outcome *outcome,
                 bool is_quiet, FILE *out, struct err *err);
-/* Can the terminal show more than ASCII, as far as the locale tells? */
+/* True if the locale indicates that the terminal can show more than ASCII. */
 bool text_has_symbols(void);
 
 #endif
