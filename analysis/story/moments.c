@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The order of events is that of the rows; where something ends among them is told by its time. */
+ * Converts between stories and rows. Row order is event order. The position of an event's end among
+ * the rows follows from its time. */
 #include "analysis/story/moments.h"
 
 #include "sim/base/base.h"

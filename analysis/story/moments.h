@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A story as rows: what goes through the pipe of a worker and into the results file. */
+ * A story as rows, the form sent through a worker's pipe and stored in the results file. */
 #ifndef SQUALL_ANALYSIS_MOMENTS_H
 #define SQUALL_ANALYSIS_MOMENTS_H
 
@@ -9,8 +9,8 @@
 
 /* Appends a struct result_moment for each lane, each event, and each kind that is left out. */
 void moments_of(const struct story *story, struct vec *moments);
-/* The story that such rows were made of, into an initialised one. Rows of kinds that are not known
- * here, as of a later squall, are passed over. */
+/* Rebuilds a story from its rows; `story` must be initialised. Rows of unknown kinds, such as those
+ * of a later squall, are skipped. */
 void moments_read(const struct vec *moments, struct story *story);
 
 #endif

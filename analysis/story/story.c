@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Choosing: each weight has a share of the room, the heaviest first, and what one leaves goes to
- * the next. Of too many of one weight the first and the last ones stay: a write is lost soon after
- * it was acknowledged, and found missing at the end. Where no operation shows it, the last ones.
+ * Event selection. Each weight gets a quota, heaviest first, and unused quota passes to the next.
+ * If a weight has too many events, the first and last are kept: a write is lost soon after its
+ * acknowledgement, and is found missing at the end. If no operation shows the violation, the last
+ * events are kept.
  *
- * An operation whose messages are told is told by them: the answer says what came of it. */
+ * An operation whose messages are shown is represented by them: the response gives its outcome. */
 #include "analysis/story/story.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Story: what happened in a run, or around a violation, as a value. It is made of the trace
- * (sim/campaign/recorder.h) or of the results file, and written as a diagram or for the tools of
- * others (reports/story/). Who acts has a lane: nodes first, then loads. */
+ * A story is the list of events in a run, or around a violation. It is built from the trace
+ * (sim/campaign/recorder.h) or the results file, and written as a diagram or for external tools
+ * (reports/story/). Each actor has a lane: nodes first, then loads. */
 #ifndef SQUALL_ANALYSIS_STORY_H
 #define SQUALL_ANALYSIS_STORY_H
 
@@ -17,16 +17,16 @@
 #define STORY_EVENTS_MAX (UINT32_C(1) << 22)
 #define STORY_NAME_SIZE  64
 
-/* Kinds with their names in the results file, which keep their meaning. */
+/* Event kinds and their names in the results file. The names keep their meaning. */
 #define STORY_KIND_MAP(X)                                                                          \
-    X(STORY_OPERATION, "operation") /* a client asks, until it knows or gives up */                \
+    X(STORY_OPERATION, "operation") /* a client request, until response or timeout */                \
     X(STORY_MESSAGE, "message")     /* from `who` to `whom` */                                     \
-    X(STORY_HANDLING, "handling")   /* a process handles one thing */                              \
+    X(STORY_HANDLING, "handling")   /* a process handles one event */                              \
     X(STORY_DISK, "disk")                                                                          \
     X(STORY_LIFE, "life")                                                                          \
     X(STORY_FAULT, "fault")                                                                        \
-    X(STORY_NOTE, "note")   /* a node says something */                                            \
-    X(STORY_VALUE, "value") /* something that is counted has `value` from now on */                \
+    X(STORY_NOTE, "note")   /* a note from a node */                                            \
+    X(STORY_VALUE, "value") /* a counted quantity changes to `value` */                \
     X(STORY_FINDING, "finding")
 
 enum story_kind {
@@ -36,19 +36,19 @@ enum story_kind {
         STORY_KIND_COUNT
 };
 
-/* How much an event has to do with the violation that the story is about. */
+/* The relevance of an event to the story's violation. */
 enum story_weight {
-    STORY_ASIDE,   /* nothing */
-    STORY_NEAR,    /* other operations on the same keys, what the disk was asked for */
-    STORY_AROUND,  /* faults, lives of nodes, leaders */
-    STORY_CARRIES, /* messages of the operations that show it */
+    STORY_ASIDE,   /* unrelated */
+    STORY_NEAR,    /* other operations on the same keys, disk requests */
+    STORY_AROUND,  /* faults, node lifecycles, leaders */
+    STORY_CARRIES, /* messages of the operations that show the violation */
     STORY_SHOWS,   /* these operations, and the finding */
     STORY_WEIGHT_COUNT
 };
 
 struct story_event {
     int64_t start_ns;
-    int64_t end_ns; /* OPEN: not seen; equal to the start: an instant. Of a lost message, when */
+    int64_t end_ns; /* OPEN: not seen; equal to the start: an instant. Lost message: time of loss */
     uint64_t start_order; /* beginnings and ends in the order in which they happened; */
     uint64_t end_order;   /* UINT64_MAX with OPEN */
     enum story_kind kind;
@@ -69,20 +69,20 @@ struct story_lane {
 
 struct story {
     struct vec lanes;                    /* struct story_lane */
-    struct vec events; /* struct story_event, as they were heard of; of a chosen story
-                          by start_ns, then start_order */
+    /* struct story_event, in recording order; after story_choose, by start_ns, then start_order */
+    struct vec events;
     struct text texts;                   /* one after another, each with its NUL */
-    uint32_t left_out[STORY_KIND_COUNT]; /* events that would belong to it */
+    uint32_t left_out[STORY_KIND_COUNT]; /* omitted events, by kind */
 };
 
 void story_init(struct story *story);
 void story_release(struct story *story);
 void story_clear(struct story *story);
 uint32_t story_add_lane(struct story *story, const char *name, bool is_client);
-/* The lane with this name, a new one when there is none. */
+/* The lane with this name, created if necessary. */
 uint32_t story_lane_of(struct story *story, const char *name, bool is_client);
-/* A new event, an instant, good until the next; NULL: there is no room, and it counts as left out.
- */
+/* Adds an instantaneous event, valid until the next call. If the story is full, counts the event as
+ * omitted and returns NULL. */
 struct story_event *story_add(struct story *story, enum story_kind kind, uint32_t who,
                               int64_t at_ns);
 void story_set_text(struct story *story, struct story_event *event, const char *text);
@@ -97,12 +97,13 @@ static inline struct story_event *story_at(const struct story *story, uint32_t i
 const char *story_lane_name(const struct story *story, uint32_t lane);
 const char *story_kind_name(enum story_kind kind);
 bool story_kind_find(const char *name, enum story_kind *kind);
-/* Copies the events that matter most, and says how many more would have belonged there. `most` is
- * about how many people read: some dozens at most. */
+/* Copies the most relevant events and counts the omitted ones. `most` is the approximate number to
+ * keep, at most a few dozen for readability. */
 void story_choose(const struct story *whole, uint32_t most, struct story *chosen);
 
-/* Lays spans side by side that overlap: a slot for each event of a kind and lane, counted from 0.
- * `slots` has one for each event of the story; others stay as they are. The number of slots. */
+/* Assigns slots, counted from 0, to the events of one kind and lane, so that overlapping spans are
+ * side by side. `slots` has an entry per event of the story; other entries are unchanged. Returns
+ * the number of slots. */
 uint32_t story_lay(const struct story *story, enum story_kind kind, uint32_t who, uint32_t *slots);
 
 #endif
