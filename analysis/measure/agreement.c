@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How many nodes of a group hold a content is counted, so a node that changes costs the same
- * however many there are: all hold the same when those that hold what it holds now are all. */
+ * Counts the nodes of a group that have each state, so the cost of a change does not depend on the
+ * group's size. The group has converged when the count of the changed node's state equals the
+ * number of nodes. */
 #include "analysis/measure/agreement.h"
 
 #include "analysis/measure/measure.h"

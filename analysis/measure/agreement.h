@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Agreement: how long it takes until all nodes of a group hold the same again, by what they say of
- * it (SQ_SEE_STATE). Shown only when a threshold asks for it:
+ * Convergence time: how long until all nodes of a group report the same state again (SQ_SEE_STATE).
+ * It is recorded only if a threshold uses it:
  *
- *   AGREEMENT_TIME   gauge, whenever all hold the same again: the time since they did not, or since
- *                    the last fault ended if that was later, in microseconds
- *
- * While somebody writes all the time they may never hold the same. Nodes without a process are not
- * asked. */
+ *   AGREEMENT_TIME  gauge, set at each convergence: microseconds since the nodes diverged, or since
+ *                   the last fault ended if that was later
+ * Under continuous writes the nodes may never converge. Nodes without a process are ignored. */
 #ifndef SQUALL_ANALYSIS_AGREEMENT_H
 #define SQUALL_ANALYSIS_AGREEMENT_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Harvest and yield (Fox and Brewer, HotOS 1999): how much of the data was in the answers, by
- * models that show it, and how many answers there were of those that could be had. */
+ * Harvest and yield (Fox and Brewer, HotOS 1999). Harvest is the fraction of the data covered by
+ * the responses, for models that report it. Yield is the fraction of the possible responses that
+ * were given. */
 #include "analysis/measure/measure.h"
 
 #define HARVEST_GAUGE "harvest" /* permille of the data that is in an answer */

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The span that begins at a window is looked at for each window after the last fault, so sums are
- * rolled on and not added up anew. Shares are compared by products in 128 bits.
+ * Recovery detection. It tests the span that begins at each window after the last fault, using
+ * rolling sums. Fractions are compared by 128-bit products.
  *
- * Answers are counted twice. Where they came: nothing is back while nobody is answered, however
- * patient clients are. Where their operations were meant to start: the ends of a span do not blur
- * that, and answers to what was asked long ago do not count.
+ * Responses are counted in two ways. By arrival time: there is no recovery while no response
+ * arrives, however patient the clients are. By the operation's intended start: the ends of a span
+ * do not blur this count, and responses to old requests are excluded.
  *
- * Not here: loads are taken together, so a small one that is never answered hides behind a large
- * one; and the users of a closed load that a fault without end adds or takes away. */
+ * Limitations: loads are summed, so a large load hides a small one that never succeeds. Users that
+ * a permanent fault adds to or removes from a closed load are not accounted for. */
 #include "analysis/measure/comeback.h"
 
 #include "sim/base/base.h"

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Crowd: what hundreds of nodes show under one name, as a few series that can be read: of a gauge
- * the least, the median and the most that any node has, of a counter the sum of all. */
+ * Aggregates a metric that hundreds of nodes report into a few readable series: the minimum, median
+ * and maximum over the nodes for a gauge, and the sum for a counter. */
 #ifndef SQUALL_ANALYSIS_CROWD_H
 #define SQUALL_ANALYSIS_CROWD_H
 
 #include "analysis/result.h"
 
-#define CROWD_NODES 64 /* so many nodes are shown one by one */
-#define CROWD_ROWS  3  /* series that a crowd becomes, at most */
+#define CROWD_NODES 64 /* up to this many nodes are shown individually */
+#define CROWD_ROWS  3  /* maximum number of aggregate series */
 
 struct crowd {
     struct result_gauge gauge; /* its node is not read */
@@ -16,7 +16,7 @@ struct crowd {
     struct vec windows; /* struct result_gauge_window, by time; `gauge` is a node, below nodes */
 };
 
-/* Appends the series, and their windows, to the result. A node has what it showed last. */
+/* Appends the series and their windows to the result. A node keeps its last reported value. */
 void crowd_export(const struct crowd *crowd, struct run_result *result);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A histogram for each load, since a slow one beside a fast one would have all that it had under
- * way called unanswered. */
+ * Keeps a latency histogram per load. With a shared one, all in-flight operations of a slow load
+ * next to a fast one would count as failed. */
 #include "analysis/measure/cut_off.h"
 
 #include "sim/base/base.h"

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the end of a run cut off: operations of which nobody can tell whether they would have been
- * answered.
+ * Operations cut off by the end of a run, for which success or failure cannot be determined.
  *
- * An operation that was still open then is cut off when it had waited no longer than answers of its
- * load took, p(99) of all until then; where there was none, less long than its client waits for an
- * attempt. It is neither answered nor failed, and no share counts it. One that had waited longer
- * was not answered. */
+ * An in-flight operation is cut off if it had waited no longer than its load's p99 latency so far.
+ * If the load had no response, the limit is its client's attempt timeout. A cut-off operation is
+ * neither a success nor a failure, and counts in no rate. One that had waited longer is a
+ * failure. */
 #ifndef SQUALL_ANALYSIS_CUT_OFF_H
 #define SQUALL_ANALYSIS_CUT_OFF_H
 
@@ -19,8 +18,8 @@
 
 struct cut_off {
     const struct run_spec *spec;
-    struct vec answers; /* struct histogram, by load: how long they took, ns */
-    struct vec waits;   /* int64_t, by load, at the end: who waited longer was not answered */
+    struct vec answers; /* struct histogram, by load: latency, ns */
+    struct vec waits;   /* int64_t, by load, set at the end: longer waits are failures */
     int64_t end_ns;
 };
 
@@ -29,9 +28,9 @@ void cut_off_release(struct cut_off *cut_off);
 /* A new run. Of a spec without loads all operations are of load 0. */
 void cut_off_begin(struct cut_off *cut_off, const struct run_spec *spec);
 void cut_off_on_answer(struct cut_off *cut_off, uint32_t load, int64_t latency_ns);
-/* The run ended at sim_ns; `all` gets the answers of all loads together. */
+/* Call when the run ends, at sim_ns. `all` receives the latencies of all loads. */
 void cut_off_end(struct cut_off *cut_off, int64_t sim_ns, struct histogram *all);
-/* After cut_off_end: is this operation, which was open when the run ended, cut off? */
+/* After cut_off_end: true if this operation, in flight at the end of the run, is cut off. */
 bool cut_off_has(const struct cut_off *cut_off, uint32_t load, int64_t intended_ns);
 
 #endif

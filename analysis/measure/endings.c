@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How many processes had ended by themselves, as one that cannot boot does, and were not there when
- * the run ended. Clients need not notice: a majority serves them. Those that crash are findings
- * (sim/campaign/death.c), and those that a fault holds down are none of these. */
+ * Counts the processes that exited on their own, for example because they could not boot, and were
+ * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
+ * are findings (sim/campaign/death.c). Processes kept down by a fault are not counted. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run pays for the measures that it asks for: the others are not in the list of active ones. */
+ * Dispatches events to the measures. Only those that a run needs are active, so the others cost
+ * nothing. */
 #include "analysis/measure/measure.h"
 
 #include "sim/base/base.h"

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Measure: something that is worked out from the events of a run and put into its result, as a
- * table of functions. Measures are judged by thresholds after the run; nothing here decides one.
+ * A measure is a function table that computes a value from a run's events and stores it in the
+ * result. Thresholds evaluate measures after the run; nothing here decides a verdict.
  *
- * A new one is a file with a `struct measure_ops`, a row in measure.def and, for a threshold on it,
- * a row in the table of threshold.c. What others build on is kept by the set itself: goodput and
- * availability (metrics.h), gauges (gauges.h) and the history of the operations (kv_history.h). */
+ * To add one, write a file with a `struct measure_ops` and add a row to measure.def. For a
+ * threshold on it, add a row to the table in threshold.c. Shared inputs are kept by the set of
+ * measures: goodput and availability (metrics.h), gauges (gauges.h) and the operation history
+ * (kv_history.h). */
 #ifndef SQUALL_ANALYSIS_MEASURE_H
 #define SQUALL_ANALYSIS_MEASURE_H
 
@@ -21,14 +22,14 @@
 
 struct freshness;
 
-/* What all measures of a run share. */
+/* The state shared by all measures of a run. */
 struct measure_run {
     const struct run_spec *spec;
     const struct sq_node_info *nodes;
     struct metrics metrics;
     struct gauges gauges;
     const struct kv_history *history;  /* with the operation that is being dispatched */
-    const struct freshness *freshness; /* set by its measure; NULL: nobody asks for it */
+    const struct freshness *freshness; /* set by its measure; NULL: not needed */
 };
 
 struct measure {
@@ -39,11 +40,11 @@ struct measure {
 
 struct measure_ops {
     uint32_t state_size;       /* bytes, zeroed once */
-    uint32_t sees;             /* bits 1 << enum sq_see: what on_seen is called for */
+    uint32_t sees;             /* bits 1 << enum sq_see: the events passed to on_seen */
     bool needs_history;        /* run->history must be kept */
     void (*init)(void *state); /* once; NULL: zeros will do */
     void (*release)(void *state);
-    bool (*begin)(struct measure *measure); /* a new run; false: it does without this measure */
+    bool (*begin)(struct measure *measure); /* a new run; false: inactive in this run */
     void (*on_invoke)(struct measure *measure, const struct sq_operation *operation);
     void (*on_attempt)(struct measure *measure, const struct sq_operation *operation, sq_time now);
     void (*on_complete)(struct measure *measure, const struct sq_operation *operation);
@@ -65,26 +66,26 @@ enum measure_index {
     MEASURE_COUNT
 };
 
-/* Does a threshold of the scenario look at this metric and this gauge or counter? NULL: any. */
+/* True if a threshold of the scenario uses this metric and this gauge or counter (NULL: any). */
 bool measure_is_asked(const struct run_spec *spec, const char *metric, const char *gauge);
-/* Does the operation belong to the closing audit, and not to a load? */
+/* True if the operation belongs to the closing audit, and not to a load. */
 bool measure_is_audit(const struct run_spec *spec, const struct sq_operation *operation);
-/* Adds to a gauge or a counter what an answer tells, at the node that gave it. */
+/* Records a value from a response in a gauge or counter of the responding node. */
 void measure_show(const struct measure *measure, const struct sq_operation *operation,
                   enum sq_see what, const char *name, uint64_t value);
 
-/* All measures, run after run. */
+/* All measures, reused across runs. */
 struct measures {
     struct measure_run run;
     struct measure all[MEASURE_COUNT];
     struct measure *active[MEASURE_COUNT]; /* of this run */
     uint32_t active_count;
-    /* Those of them that have the function; NULL ends the list. */
+    /* The active measures that have each callback, NULL-terminated. */
     struct measure *on_invoke[MEASURE_COUNT + 1];
     struct measure *on_attempt[MEASURE_COUNT + 1];
     struct measure *on_complete[MEASURE_COUNT + 1];
-    uint32_t sees;      /* bits 1 << enum sq_see that one of the active looks at */
-    bool needs_history; /* one of the active does */
+    uint32_t sees;      /* bits 1 << enum sq_see that any active measure uses */
+    bool needs_history; /* an active measure needs the history */
 };
 
 void measures_init(struct measures *measures);

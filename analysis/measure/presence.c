@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Of each node two numbers are kept up to date: whom it shows, and how many of them are present.
- * Who comes or goes costs a look at each node of the group, as does telling them. */
+ * Keeps two counts per node: the users that it shows as online, and how many of those are present.
+ * Each arrival or departure costs one pass over the group's nodes, as does notifying them. */
 #include "analysis/measure/presence.h"
 
 #include "analysis/measure/measure.h"

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Presence: whom each node takes for present, held against who is (SQ_SEE_PRESENT). Somebody is
- * present while any node of the group that runs says that he is there. Whenever a node shows the
+ * Compares each node's view of online users with the users actually present (SQ_SEE_PRESENT). A
+ * user is present while any running node of the group reports them. Whenever a node reports the
  * gauge PRESENCE_SHOWN, two more are added for it:
  *
- *   PRESENCE_GHOSTS    those that it shows and who are gone
- *   PRESENCE_MISSING   those that are present and whom it does not show
- *
- * Worked out for models that have the first gauge among their names, and where a threshold asks. */
+ *   PRESENCE_GHOSTS   users that it shows but who are gone
+ *   PRESENCE_MISSING  users who are present but whom it does not show
+ * They are computed for models that declare the first gauge, and where a threshold uses them. */
 #ifndef SQUALL_ANALYSIS_PRESENCE_H
 #define SQUALL_ANALYSIS_PRESENCE_H
 

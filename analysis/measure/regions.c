@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the clients of each region saw: goodput, latency, availability and recovery, worked out as
- * those of the whole run are, from the operations of these clients alone. A fault that they do not
- * feel is one that they have recovered from at once. Where there are several places, a gauge for
- * each, `client.answered.PLACE`, is 1 for each operation that was answered in time and 0 for the
- * others, so that its mean over any stretch of time is the share of them. */
+ * Client results by region: goodput, latency, availability and recovery, computed as for the whole
+ * run but from the region's own operations. A fault that does not affect a region counts as an
+ * immediate recovery. With several regions, each has a gauge `client.answered.PLACE`: 1 for an
+ * operation that succeeded in time, else 0. Its mean over any period is the success rate. */
 #include "analysis/measure/comeback.h"
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"

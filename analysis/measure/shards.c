@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How well each shard served its clients, where a load has its keys in copies of a group: of the
- * operations on its keys the share that was answered well. Kept are the least share of all shards
- * and whose it is, the median, how many shards have answered everything, and how many were out at
- * once: asked something in the same second, and answering none of it well. A shard that nobody
- * asked anything has no part in it. */
+ * Success rate per shard, for a load whose keys are spread over copies of a group. It records the
+ * lowest rate and its shard, the median, the number of shards without a failure, and the number of
+ * shards down simultaneously. A shard is down in a second if it had requests and none succeeded.
+ * Shards without any request are ignored. */
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

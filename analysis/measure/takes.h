@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The gauge that shows whether work is done twice: 1 for an element of a queue that somebody had
- * taken before, 0 for others. Takes of the audit do not count. */
+ * A gauge of duplicate work: 1 for a queue element that had been taken before, else 0. Takes of the
+ * audit are not counted. */
 #ifndef SQUALL_ANALYSIS_TAKES_H
 #define SQUALL_ANALYSIS_TAKES_H
 
