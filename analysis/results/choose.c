@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A choice of seeds. SQLite looks for a table among the temporary ones first, so a temporary view
- * `run` and temporary tables hist, probe and check_count hide those of the file: whoever asks, asks
- * about the chosen seeds and need not know it. The tables are summed up from the shares of the runs
- * (share.h) by the same code that sums up a campaign. Views of the file (v_...) go on seeing all
+ * Restricts queries to a selection of seeds. SQLite resolves temporary tables first, so a temporary
+ * view `run` and temporary tables hist, probe and check_count shadow those of the file. Queries
+ * then see only the selected seeds, without any change. The tables are summed from the per-run
+ * contributions (share.h) by the code that sums a campaign. The file's views (v_...) still see all
  * runs. */
 #include "analysis/results/store.h"
 #include "analysis/results/summing.h"

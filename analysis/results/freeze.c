@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A transaction that stays open would do for the reader, and keep every commit of the campaign
- * waiting; so the file is copied at once, byte by byte. All reading goes on in the copy, which has
- * no name any longer. It is mapped up to 2 GiB, so no page is read twice, and nobody else can cut
- * it short.
+ * Snapshots a results file. An open read transaction would block every commit of the campaign, so
+ * the file is copied immediately, byte by byte. All reads then use the copy, which is unlinked. It
+ * is mapped up to 2 GiB, so no page is read twice, and no other process can truncate it.
  *
- * Where there is no room for a copy the transaction stays open after all, as it does for a file
- * that somebody has put into WAL mode: its pages are not all in it, and its readers are in nobody's
- * way (https://sqlite.org/wal.html). */
+ * The transaction stays open if there is no space for a copy. It also stays open for a file in WAL
+ * mode, because some pages are outside the file and its readers block no writer
+ * (https://sqlite.org/wal.html). */
 #include "analysis/results/freeze.h"
 
 #include "analysis/results/store.h"

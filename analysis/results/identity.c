@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which cell of the file has the runs that a campaign is about to make. Its rows then get the text,
- * label and build of that campaign, so that reports show each cell once, as it is described now.
- * What was made of the runs by an older text, such as thresholds, is forgotten. */
+ * Finds the stored cell that has the runs a campaign is about to make. Its rows then get that
+ * campaign's text, label and build, so reports show each cell once, with its current description.
+ * Evaluations based on an older text, such as thresholds, are deleted. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 #include "analysis/results/write_plan.h"

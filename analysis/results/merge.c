@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The other file is attached to the connection as `other`, and everything goes over in one
- * transaction. Rows of runs are copied as they are, table by table, in the order of their keys; a
- * file of another version has other ids for the same runs, so each is known by its cell and seed.
- * Sums of cells are not: what both files have would count twice. They grow by what the added runs
- * say of themselves (share.h).
+ * Merges results files. The other file is attached as `other`, and everything is copied in one
+ * transaction. Run rows are copied unchanged, table by table, in key order. A file of another
+ * version has different ids for the same runs, so runs are identified by cell and seed. Cell sums
+ * are not copied, because runs in both files would count twice. They grow by the contributions of
+ * the added runs (share.h).
  *
- * Not here: whether the runs are enough. */
+ * Whether there are enough runs is decided elsewhere. */
 #include "analysis/results/merge.h"
 
 #include "analysis/results/input_rows.h"

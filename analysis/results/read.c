@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Questions to a results file, the digest of its deterministic tables, and its integrity.
+ * Queries on a results file, the digest of its deterministic tables, and its integrity check.
  *
- * SQLite needs longer to read a question than to answer it for a cell of few runs, so the last ones
- * are kept. */
+ * For a cell with few runs, SQLite takes longer to prepare a query than to run it, so recent
+ * statements are cached. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 #include "analysis/results/sums.h"

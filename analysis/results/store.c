@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * After a write has failed (disk full, I/O error) the transaction is rolled back and the handle
- * refuses further writes; what was committed before is untouched. Several errors of SQLite become
- * one text that says what to do. */
+ * Connection and error handling. After a failed write (disk full, I/O error) the transaction is
+ * rolled back and the handle refuses further writes. Earlier commits are untouched. Several SQLite
+ * errors map to one message with advice. */
 #include "analysis/results/store.h"
 
 #include "sim/base/base.h"

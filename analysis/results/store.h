@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The open results file as this folder sees it: its connection, its errors, its statements. Others
- * include results.h. A writer takes a statement, binds its values and finishes it:
+ * Internal interface of an open results file: its connection, errors and statements. Code outside
+ * this directory includes results.h. A writer gets a statement, binds its values and finishes it:
  *
  *     sqlite3_stmt *statement = store_write(results, "INSERT INTO recheck VALUES(?1,?2)", err);
  *     if (statement == NULL) {
@@ -9,7 +9,8 @@
  *     }
  *     bind_integer(statement, 1, run_id);
  *     bind_text(statement, 2, digest);
- *     return store_finish(results, statement, err); */
+ *     return store_finish(results, statement, err);
+ *  */
 #ifndef SQUALL_ANALYSIS_RESULTS_STORE_H
 #define SQUALL_ANALYSIS_RESULTS_STORE_H
 
@@ -28,12 +29,12 @@ struct store_statement {
     sqlite3_stmt *statement;
 };
 
-/* One that was asked by results_query, and is likely to be asked again: for the next cell, say. */
+/* A cached statement of results_query, likely to be reused, for example for the next cell. */
 struct store_question {
     char *sql;
     sqlite3_stmt *statement;
-    bool is_open;   /* it is being answered */
-    bool has_texts; /* of numbers too */
+    bool is_open;   /* the query is running */
+    bool has_texts; /* numbers are also returned as text */
 };
 
 #define QUESTIONS_KEPT 16
@@ -52,7 +53,7 @@ struct results {
     int64_t version;       /* of the file, up to RESULTS_SCHEMA_VERSION */
     struct vec statements; /* struct store_statement, prepared when first needed */
     struct store_question questions[QUESTIONS_KEPT];
-    uint32_t next_question;                        /* whose place the next one takes */
+    uint32_t next_question;                        /* the cache slot to replace next */
     struct map cell_of;                            /* cell_id -> index in cells */
     struct pending_cell *cells[PENDING_CELLS_MAX]; /* sums that are not yet in the file */
     uint32_t cell_count;
@@ -61,16 +62,16 @@ struct results {
     struct map known; /* run ids by 64: a bit for each run that the file has */
     uint32_t commit_every;
     uint32_t runs_since_commit;
-    bool (*on_lock)(uint64_t times); /* NULL: nobody is asked */
-    uint64_t locked;                 /* how often it was asked */
-    bool is_hasty;                   /* a lock is not waited for */
+    bool (*on_lock)(uint64_t times); /* called when the file is locked, or NULL */
+    uint64_t locked;                 /* number of calls to on_lock */
+    bool is_hasty;                   /* do not wait for a lock */
     bool in_transaction;
     bool is_broken;
-    bool is_choosing; /* what is written goes to temporary tables (choose.c) */
+    bool is_choosing; /* writes go to temporary tables (choose.c) */
 };
 
-/* Reports the last error of the connection, and returns false; a failed write makes the handle
- * unusable for more of them. */
+/* Reports the connection's last error and returns false. After a failed write, the handle refuses
+ * further writes. */
 bool store_fail(struct results *results, const char *what, struct err *err);
 /* Begins a transaction unless there is one. */
 bool store_begin(struct results *results, struct err *err);
@@ -78,9 +79,9 @@ bool store_begin(struct results *results, struct err *err);
 bool store_execute(struct results *results, const char *sql, const char *what, struct err *err);
 /* First column of the first row; 0 when there is none. */
 bool store_integer(struct results *results, const char *sql, int64_t *value, struct err *err);
-/* Runs statements that delete rows, and with them those that refer to them. Nothing else looks at
- * foreign keys: rows are written after what they refer to, and to look that up again for each row
- * would cost as much as the row. */
+/* Runs DELETE statements, which cascade to the referring rows. Foreign keys are enforced nowhere
+ * else: rows are written after the rows they refer to, and checking each would cost as much as
+ * writing it. */
 bool store_delete(struct results *results, const char *sql, struct err *err);
 /* Steps through a SELECT with ?1, if it has one; on_row may stop it by returning false, which is an
  * error. */
@@ -89,11 +90,11 @@ bool store_walk(struct results *results, const char *sql, int64_t parameter,
                                struct err *err),
                 void *context, struct err *err);
 bool store_has_table(struct results *results, const char *name);
-/* Gives the connection the tables that everybody asks for and a file of an older squall lacks:
- * empty ones. */
+/* Gives the connection empty substitutes for the commonly queried tables that a file of an older
+ * squall lacks. */
 bool store_stand_in(struct results *results, struct err *err);
 
-/* Before the connection is closed. */
+/* Releases the cached queries. Call it before closing the connection. */
 void store_forget_questions(struct results *results);
 
 /* `sql` must be a literal: its statement is kept by its address. NULL: err is set. */
@@ -105,7 +106,7 @@ bool store_finish(struct results *results, sqlite3_stmt *statement, struct err *
 
 void bind_text(sqlite3_stmt *statement, int index, const char *text); /* NULL becomes NULL */
 void bind_integer(sqlite3_stmt *statement, int index, int64_t value);
-/* What does not fit 63 bits is cut to the largest number: SQLite's integers are signed. */
+/* Values beyond 63 bits are clamped to the maximum, because SQLite's integers are signed. */
 void bind_count(sqlite3_stmt *statement, int index, uint64_t value);
 void bind_optional(sqlite3_stmt *statement, int index, int64_t value); /* < 0 becomes NULL */
 void bind_real(sqlite3_stmt *statement, int index, double value);      /* NaN becomes NULL */

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sums over the runs of a cell (histograms, probes, counts of checks and calls) are gathered in
- * memory and added to their rows when the transaction ends, or when somebody asks: a hundred
- * updates for each run would cost more than the run. They are in the same transaction as the runs
- * they count, so the two can never disagree.
+ * Per-cell sums (histograms, probes, counts of checks and calls) are accumulated in memory, and
+ * added to their rows at the end of the transaction or on request. A hundred updates per run would
+ * cost more than the run. Sums share a transaction with the runs that they count, so the two always
+ * agree.
  *
- * Of a histogram only the bins between its smallest and its largest value are kept: thousands of
- * cells have sums at the same time. */
+ * A histogram keeps only the bins between its minimum and maximum, because thousands of cells have
+ * sums at the same time. */
 #include "analysis/results/sums.h"
 
 #include "analysis/check/names.h"

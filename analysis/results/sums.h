@@ -6,12 +6,12 @@
 
 #include "analysis/results/results.h"
 
-/* Counts a run; writes first what is pending when that is too much for memory. */
+/* Adds a run. Flushes the pending sums first if they take too much memory. */
 bool sums_add(struct results *results, int64_t cell_id, const struct run_result *result,
               struct err *err);
-/* Adds what is pending to its rows. */
+/* Adds the pending sums to their rows. */
 bool sums_flush(struct results *results, struct err *err);
-/* Forgets what is pending. */
+/* Discards the pending sums. */
 void sums_release(struct results *results);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Availability of machines: what a cell asks of its fleet, what theory says, and what each
- * replication of an estimate and each episode of a decomposition gave. */
+ * Stores fleet availability: a cell's fleet parameters, the theoretical values, and the result of
+ * each replication of an estimate and each episode of a decomposition. */
 #include "analysis/fleet/estimate.h"
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"

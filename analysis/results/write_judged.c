@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What was made of the runs of a cell: thresholds, and values of theory beside them. */
+ * Stores the evaluation of a cell's runs: thresholds, and the theoretical values for comparison. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 

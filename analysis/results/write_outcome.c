@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The outcome of the newest campaign, for those who read the file with SQL, and what it was asked
- * for, so that it can be judged again without the scenario's file. */
+ * Stores the outcome of the newest campaign, for SQL users. Also stores its expectations, so that
+ * it can be evaluated again without the scenario file. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 #include "analysis/results/write_plan.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What was run: scenarios, builds, cells. Their identities are hashes of their content. */
+ * Stores scenarios, builds and cells. Their identities are hashes of their content. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 #include "analysis/results/write_plan.h"

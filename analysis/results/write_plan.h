@@ -8,12 +8,12 @@
 
 /* Id of a cell that is known by its identity; each attempt gives another one. */
 int64_t write_cell_id(const struct results_identity *identity, int64_t attempt);
-/* Adds the cell, or describes anew the one that is there. */
+/* Adds the cell, or updates the description of the existing one. */
 bool write_cell(struct results *results, int64_t cell_id, const struct results_cell *cell,
                 struct err *err);
 
-/* Forgets the outcome of the newest campaign: its cells are points of an experiment, which expects
- * nothing. */
+/* Deletes the outcome of the newest campaign. Its cells are points of an experiment, which has no
+ * expectations. */
 bool write_no_outcome(struct results *results, struct err *err);
 
 #endif

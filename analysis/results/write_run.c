@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What came out of one run: its row, and those that refer to it. */
+ * Stores the result of one run: its row, and the rows that refer to it. */
 #include "analysis/results/input_rows.h"
 #include "analysis/results/results.h"
 #include "analysis/results/share.h"

@@ -6,7 +6,7 @@
 
 #include "analysis/results/results.h"
 
-/* It is written with others of the run; the name must last as long as that. */
+/* The metric is written in a batch with others of the run. `name` must stay valid until then. */
 bool write_metric(struct results *results, int64_t run_id, const char *name, double value,
                   struct err *err);
 /* The verdict of the four arms, as rows of its own and as metrics. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How it was run: who, when, with which command. */
+ * Stores a campaign's provenance: who ran it, when, and with which command. */
 #include "analysis/results/results.h"
 #include "analysis/results/store.h"
 
