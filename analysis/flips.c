@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sums are of integers, so equal sums are equal whatever the order of their items, and a tie counts
- * against the difference. The signs that are there are one of the choices: the chance is never
- * estimated as 0, and the test keeps its level with however few drawn ones. */
+ * The sign-flip test. Sums are integers, so they do not depend on item order, and a tie counts
+ * against a difference. The observed signs are one of the assignments, so the p-value is never 0,
+ * and the test keeps its level with any number of sampled assignments. */
 #include "analysis/flips.h"
 
 #include "sim/base/base.h"

@@ -1,38 +1,39 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Flips: which of several quantities differ between two treatments of the same items? Where the
- * treatments are alike, an item might as well have had them the other way round, so the sign of its
- * differences (of all its quantities at once, which may depend on each other) is that of a fair
- * coin. The sums that are there are held against those under other signs (Fisher, The Design of
- * Experiments, 1935, 21): exact for any law of the differences, however skewed.
+ * A paired permutation (sign-flip) test: finds which of several quantities differ between two
+ * treatments of the same items. Under the null hypothesis the treatments are exchangeable, so each
+ * item's differences have a random sign. All quantities of an item flip together, because they may
+ * be correlated. The observed sums are compared with those under other sign assignments (Fisher,
+ * The Design of Experiments, 1935, 21). The test is exact for any distribution, however skewed.
  *
- * Looking at many quantities is corrected for by the largest score under each choice of signs, step
- * by step (Westfall and Young, Resampling-Based Multiple Testing, 1993, algorithm 2.8), which costs
- * little where quantities go hand in hand. */
+ * Multiple comparisons are corrected by the step-down method on the maximum score of each
+ * assignment (Westfall and Young, Resampling-Based Multiple Testing, 1993, algorithm 2.8), which
+ * costs little for correlated quantities. */
 #ifndef SQUALL_ANALYSIS_FLIPS_H
 #define SQUALL_ANALYSIS_FLIPS_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define FLIPS_ALL       11   /* of so many items all choices of signs are tried, ... */
-#define FLIPS_DRAWN     2000 /* ... and of more items so many drawn ones */
-#define FLIPS_ITEMS_MAX 4096 /* of more items neighbours share a sign */
+#define FLIPS_ALL       11   /* up to this many items, all sign assignments are tried */
+#define FLIPS_DRAWN     2000 /* number of sampled assignments for more items */
+#define FLIPS_ITEMS_MAX 4096 /* with more items, neighbours share a sign */
 
-/* Items without any difference tell nothing, and change nothing. */
+/* Items without any difference do not affect the result. */
 struct flips {
     const int64_t *differences; /* [item * quantity_count + quantity], within +-2^31 */
     uint32_t item_count;        /* below 2^26 */
     uint32_t quantity_count;
-    bool is_one_sided; /* only sums above 0 are looked for */
+    bool is_one_sided; /* test only for sums above 0 */
 };
 struct flips_answer {
     double score;    /* sum over the root of the sum of squares */
-    double alone;    /* chance of a score at least so far from 0, if the treatments are alike */
-    double together; /* that any of the quantities has one: what decides */
+    double alone;    /* p-value: probability of a score this far from 0 under the null hypothesis */
+    double together; /* p-value adjusted for all quantities; this one decides */
 };
-/* Fills an answer for each quantity. Returns the score that the largest one exceeds with a chance
- * of at most `chance`, by what was tried; infinity: no score is that rare among so few items. */
+/* Fills an answer for each quantity. Returns the critical score, which the maximum score exceeds
+ * with a probability of at most `chance` among the assignments tried. Returns infinity if there are
+ * too few items for any score to be that rare. */
 double flips_test(const struct flips *flips, double chance, struct flips_answer *answers);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How the runs of a cell came out of the four arms (analysis/metastability.h), and P(stuck): the
- * share of them that a trigger pushes over for good.
+ * Counts a cell's runs by four-arm verdict (analysis/metastability.h), and estimates P(stuck): the
+ * fraction of runs that a trigger puts into sustained overload.
  *
- * A run is STUCK when its control arm held and goodput was back neither in the run nor in one twice
- * as long, be it gone or only lower. Whether a relief then brings it back, which makes it
- * metastable and not permanent, is another question: without a probe nobody asks it, and the run is
- * as stuck. */
+ * A run is STUCK if its control arm passed and goodput, whether zero or only reduced, recovered
+ * neither in the run nor in one twice as long. Whether a mitigation then restores it (metastable)
+ * or not (permanent) is a separate question. Without a probe that is not tested, and the run still
+ * counts as stuck. */
 #ifndef SQUALL_ANALYSIS_TALLY_H
 #define SQUALL_ANALYSIS_TALLY_H
 
@@ -18,29 +18,29 @@ enum tally_class {
     TALLY_STABLE,
     TALLY_STUCK,
     TALLY_UNSTABLE,  /* the control arm failed: the trigger is not to blame */
-    TALLY_UNDECIDED, /* nothing is known: a run that was cut short or died */
+    TALLY_UNDECIDED, /* the run was cut short or died */
 };
-/* Of one run, by its verdict and the outcome of its doubled arm as the results file has them
- * ("metastable", "stuck"); "" where there is none. */
+/* Classifies one run by its verdict and the outcome of its doubled arm, as stored in the results
+ * file ("metastable", "stuck"); "" if there is none. */
 enum tally_class tally_class(const char *verdict, const char *doubled);
 
 struct tally {
     uint64_t stable;
     uint64_t stuck;      /* with and without a probe */
-    uint64_t metastable; /* of the stuck: a relief brings them back */
-    uint64_t permanent;  /* of the stuck: it does not */
+    uint64_t metastable; /* stuck runs that a mitigation restores */
+    uint64_t permanent;  /* stuck runs that it does not */
     uint64_t unstable;
     uint64_t undecided; /* nothing is known */
 };
 void tally_add(struct tally *tally, const char *verdict, const char *doubled, uint64_t runs);
-/* The outcome of the doubled arm for runs of which only the verdict is known, and that they are not
- * undecided: without a probe, what is neither stable nor unstable has stuck. */
+/* The doubled-arm outcome to assume for runs known only by their verdict and known to be decided.
+ * Without a probe, a run that is neither stable nor unstable is stuck. */
 #define TALLY_ALIKE "stuck"
 
-/* Runs that tell whether the trigger sticks: stable and stuck ones. */
+/* The number of conclusive runs: stable and stuck ones. */
 uint64_t tally_told(const struct tally *tally);
 
-/* P(stuck), the share of the runs that tell, with Wilson's 95 % interval. NaN: none tells. */
+/* P(stuck) among the conclusive runs, with Wilson's 95% confidence interval. NaN without any. */
 struct tally_stuck {
     double share;
     struct interval interval;
