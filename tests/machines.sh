@@ -1,8 +1,9 @@
 #!/bin/sh
-# Shards on engines that start them for real: GNU parallel, and Slurm and Kubernetes with daemons of their own on the loopback
-# interface. Two shards give what one machine gives, and a task that was killed is tried again without losing or repeating a
-# run. All daemons are children of this script, in a folder of its own, and end with it. The last line is `N passed, N failed`;
-# where the machine has no Slurm or Kubernetes, or does not let it run, that is said and counted as neither.
+# Runs shards on real job schedulers: GNU parallel, and Slurm and Kubernetes with their own daemons
+# on the loopback interface. Two shards must give the same results as one machine, and a killed task
+# must be retried without losing or repeating a run. All daemons are children of this script, use
+# its own directory, and end with it. The last line is `N passed, N failed`. If Slurm or Kubernetes
+# is missing or cannot run, that is reported and counted as neither.
 #   machines.sh SQUALL
 set -u
 squall=$(realpath "$1")

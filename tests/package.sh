@@ -1,7 +1,8 @@
 #!/bin/sh
-# squall away from its checkout: installed below a prefix, and as a Debian package that lintian has looked at. With `whole`,
-# which needs root, debootstrap and some ten minutes, also in an empty root, and from a clone. Each time somebody runs a scenario
-# by its name, reads the report, builds a store, opens the manual, and removes it all. The last line is `N passed, N failed`.
+# Tests squall outside its checkout: installed under a prefix, and as a Debian package checked by
+# lintian. `whole` also tests it in an empty root and from a clone, which needs root, debootstrap
+# and about ten minutes. Each case runs a scenario by name, reads the report, builds a store, opens
+# the manual, and uninstalls. The last line is `N passed, N failed`.
 #   package.sh SQUALL [whole]
 set -u
 cd "$(dirname "$0")/.." || exit 2

@@ -1,7 +1,8 @@
 #!/bin/sh
-# Do two programs say the same? Runs both over the scenarios of the tier `pr` and all that run real programs, three seeds each, and
-# compares the rows of the results, what the terminal shows, data and scripts of the reports, every --help and the schema.
-# Left out are identities, digests of results files and costs: they hold the program's own hash, or the clock.
+# Compares the output of two squall binaries. Runs both on the scenarios of the tier `pr` and all
+# that run real programs, three seeds each. Compares the result rows, terminal output, report data
+# and scripts, every --help and the schema. Identities, digests of results files and costs are
+# excluded, because they depend on the binary's hash or on the clock.
 #   same.sh OLD NEW [PATTERN]     OLD and NEW: a program, or a folder that `same.sh record` has written
 #   same.sh record SQUALL FOLDER [PATTERN]
 # A scenario that is refused (exit 2) fails the comparison. The digests of runs of real programs are left out, because they cover

@@ -1,13 +1,14 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# What squall costs above the code under test. The calls of a run to libraft and SQLite are written down and played to
-# the two libraries alone (tests/bench/bare/); printed is how many times as much the whole run takes, with digest,
-# flight recorder and all checks on. Valgrind counts instructions, which do not depend on what else the machine does:
-# those of a second run, so that the start of a program counts for nothing.
+# Measures squall's overhead over the code under test. A run's calls to libraft and SQLite are
+# recorded and replayed to the two libraries alone (tests/bench/bare/). The script prints the ratio
+# of the whole run, with digest, flight recorder and all checks on, to that replay. Valgrind counts
+# instructions, which do not depend on machine load. It counts a second run, to exclude program
+# startup.
 #
 # Usage: bare.sh FOLDER    FOLDER has `bare` and `bare-squall`.
-# Environment: ROUNDS (5), of which the least processor time counts; SEED (1).
+# Environment: ROUNDS (5), of which the lowest CPU time counts; SEED (1).
 set -eu
 cd "$(dirname "$0")/../.."
 programs=$1

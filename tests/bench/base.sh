@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Today's squall beside that of an earlier commit, which is built in a work tree of its own below the build folder and
-# taken away afterwards. Both run the benchmarks and the scenarios of that commit, in turn, and the least time of each
-# counts. Instructions are counted by valgrind and do not depend on what else the machine does.
+# Compares the current squall with that of an earlier commit, which is built in a temporary worktree
+# under the build directory. Both run that commit's benchmarks and scenarios in turn, and the lowest
+# time of each counts. Valgrind counts instructions, which do not depend on machine load.
 #
 # Usage: base.sh FOLDER COMMIT    FOLDER has today's `bench`.
 # Environment: ROUNDS (3), CC, BENCHES ("seeds phold-1k phold-64k phold-1m").

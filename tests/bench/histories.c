@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each client has one instant at which something happens to it next: it asks, its request takes
- * effect, or it is answered. The earliest comes first. */
+ * Generates histories. Each client has one next event: it sends a request, the request takes
+ * effect, or the response arrives. The earliest event is processed first. */
 #include "tests/bench/histories.h"
 
 #include "sim/base/rng.h"

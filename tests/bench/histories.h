@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Long histories as a correct store answers them: clients that ask for one thing after another, on
- * keys that are given up after a while, as Jepsen's are. */
+ * Long histories of a correct store. Each client sends requests sequentially, and keys are retired
+ * after a while, as in Jepsen. */
 #ifndef SQUALL_TESTS_BENCH_HISTORIES_H
 #define SQUALL_TESTS_BENCH_HISTORIES_H
 
@@ -25,13 +25,13 @@ struct histories_plan {
     uint32_t clients;
     uint32_t keys;     /* at a time */
     uint32_t uses;     /* of a key, before another one takes its place */
-    uint32_t lost_ppm; /* answers that nobody hears: half of those operations take effect late */
+    uint32_t lost_ppm; /* lost responses; half of those operations take effect late */
     uint64_t seed;
 };
 
 extern const char *const histories_names[HISTORIES_TYPES];
 void histories_make(struct chronicle *chronicle, const struct histories_plan *plan);
-/* One answer in the second half becomes that of another store. */
+/* Replaces one response in the second half with that of another store. */
 void histories_spoil(struct chronicle *chronicle);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The judge of linearizability on long histories of each type, beside the algorithm of Porcupine
- * (Wing & Gong's search by key, with Lowe's memory of whole sets and states); and on many small
- * ones beside a judge that tries every order. */
+ * Benchmarks the linearizability checker: on long histories of each type against Porcupine's
+ * algorithm (Wing & Gong's search by key, with Lowe's memoization of whole sets and states), and on
+ * many small ones against an exhaustive checker. */
 #include "analysis/history/linearity.h"
 #include "analysis/history/machine.h"
 #include "sim/base/hash.h"

@@ -1,8 +1,8 @@
 #!/bin/sh
-# What a campaign costs that has more runs than usual: writing them, going on with nothing left to do, judging, drawing,
-# comparing and merging. The runs themselves are as short as they can be, so that the results file is what is measured.
-# Prints microseconds of processor time a run for a fiftieth, a tenth and all of RUNS; the last column says how much dearer
-# a run is than in the campaign before.
+# Measures the cost of a very large campaign: writing runs, resuming with nothing left to do,
+# evaluating, plotting, comparing and merging. The runs are as short as possible, so the results
+# file dominates. Prints microseconds of CPU time per run for 2%, 10% and 100% of RUNS. The last
+# column is the cost per run relative to the previous campaign.
 #   long.sh SQUALL [RUNS]         RUNS: a million, which takes ten minutes and 2 GiB in TMPDIR
 set -eu
 squall=$(realpath "$1")

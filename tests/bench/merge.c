@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Merges of states of different length: the time for a line must not grow with it. Each side has
- * taken a hundredth of the elements and appended as many; in a log it has only appended. */
+ * Benchmarks merges of states of different length. The time per line must not grow with the length.
+ * Each side has removed 1% of the elements and appended as many; in a log it has only appended. */
 #include "models/merge/merge.h"
 #include "sim/base/base.h"
 #include "tests/bench/bench.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Commits of a small tree on the simulated disk, as model `branch` makes them: a value, the tree,
- * the commit, and the ref. Disks take no time, so what is measured is our own work. */
+ * Benchmarks commits of a small tree on the simulated disk, as model `branch` makes them: a value,
+ * the tree, the commit and the ref. Disks take no time, so only squall's own work is measured. */
 #include "models/objects/draft.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

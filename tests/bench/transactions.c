@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The judge of transactions: a million of them in one history, and many small histories beside a
- * judge that tries every order. */
+ * Benchmarks the transaction checker: one history of a million transactions, and many small
+ * histories against an exhaustive checker. */
 #include "analysis/history/transactions.h"
 #include "sim/base/vec.h"
 #include "tests/bench/bench.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Promises below linearizability: a long history that keeps them all and is not linearizable, and
- * many small ones beside judges that try everything. */
+ * Benchmarks the weak consistency checkers: a long, non-linearizable history that passes them all,
+ * and many small ones against exhaustive checkers. */
 #include "analysis/history/sequential.h"
 #include "tests/bench/bench.h"
 #include "tests/unit/elements_lab.h"

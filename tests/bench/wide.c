@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Worlds of many nodes: what an event takes beside one among three nodes that do the same, and what
- * memory each node takes. A world of more nodes lives as much shorter, so that about as many events
- * happen. Metrics and a check are on, as in `squall run`. */
+ * Benchmarks large clusters: the time per event compared with three nodes that do the same, and the
+ * memory per node. A larger cluster runs for proportionally less time, so the event count is about
+ * equal. Metrics and one check are on, as in `squall run`. */
 #include "tests/bench/bench.h"
 
 #include "sim/base/text.h"

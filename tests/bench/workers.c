@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Are all cores at work? Eight seeds of more than a second each, by the clock on the wall, with one
- * worker and with two: half of the time is all that can be had. */
+ * Benchmarks parallel speedup: the wall-clock time of eight seeds of over a second each, with one
+ * worker and with two. The best possible result is half the time. */
 #include "tests/bench/bench.h"
 
 #include "sim/campaign/machine.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A store on ordinary files, which calls nothing of env->disk: each value has its place in one file
- * that is written with pwrite or through a stream, and is synced when the scenario says so. At its
- * first boot it tries what else a program does with files, and names what is not as in POSIX. */
+ * A store on ordinary files that never calls env->disk. Each value has a fixed offset in one file,
+ * which is written with pwrite or a stream, and synced if the scenario specifies it. At first boot
+ * it tries other file operations and reports deviations from POSIX. */
 #include "squall.h"
 
 #include <dirent.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Files with names that a simulated disk takes, and that git or the folder of whoever checks them
- * out must never see. */
+ * Creates files whose names are valid on a simulated disk but must never reach git or a
+ * checkout. */
 #include "squall.h"
 
 #ifndef MEBIBYTES

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A model that prints in all the ways of C, half a line before it sleeps. */
+ * A model that prints with every C output function, and leaves half a line before it sleeps. */
 #include "squall.h"
 
 #include <errno.h>

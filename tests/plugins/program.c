@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Code as people write it for a machine of its own: static variables, threads that wait for each
- * other, memory from malloc, and questions about the machine. Each node runs it, and names what is
- * not as it is there. */
+ * A plugin written like an ordinary program: static variables, threads that wait for each other,
+ * malloc, and queries about the host. Each node runs it and reports any difference from a real
+ * machine. */
 #include "squall.h"
 
 #include <errno.h>

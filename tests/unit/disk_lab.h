@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A disk with a clock and nothing else around it, and the calls on it as functions that check what
- * must hold anyway. For the tests of sim/host/disk.c. */
+ * Fixture for the tests of sim/host/disk.c: a standalone disk with a clock, and call wrappers that
+ * check the basic invariants. */
 #ifndef SQUALL_TESTS_UNIT_DISK_LAB_H
 #define SQUALL_TESTS_UNIT_DISK_LAB_H
 
@@ -120,7 +120,7 @@ static inline int64_t size_of(struct fixture *fixture, sq_file file)
     return (int64_t)call.file_size;
 }
 
-/* How much was read of what was asked for. */
+/* Reads, and returns the number of bytes read. */
 static inline size_t got(struct fixture *fixture, sq_file file, void *data, size_t size,
                          uint64_t offset)
 {
@@ -154,8 +154,8 @@ static inline bool is_all(const char *data, char value, size_t size)
     return true;
 }
 
-/* Which first bytes of `name` are seen after a power loss, over many seeds; `prepare` makes the
- * history. */
+/* Collects the first bytes that `name` has after a power loss, over many seeds. `prepare` performs
+ * the preceding calls. */
 static inline void see(struct fixture *fixture, void (*prepare)(struct fixture *fixture),
                        const char *name, char *seen)
 {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the judges of elements.h must say of small histories, straight from its words: every rule is
- * a question to all operations, one by one, and where something may or may not have happened both
- * are tried. */
+ * Reference checkers for elements.h on small histories, written directly from its contract. Each
+ * rule is tested against every operation, and uncertain operations are tried both ways. */
 #ifndef SQUALL_TESTS_ELEMENTS_LAB_H
 #define SQUALL_TESTS_ELEMENTS_LAB_H
 
@@ -16,7 +15,7 @@ struct fact {
     const struct chronicle_step *step;
     const int64_t *values;
     uint32_t count;
-    bool is_known; /* what it was answered */
+    bool is_known; /* its response is known */
 };
 
 static inline struct fact fact_at(const struct chronicle *chronicle, uint32_t index, uint32_t step)
@@ -40,7 +39,7 @@ static inline bool fact_has(const struct fact *fact, int64_t value)
     return false;
 }
 
-/* How many operations may have added the value before this one ended? */
+/* Counts the operations that may have added the value before `before`. */
 static inline uint32_t count_adders(const struct chronicle *chronicle, uint32_t kind, int64_t value,
                                     uint64_t before)
 {
@@ -53,7 +52,7 @@ static inline uint32_t count_adders(const struct chronicle *chronicle, uint32_t 
     return count;
 }
 
-/* Did an operation that had ended by then add the value, or see it? */
+/* True if an operation that ended before `before` added or observed the value. */
 static inline bool was_there(const struct chronicle *chronicle, uint32_t kind, int64_t value,
                              uint64_t before)
 {
@@ -68,7 +67,7 @@ static inline bool was_there(const struct chronicle *chronicle, uint32_t kind, i
     return was_there;
 }
 
-/* Has every value of a list come from somewhere, and no more often than it was added? */
+/* True if every listed value was added, and appears no more often than it was added. */
 static inline bool lists_are_expected(const struct chronicle *chronicle, uint32_t kind)
 {
     for (uint32_t i = 0; i < chronicle->operations.count; i++) {
@@ -142,7 +141,7 @@ static inline bool lab_counter_holds(const struct chronicle *chronicle)
 
 /* ---------------------------------------------------------------------------------------- queue */
 
-/* `taken`: values that those without an answer are supposed to have taken, -1: nothing. */
+/* `taken`: the values assumed for the takes without a response; -1: none. */
 static inline bool lab_queue_lacks(const struct chronicle *chronicle, const int64_t *taken)
 {
     for (uint32_t i = 0; i < chronicle->operations.count; i++) {
@@ -170,7 +169,7 @@ static inline bool lab_queue_lacks(const struct chronicle *chronicle, const int6
     return false;
 }
 
-/* Tries everything that those without an answer may have taken. */
+/* Tries every value for the takes without a response. */
 static inline bool lab_queue_explains(const struct chronicle *chronicle, uint32_t from,
                                       int64_t *taken)
 {
@@ -283,8 +282,8 @@ static inline bool lab_log_holds(const struct chronicle *chronicle)
 
 /* ----------------------------------------------------------------------------------------- bank */
 
-/* Does an operation that may have happened take something from the account, whatever it has, or,
- * with `is_any`, touch it at all? */
+/* True if an operation that may have happened withdraws from the account unconditionally or, with
+ * `is_any`, changes it at all. */
 static inline bool lab_is_touched(const struct chronicle *chronicle, uint32_t key, bool is_any)
 {
     for (uint32_t i = 0; i < chronicle->operations.count; i++) {
@@ -341,7 +340,8 @@ static inline void make_list_or_sum(struct chronicle *chronicle, enum small_type
     }
 }
 
-/* Transfers among three accounts, of which the first may owe, and reads; some answers are wrong. */
+/* Transfers among three accounts, of which the first may be overdrawn, and reads. Some responses
+ * are wrong. */
 static inline void make_bank(struct chronicle *chronicle, struct rng *rng)
 {
     int64_t balances[3] = {0};

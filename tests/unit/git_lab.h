@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Copies the repository on a simulated disk into a folder of its own and runs git on it. */
+ * Copies the repository on a simulated disk into a temporary directory and runs git on it. */
 #ifndef SQUALL_TESTS_UNIT_GIT_LAB_H
 #define SQUALL_TESTS_UNIT_GIT_LAB_H
 
@@ -18,12 +18,13 @@ struct git_lab {
     char output[1 << 16];
 };
 
-/* For files that no repository here has `git fsck` would start two more programs each time. */
+/* Disables files that these repositories lack, for which `git fsck` would start two more
+ * programs. */
 #define GIT_LAB_CONFIG                                                                             \
     "GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=core.commitGraph GIT_CONFIG_VALUE_0=false "               \
     "GIT_CONFIG_KEY_1=core.multiPackIndex GIT_CONFIG_VALUE_1=false"
 
-/* What the command prints to either stream; its exit status. `%s` as in printf. */
+/* Runs a printf-formatted command, captures both output streams, and returns its exit status. */
 __attribute__((format(printf, 2, 3))) static inline int git_lab_run(struct git_lab *lab,
                                                                     const char *format, ...)
 {
@@ -44,7 +45,7 @@ __attribute__((format(printf, 2, 3))) static inline int git_lab_run(struct git_l
     return pclose(pipe);
 }
 
-/* Puts all files of one more disk beside r.git. */
+/* Copies all files of another disk next to r.git. */
 static inline void git_lab_add(const struct git_lab *lab, const struct disk *disk, const char *name)
 {
     struct err err = {0};
@@ -53,7 +54,7 @@ static inline void git_lab_add(const struct git_lab *lab, const struct disk *dis
     CHECK(bare_copy(disk, path, &err));
 }
 
-/* All files of the disk, which are many and small: in memory, where the system has such a place. */
+/* Copies all files of the disk. They are many and small, so /dev/shm is used if possible. */
 static inline void git_lab_open(struct git_lab *lab, const struct disk *disk)
 {
     snprintf(lab->folder, sizeof(lab->folder), "%s/squall-git-XXXXXX",
@@ -67,7 +68,7 @@ static inline void git_lab_close(struct git_lab *lab)
     CHECK_EQUAL(git_lab_run(lab, "rm -rf %s", lab->folder), 0);
 }
 
-/* Does git find the repository whole, with nothing to say about it? */
+/* True if `git fsck` passes without any output. */
 static inline bool git_lab_is_sound(struct git_lab *lab)
 {
     bool is_sound = git_lab_run(lab, "git -C r.git fsck --strict --no-progress --no-dangling") == 0;

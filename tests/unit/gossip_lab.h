@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Small nodes for what stands on models/gossip: they have memory that goes with the test, and
- * clocks that are apart, and keep what they said last of their state. */
+ * Minimal nodes for testing code built on models/gossip. They have memory that is freed with the
+ * test and skewed clocks, and they record their last reported state. */
 #ifndef SQUALL_TESTS_UNIT_GOSSIP_LAB_H
 #define SQUALL_TESTS_UNIT_GOSSIP_LAB_H
 
@@ -41,7 +41,7 @@ static inline uint64_t draw(struct sq_env *env)
 
 static sq_time now;
 
-/* Clocks are apart by more than a history takes. */
+/* The clock skew exceeds the duration of a history. */
 static inline sq_time tell_time(struct sq_env *env)
 {
     return 1000 * (sq_time)(1 + env->self % 2) + now;

@@ -73,7 +73,7 @@ static inline bool open_judged(struct judged *judged, const char *yaml)
     return is_fine;
 }
 
-/* Gives the exit status. */
+/* Evaluates the outcome and returns the exit status. */
 static inline int judge(struct judged *judged)
 {
     struct err err = {0};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Random histories of a value on several replicas that update it, merge with each other and
- * criss-cross, beside a model of the operations: sets of what each state has seen, and nothing of
- * states or merges. */
+ * Random histories of a value that several replicas update and merge, including criss-cross merges.
+ * They are compared with an operation-based model, which knows only the set of updates that each
+ * state has seen. */
 #ifndef SQUALL_TESTS_UNIT_MERGE_LAB_H
 #define SQUALL_TESTS_UNIT_MERGE_LAB_H
 
@@ -48,7 +48,7 @@ static inline void merge_lab_free(struct sq_env *env, void *pointer)
 static const struct sq_mem_ops merge_lab_mem = {
     .alloc = merge_lab_alloc, .realloc = merge_lab_realloc, .free = merge_lab_free};
 
-static char merge_lab_broken[128]; /* what the last invariant said that did not hold */
+static char merge_lab_broken[128]; /* message of the last violated invariant */
 
 static inline void merge_lab_always(struct sq_env *env, bool holds, const char *name,
                                     const char *text)
@@ -87,7 +87,7 @@ struct merge_lab {
     uint32_t commit_count;
     uint32_t heads[MERGE_LAB_REPLICAS];
     uint64_t conflicts;
-    const char *fault; /* the first law that did not hold */
+    const char *fault; /* the first violated law */
 };
 
 static inline void lab_blame(struct merge_lab *lab, bool holds, const char *fault)
@@ -113,7 +113,7 @@ static inline bool lab_has_ancestor(const struct merge_lab *lab, uint32_t commit
     return (lab->commits[commit].ancestors[ancestor / 64] >> ancestor % 64 & 1) != 0;
 }
 
-/* Takes the buffer's memory. A commit made for a merge only (`is_virtual`) is nobody's ancestor. */
+/* Takes the buffer's memory. A virtual commit, made only for a merge, is never an ancestor. */
 static inline uint32_t lab_commit(struct merge_lab *lab, struct merge_buffer *state, uint32_t left,
                                   uint32_t right, bool is_virtual)
 {
@@ -134,7 +134,7 @@ static inline uint32_t lab_commit(struct merge_lab *lab, struct merge_buffer *st
 
 /* ------------------------------------------------------------------- what the operations demand */
 
-/* Is the update of this kind, on that key, seen, and not undone by a later one that saw it? */
+/* True if the update was seen, is not a take, and was not undone by a later update that saw it. */
 static inline bool lab_stands(const struct merge_lab *lab, uint64_t seen, uint32_t index)
 {
     const struct lab_update *update = &lab->updates[index];
@@ -153,7 +153,7 @@ static inline bool lab_stands(const struct merge_lab *lab, uint64_t seen, uint32
     return true;
 }
 
-/* Each value that stands is there once, and nothing else. */
+/* True if the words are exactly the surviving values, each once. */
 static inline bool lab_holds_all(const struct merge_lab *lab, uint64_t seen, uint64_t key,
                                  const struct merge_buffer *words)
 {
@@ -184,7 +184,7 @@ static inline bool lab_holds_all(const struct merge_lab *lab, uint64_t seen, uin
     return found == count;
 }
 
-/* No element of a log or queue stands before one that its writer had seen. */
+/* True if no element of a log or queue precedes one that its writer had seen. */
 static inline bool lab_keeps_causes(const struct merge_lab *lab, const struct merge_buffer *words)
 {
     const uint64_t *values = (const uint64_t *)(const void *)words->data;
@@ -270,7 +270,7 @@ static inline void lab_judge(struct merge_lab *lab, uint32_t commit)
 static inline uint32_t lab_merge(struct merge_lab *lab, uint32_t left, uint32_t right,
                                  bool is_virtual);
 
-/* What both have in common: the merge of their nearest common ancestors. */
+/* The merge base: the merge of the nearest common ancestors. */
 static inline uint32_t lab_base(struct merge_lab *lab, uint32_t left, uint32_t right)
 {
     uint32_t base = 0; /* the first commit is everybody's ancestor */
@@ -366,8 +366,8 @@ static inline struct sq_step lab_draw(struct merge_lab *lab, struct merge_bytes 
                             is_inside ? lab_pick(lab, state, key) : 0};
 }
 
-/* An update that another replica has done already, and this one has not heard of, or the next: its
- * client sent it again. Only entries of logs: what was taken somewhere would come back. */
+/* Chooses the next update, or a client's retry of one that another replica has applied and this one
+ * has not seen. Only log entries are retried, because a retry could restore a taken element. */
 static inline uint32_t lab_original(struct merge_lab *lab, uint64_t seen)
 {
     if (strcmp(lab->type->name, "log") == 0 && rng_below(&lab->rng, 5) == 0) {

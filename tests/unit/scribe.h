@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Histories by hand. One is a text with an operation a word group, parted by ';', and a step a
- * word: what, the key, and a digit for each value.
+ * A notation for handwritten histories. Operations are separated by ';'. Each step is one word: its
+ * kind, the key, and a digit per value.
  *
- *     wx1 rx1      writes 1 to x, and reads it; "rx" finds nothing, "rx-" nil
- *     ax1 ax1=0    appends 1 to x; its place there is 0
- *     lx12 lx2@1   lists x as 1 2, and from the place 1 on as 2; "lx1#1": at most 1 of it
- *     ix1 tx1      adds 1 to the set x; takes it out of the queue x
- *     px5 mx5 nx5  adds 5 to x; takes 5 away, if it has them; takes them in any case
- *     ox5 ux7      reads x as -5; gets the number 7
+ *   wx1 rx1      writes 1 to x, and reads it; "rx" finds nothing, "rx-" nil
+ *   ax1 ax1=0    appends 1 to x; its position there is 0
+ *   lx12 lx2@1   lists x as 1 2, and from position 1 on as 2; "lx1#1": at most 1 element
+ *   ix1 tx1      adds 1 to the set x; takes it out of the queue x
+ *   px5 mx5 nx5  adds 5 to x; subtracts 5 if x has that much; subtracts 5 unconditionally
+ *   ox5 ux7      reads x as -5; gets the id 7
  *
- * Before an operation: '!' it failed, '?' nobody knows, a digit is its client, '>' all before it
- * had ended, '~' it ends after all others, '<' those have ended too. */
+ * Prefixes of an operation: '!' it failed, '?' its outcome is unknown, a digit is its client, '>'
+ * all earlier operations have ended, '~' it ends after all others, '<' those have ended too. */
 #ifndef SQUALL_TESTS_SCRIBE_H
 #define SQUALL_TESTS_SCRIBE_H
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Small random histories of each type of workload, and whether they are linearizable, by trying
- * every order. Written from the words of squall.h alone. A history is made as a correct store would
- * answer; in most of them something is then changed. */
+ * Small random histories of each workload type, and an exhaustive linearizability checker written
+ * from squall.h alone. A history is generated from a correct store. Most are then corrupted. */
 #ifndef SQUALL_TESTS_UNIT_SMALL_HISTORIES_H
 #define SQUALL_TESTS_UNIT_SMALL_HISTORIES_H
 
@@ -25,7 +24,7 @@ enum small_type {
     SMALL_QUEUE,
     SMALL_SCAN,
     SMALL_LISTS, /* several lists in one operation */
-    SMALL_BANK,  /* transfers and audits, of which many have no answer */
+    SMALL_BANK,  /* transfers and audits, many without a response */
     SMALL_IDS,
     SMALL_ANY, /* all steps, several in an operation */
     SMALL_TYPES
@@ -121,7 +120,7 @@ static inline bool small_step(struct small_store *store, const struct chronicle_
     return false;
 }
 
-/* Any number will do that nobody has got. */
+/* Any id is valid that has not been issued before. */
 static inline bool small_is_new(struct small_store *store, const struct chronicle *chronicle,
                                 const struct chronicle_step *step)
 {
@@ -149,8 +148,7 @@ static inline void small_sort(int64_t *values, uint32_t count)
     }
 }
 
-/* Are these the results that the history has? No value and 0 are the same, and so are two orders of
- * a set. */
+/* True if these results match the history's. No value equals 0, and a set's order is ignored. */
 static inline bool small_is_same(const struct chronicle *chronicle,
                                  const struct chronicle_step *step, enum small_type type,
                                  const int64_t *results, uint32_t count)
@@ -178,7 +176,7 @@ static inline bool small_is_same(const struct chronicle *chronicle,
     return memcmp(left, right, sizeof(left)) == 0;
 }
 
-/* Does the operation; false: it would not have been answered so. */
+/* Applies the operation. Returns false if its recorded response is impossible. */
 static inline bool small_do(const struct chronicle *chronicle, enum small_type type,
                             const struct chronicle_operation *operation, struct small_store *store)
 {
@@ -227,7 +225,7 @@ static inline bool small_has_order(const struct chronicle *chronicle, enum small
     return is_done;
 }
 
-/* Does nothing but reads and changes of values, one of which can be refused? */
+/* True if the operation only reads and changes values, and one of its steps can be refused. */
 static inline bool small_can_fail(const struct chronicle *chronicle,
                                   const struct chronicle_operation *operation)
 {
@@ -243,8 +241,8 @@ static inline bool small_can_fail(const struct chronicle *chronicle,
     return can_fail;
 }
 
-/* `is_strict_fail`: what failed did so since it could not be done, where
- * that can be; else it is left out. */
+/* With `is_strict_fail`, an operation that can be refused failed because it was impossible. Other
+ * failed operations are omitted. */
 static inline bool small_is_linearizable(const struct chronicle *chronicle, enum small_type type,
                                          bool is_strict_fail)
 {
@@ -259,7 +257,7 @@ static inline bool small_is_linearizable(const struct chronicle *chronicle, enum
     return small_has_order(chronicle, type, left, &empty);
 }
 
-/* -------------------------------------------------------------------------------------- to make */
+/* ----------------------------------------------------------------------------------- generation */
 
 static inline int64_t small_below(struct rng *rng, uint64_t bound)
 {
@@ -321,7 +319,7 @@ static inline void small_add_step(struct chronicle *chronicle, enum small_type t
     chronicle_add_step(chronicle, kind, key, value, other);
 }
 
-/* All accounts are read, or something goes from one to another. */
+/* Adds a read of all accounts, or a transfer. */
 static inline void small_add_business(struct chronicle *chronicle, struct rng *rng)
 {
     const int64_t from = small_below(rng, SMALL_KEYS);
@@ -375,7 +373,7 @@ static inline void small_add_operations(struct chronicle *chronicle, enum small_
     }
 }
 
-/* Does the operation on the store and writes down what it answers. */
+/* Applies the operation to the store and records its response. */
 static inline void small_answer(struct chronicle *chronicle, enum small_type type,
                                 struct chronicle_operation *operation, struct small_store *store,
                                 struct rng *rng)
@@ -400,8 +398,8 @@ static inline void small_answer(struct chronicle *chronicle, enum small_type typ
     }
 }
 
-/* Every operation takes effect at some instant between its start and its finish, or, when nobody
- * hears of it, later or never. */
+/* Every operation takes effect between its start and its finish. One without a response may also
+ * take effect later, or never. */
 static inline void small_play(struct chronicle *chronicle, enum small_type type, struct rng *rng)
 {
     struct small_store store = {0};
@@ -436,7 +434,7 @@ static inline void small_play(struct chronicle *chronicle, enum small_type type,
     }
 }
 
-/* One answer becomes another one, or is of an operation that did not happen. */
+/* Corrupts one response, or changes whether its operation succeeded. */
 static inline void small_spoil(struct chronicle *chronicle, struct rng *rng)
 {
     struct chronicle_operation *operation =
@@ -484,8 +482,8 @@ struct small_score {
     uint32_t wrong; /* verdicts, and explanations */
 };
 
-/* Do the operations that were found contradict each other whatever all others did? Where several
- * are alike only one is named, so nothing can be said. */
+/* True if the reported operations contradict each other, whatever the others did. A report that
+ * names only one of several identical operations cannot be verified, and is accepted. */
 static inline bool small_is_explained(struct chronicle *chronicle, enum small_type type,
                                       const struct finding *finding)
 {
@@ -506,7 +504,7 @@ static inline bool small_is_explained(struct chronicle *chronicle, enum small_ty
     return !small_is_linearizable(chronicle, type, false);
 }
 
-/* Is there an order where a judge of elements says that there is none? */
+/* True if an element checker reports a violation although a valid order exists. */
 static inline bool small_is_refuted_wrongly(const struct chronicle *chronicle, bool has_order)
 {
     static const char *const judges[] = {"bank", "counter", "set", "log", "queue", "unique-ids"};
@@ -521,8 +519,8 @@ static inline bool small_is_refuted_wrongly(const struct chronicle *chronicle, b
     return is_refuted;
 }
 
-/* Compares the judge with every order on that many histories; half of them are searched, and where
- * operations can be refused a third says so. */
+/* Compares the checker with exhaustive search on `rounds` histories. Half use only the search.
+ * Where operations can be refused, a third use is_strict_fail. */
 static inline struct small_score small_compare(enum small_type type, uint32_t rounds)
 {
     struct small_score score = {0};

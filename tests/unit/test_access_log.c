@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Access logs: the same requests however they are written down, and a run that repeats them. */
+ * Access logs: every format gives the same requests, and a run replays them. */
 #include "sim/input/access_log.h"
 
 #include "sim/input/scenario.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Whom the model `server` lets in: token buckets, by the worked example of Amazon API Gateway, and
- * priorities, by Netflix' curve and Google's SRE book. */
+ * Admission control of the model `server`: token buckets, by the worked example of Amazon API
+ * Gateway, and priorities, by Netflix's curve and Google's SRE book. */
 #include "tests/unit/server_lab.h"
 
 #include "models/server/bucket.h"

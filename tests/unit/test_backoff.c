@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The back-off of Polly and .NET beside its own formula, and what its authors say of it. */
+ * The backoff of Polly and .NET, compared with its formula and its authors' claims. */
 #include "sim/client/backoff.h"
 
 #include "sim/base/units.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Balancing in the client: shares and queues of the routes, and outlier detection with the numbers
- * of Envoy and gRPC A50, alone and on the stub's bench. */
+ * Client-side load balancing: traffic split and queues of each route, and outlier detection with
+ * the parameters of Envoy and gRPC A50, alone and on the stub's test bench. */
 #include "sim/client/balance.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A campaign against an earlier one: both are written by hand, and judged as `squall compare` does.
- * How often equal builds look different, and rare defects are found, is measured by
- * tests/theory/baseline.py. */
+ * Baseline comparison of two handwritten campaigns, evaluated as `squall compare` does.
+ * tests/theory/baseline.py measures the false alarm rate and the detection of rare bugs. */
 #include "analysis/outcome/baseline.h"
 
 #include "sim/base/units.h"

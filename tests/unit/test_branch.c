@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `branch` in real worlds made from a scenario's text. Afterwards the repository of each node
- * is copied from its disk, and git says what is in it. */
+ * Model `branch` in full simulations built from scenario text. Each node's repository is then
+ * copied from its disk and inspected with git. */
 #include "tests/unit/git_lab.h"
 #include "tests/unit/server_lab.h"
 

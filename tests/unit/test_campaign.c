@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * When a campaign ends, what it has stored by then, and what it says of the rest. */
+ * The end of a campaign: when it stops, which runs it has stored, and how it reports the rest. */
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/machine.h"
 #include "tests/unit/planned.h"

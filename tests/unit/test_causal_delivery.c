@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Does a replica get causes no later than their effects? By hand, and on random runs beside a judge
- * that writes down for each update all that its maker had. */
+ * Causal delivery: a replica must get causes no later than their effects. Tested on handwritten
+ * cases, and on random runs against a reference checker that stores each update's full past. */
 #include "tests/unit/judge_fixture.h"
 
 #include "sim/base/rng.h"

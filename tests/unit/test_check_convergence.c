@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Do replicas that got the same hold the same, and all of them in the end? */
+ * Convergence checks: replicas with the same updates have the same state, and all finally agree. */
 #include "tests/unit/judge_fixture.h"
 
 static struct fixture f;

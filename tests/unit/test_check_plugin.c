@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Checkers of users, without a shared object around them. */
+ * Checker plugins, tested without a shared object. */
 #include "tests/unit/judge_fixture.h"
 
 #include "sim/base/base.h"

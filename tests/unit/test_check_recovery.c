@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recovery as replicas see it: who has caught up, and who leads until the end. */
+ * Replica recovery checks: replicas catch up, and a leader remains until the end. */
 #include "tests/unit/judge_fixture.h"
 
 static struct fixture f;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Databases here are real ones, in a folder of the host that stands for the disk of a node, while
- * another connection has them open. */
+ * SQL invariants, on real databases that another connection has open. A host directory serves as
+ * the node's disk. */
 #include "tests/unit/judge_fixture.h"
 
 #include "analysis/check/statement.h"

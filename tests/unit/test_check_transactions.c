@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The checks of transactions on a run, operation by operation. What they can find is tested with
- * the judge behind them (test_transactions.c). */
+ * The transaction checks on a run, operation by operation. test_transactions.c tests the anomalies
+ * that their checker finds. */
 #include "tests/unit/judge_fixture.h"
 
 static struct fixture f;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Does a replica that has a write have what its client knew before? What operations on several keys
- * show is tested with the judge behind it (test_weaker.c). */
+ * Write order checks: a replica that has a write must have the writes that its client knew before.
+ * test_weaker.c tests the checker for multi-key operations. */
 #include "tests/unit/judge_fixture.h"
 
 static struct fixture f;

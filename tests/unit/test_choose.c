@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Shares of runs, and questions about some of the seeds of a results file. */
+ * Per-run contributions to cell sums, and queries on a selection of seeds in a results file. */
 #include "analysis/results/results.h"
 #include "analysis/results/share.h"
 #include "tests/unit/harness.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run's operations as judges of histories read them. */
+ * The recording of a run's operations as a history for the checkers. */
 #include "analysis/history/chronicle.h"
 #include "analysis/history/record.h"
 #include "tests/unit/harness.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The list of client policies (sim/input/build_client.c), the language and the presets: each policy
- * is a block of the language, each block is a policy, and presets write nothing else. */
+ * The client policy list (sim/input/build_client.c), the scenario format and the presets agree:
+ * each policy is a block, each block is a policy, and presets set nothing else. */
 #include "sim/base/base.h"
 #include "sim/input/build.h"
 #include "sim/input/preset.h"

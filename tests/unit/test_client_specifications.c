@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Presets beside the specifications that they are named after, in real worlds: the same scenario in
- * version 2 of the language, and in version 1, where what was documented then still holds. */
+ * Presets compared with the specifications that they are named after, in full simulations. Each
+ * scenario runs in format version 2, and in version 1, which keeps its documented behaviour. */
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"

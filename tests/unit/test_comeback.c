@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Is goodput back, and until the end? Histories by hand: a hundred operations a second before a
- * fault from 2 s to 3 s, unless a test says otherwise. */
+ * Goodput recovery, on handwritten histories. The default is 100 operations per second before a
+ * fault from 2 s to 3 s. */
 #include "tests/unit/judge_fixture.h"
 
 static struct fixture f;

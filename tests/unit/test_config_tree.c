@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `tree` in real worlds made from a scenario's text: which transactions are refused, what is
- * left of those that are not, and who is told. Afterwards git reads the repository of the store. */
+ * Model `tree` in full simulations built from scenario text: refused transactions, the effects of
+ * accepted ones, and notifications. git then reads the store's repository. */
 #include "tests/unit/git_lab.h"
 #include "tests/unit/server_lab.h"
 

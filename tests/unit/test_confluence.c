@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What breaks confluence, and what does not, in two orders by hand; and random ones beside a judge
- * that knows answers as numbers or sets of bits. */
+ * The confluence checker, on handwritten pairs of delivery orders, and on random ones against a
+ * reference checker that treats responses as numbers or bit sets. */
 #include "analysis/history/confluence.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/scribe.h"

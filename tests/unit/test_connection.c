@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Connections that have to be made, on the stub's bench: gRPC's back-off with its own numbers, who
- * waits and who fails, what closes a connection, and how many a node takes. */
+ * Connection setup on the stub's test bench: gRPC's backoff parameters, which calls wait or fail,
+ * the causes of closing, and a node's connection limit. */
 #include "sim/client/stub.h"
 #include "sim/core/net.h"
 #include "sim/host/node.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `content` in worlds that small scenarios describe, judged by checks, counters and git. */
+ * Model `content` in small scenarios, verified by checks, counters and git. */
 #include "analysis/judge.h"
 #include "models/content/edition.h"
 #include "sim/host/node.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Groups with 'copies', from the text of a scenario to the node that is asked for a key. */
+ * Groups with 'copies', from the scenario text to the node that receives a key's requests. */
 #include "tests/unit/scripted_model.h"
 
 #include "analysis/measure/threshold.h"

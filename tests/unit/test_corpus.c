@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The file of regressions: what is written is read again, whatever it is called; what others write
- * stays; and the seeds of a plan come in the order that is promised. */
+ * The regressions file: entries round-trip under any name, foreign lines are preserved, and a
+ * plan's seeds come in the documented order. */
 #include "sim/campaign/corpus.h"
 #include "sim/campaign/question.h"
 #include "tests/unit/planned.h"

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What messages tell people to write. Every value of sound scenarios is written as people write it,
- * in a dozen ways. Either that is read as the same value, or the message proposes what is to be
- * written: each proposal is put in its place, is taken, and one of them is the value that was
- * meant. */
+ * Corrections proposed by error messages. Every value of valid scenarios is respelled in a dozen
+ * common ways. Each spelling must parse to the same value, or produce proposals. Every proposal
+ * must be accepted when substituted, and one of them must be the intended value. */
 #include "sim/input/plan.h"
 
 #include "sim/base/lookalike.h"

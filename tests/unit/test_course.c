@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs drawn in a terminal, and what a campaign says of itself while it runs. */
+ * Terminal timelines of runs, and a campaign's progress output. */
 #include "reports/text/course.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Random histories of a value on several nodes, each of them twice: one hears of others by deltas,
- * one by whole states. What they must hold is asked of the operations alone (merge_lab.h). */
+ * CRDTs on random multi-node histories. Each node exists twice: one copy receives deltas, the other
+ * whole states. The expected value is derived from the operations alone (merge_lab.h). */
 #include "models/crdt/values.h"
 #include "tests/unit/gossip_lab.h"
 #include "tests/unit/harness.h"

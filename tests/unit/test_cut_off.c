@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the end of a run cut off, load by load. */
+ * Operations cut off by the end of a run, per load. */
 #include "analysis/measure/cut_off.h"
 
 #include "sim/base/units.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Delta debugging on planted predicates: the fewest things are found, in few questions. */
+ * Delta debugging on known predicates: it finds the minimal set with few tests. */
 #include "sim/campaign/ddmin.h"
 #include "tests/unit/harness.h"
 

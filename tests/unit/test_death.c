@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Code under test that ends its own process: what is told of it, what goes on, and who starts it
- * again. */
+ * Code under test that ends its own process: the report, the rest of the run, and restarts. */
 #include "tests/unit/harness.h"
 #include "tests/unit/world_fixture.h"
 

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What file systems have on the disk when the power goes: after a failed sync, a rename, a new
- * name, and some time without a sync. Sources are in sim/input/filesystem.c. Outcomes are the first
- * bytes of a file after many power losses: '-' there is none, '0' it is empty, a NUL is shown as
- * '.'. */
+ * File system state after a power loss: after a failed sync, a rename, a new name, and some time
+ * without a sync. Sources are in sim/input/filesystem.c. Outcomes are a file's first bytes after
+ * many power losses: '-' is no file, '0' an empty file, and '.' a NUL. */
 #include "tests/unit/disk_lab.h"
 
 #include "sim/base/units.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a disk says of its medium must be what a power loss leaves in the worst case. */
+ * The durable contents that a disk reports must equal the worst case of a power loss. */
 #include "tests/unit/disk_lab.h"
 
 static bool is_safe(struct fixture *fixture, uint64_t mark)

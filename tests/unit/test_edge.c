@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The edge of a map is looked for in worlds of which every verdict is known. */
+ * The search for the edge of a map, on synthetic maps whose verdicts are all known. */
 #include "sim/campaign/edge.h"
 
 #include "sim/base/rng.h"

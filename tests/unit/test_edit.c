@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Changing the text of a YAML file: each kind of change in each style of YAML, with comments around
- * it. Changes are asked for in the way of schema_set: a path to a value, or to null. */
+ * YAML editing: each kind of change in each YAML style, with surrounding comments. Changes are
+ * specified as for schema_set: a path and a value, or null. */
 #include "sim/input/edit.h"
 
 #include "sim/base/base.h"

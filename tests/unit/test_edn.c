@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Records in EDN and JSON: what is read, what is refused and where, and that no bytes do harm. */
+ * The EDN and JSON parser: accepted input, errors and their positions, and arbitrary bytes. */
 #include "analysis/history/edn.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"

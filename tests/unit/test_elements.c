@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each rule of the judges that follow elements, in a history by hand that breaks it alone, and
- * small random histories beside the words of their contract (elements_lab.h). */
+ * The element checkers: a handwritten history per rule that violates only that rule, and small
+ * random histories against reference checkers (elements_lab.h). */
 #include "analysis/history/elements.h"
 
 #include "tests/unit/elements_lab.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `facts`: its language, what holds by a set of facts, answers to questions beside those of a
- * naive evaluator, and real worlds whose repositories git looks at. */
+ * Model `facts`: its language, derivation from a set of facts, query results compared with a naive
+ * evaluator, and full simulations whose repositories git inspects. */
 #include "models/facts/answer.h"
 #include "models/objects/repository.h"
 #include "sim/host/node.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults of real scenarios, from their text to what the outcome says of them: each kind where it
- * does something, and where it cannot. */
+ * Fault claims, from scenario text to outcome: each kind with an effect, and where it can have
+ * none. */
 #include "tests/unit/judged.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Clocks that jump or stand still, and what a node's timers and pauses do then. */
+ * Clocks that jump or stop, and their effect on a node's timers and pauses. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/base/time.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a run counts of its faults: each kind once where it changes something, and once where it
- * cannot. */
+ * A run's fault counters: each kind once with an effect, and once where it can have none. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/fault/fault.h"

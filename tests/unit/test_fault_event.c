@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults that wait for something that a node does, and faults that strike whom another one struck.
- */
+ * Faults triggered by a node's events, and faults that reuse another fault's targets. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/core/net.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What faults of the network do to the messages on their links: the shapes of a partition, and a
- * clogged link, and what netem does to packets. */
+ * The effect of network faults on messages: partition shapes, clogged links, and netem's packet
+ * faults. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/core/net.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What each seed draws of a swarm: which faults, how hard, and whom they spare. */
+ * Swarm testing: each seed's choice of faults, of their strength, and of the nodes they spare. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/base/text.h"

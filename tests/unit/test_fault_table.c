@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table of faults (sim/spec/fault.def) and the language: a scenario can ask for each row, and
- * each word that a scenario may write has a row. */
+ * The fault table (sim/spec/fault.def) matches the scenario format: a scenario can request each
+ * row, and each accepted word has a row. */
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/input/scenario.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sign flips against what can be counted by hand, and how often they raise a false alarm. */
+ * The sign-flip permutation test: cases that can be counted by hand, and its false alarm rate. */
 #include "analysis/flips.h"
 
 #include "analysis/statistics.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the runs of a cell are known by: what changes it, what does not, and which stored cell a
- * campaign goes on with. */
+ * Cell identity: the changes that affect it, those that do not, and which stored cell a campaign
+ * resumes. */
 #include "analysis/judge.h"
 #include "sim/campaign/catalog.h"
 #include "sim/campaign/code.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What has no effect in some cells of a sweep, and what has none in any. */
+ * Settings that have no effect in some cells of a sweep, or in all of them. */
 #include "sim/input/plan.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"

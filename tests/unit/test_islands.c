@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One side of a cut network by itself: what counts and what does not in histories by hand, random
- * ones beside a judge that follows the definition, and islands that follow from faults. */
+ * The checker for one side of a partition: handwritten histories, random ones against a checker
+ * written from the definition, and islands derived from faults. */
 #include "analysis/history/islands.h"
 #include "tests/unit/judge_fixture.h"
 #include "tests/unit/scribe.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Histories as Jepsen, Knossos and Elle write them, told again. */
+ * Reading histories in the forms that Jepsen, Knossos and Elle write. */
 #include "analysis/history/jepsen.h"
 #include "analysis/history/edn.h"
 #include "tests/unit/harness.h"

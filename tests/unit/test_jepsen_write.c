@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Histories that we write: what is read back is what was written. */
+ * The Jepsen history writer: its output reads back unchanged. */
 #include "analysis/history/jepsen_write.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Is a history of any workload linearizable? Beside a judge that tries every order, and histories
- * that break one rule each. */
+ * The linearizability checker on every workload: compared with an exhaustive checker, and on
+ * histories that violate one rule each. */
 #include "analysis/history/linearity.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/small_histories.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `living` in real worlds, where messages take no time: what answers cover, and what
- * consumers are told. */
+ * Model `living` in full simulations without message delay: the coverage of responses, and
+ * notifications to consumers. */
 #include "tests/unit/server_lab.h"
 
 #include "squall_check.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Views of a living database on small nodes that hear of each other in any order, beside what their
- * changes add up to. */
+ * Views of a living database on minimal nodes with any delivery order, compared with the sum of
+ * their changes. */
 #include "models/living/view.h"
 #include "tests/unit/gossip_lab.h"
 #include "tests/unit/harness.h"

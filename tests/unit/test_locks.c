@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Several connections to one database: what they see of each other, who has to wait, and what a
- * crash leaves of it. */
+ * Several connections to one database: visibility, lock waits, and the state after a crash. */
 #include "models/sqlite/locks.h"
 #include "tests/unit/sqlite_lab.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Worlds of many groups, loads and callers: an answer finds its way back to whoever asked. */
+ * Simulations with many groups, loads and callers: each response reaches its caller. */
 #include "sim/run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"

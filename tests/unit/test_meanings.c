@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults and policies as people write them, from their text to what comes of it: once in version 2
- * of the language, where words mean what they mean elsewhere, and once in version 1, which keeps
- * what it documented. */
+ * The meaning of faults and policies, from scenario text to effect. In format version 2, terms mean
+ * the same as in other tools. Version 1 keeps its documented behaviour. */
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"

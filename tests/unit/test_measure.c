@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Tables whose rows must all be alive: measures, checks, metrics of thresholds. */
+ * Every row must be functional in the tables of measures, checks and threshold metrics. */
 #include "analysis/check/check.h"
 #include "analysis/check/names.h"
 #include "analysis/measure/measure.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Scenarios with one mistake: each key of a sound scenario is misspelt, or loses its value, and
- * what remains is read to its end. No reader may rely on a key whose absence the schema has
- * reported already. */
+ * Scenarios with one mistake: each key of a valid scenario is misspelt or loses its value, and the
+ * rest is still parsed to the end. No reader may rely on a key that the schema has reported
+ * missing. */
 #include "sim/input/scenario.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Repositories of models/objects on the real simulated disk, judged by git. */
+ * Repositories of models/objects on the simulated disk, verified by git. */
 #include "models/objects/history.h"
 
 #include "tests/unit/git_lab.h"

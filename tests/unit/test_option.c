@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Options of models against the system that they are in. */
+ * Validation of model options against the system that uses them. */
 #include "sim/input/option.h"
 
 #include "models/models.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults that struck at random, written down: the run with them is the run that had them. */
+ * Pinning random faults: a run with the recorded faults equals the original run. */
 #include "analysis/result.h"
 #include "sim/campaign/pin.h"
 #include "sim/campaign/branch.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `presence` in real worlds, where messages take no time: when is somebody shown elsewhere,
- * and when no longer? All times follow from Phoenix Tracker's periods: a tick each 1.5 s; with
- * nothing new a broadcast each 11 of them, 16.5 s; down at the first tick more than 30 s after the
- * last one that was heard. Person 7 connects to n1 after a second. */
+ * Model `presence` in full simulations without message delay: when a user appears on and disappears
+ * from other nodes. All times follow from Phoenix Tracker's periods: a tick every 1.5 s; an idle
+ * broadcast every 11 ticks, 16.5 s; down at the first tick more than 30 s after the last broadcast
+ * received. User 7 connects to n1 after 1 s. */
 #include "tests/unit/server_lab.h"
 
 #include "analysis/measure/measure.h"

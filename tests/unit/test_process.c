@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the model process does without a program: reading messages, and choosing who is next.
- * Programs themselves are run by the scenarios of tests/process. */
+ * The parts of model `process` that need no program: message parsing and scheduling. The scenarios
+ * of tests/process run real programs. */
 #include "models/process/json.h"
 #include "models/process/page.h"
 #include "tests/unit/harness.h"

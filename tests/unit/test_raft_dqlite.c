@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What dqlite is made of, in small worlds: its pages make the same database on each node, also
- * where they come with a snapshot, and where the leader had to give up what it had written. */
+ * dqlite's page replication in small simulations: every node gets the same database, also from a
+ * snapshot, and after the leader had to discard its writes. */
 #include "sim/base/base.h"
 #include "sim/run.h"
 #include "tests/unit/harness.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What an operator does to a group of the real libraft, by signals: each does what its name says,
- * and the group serves on. */
+ * Operator signals to a real libraft cluster: each has its named effect, and service continues. */
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Percentiles of the last durations against a list that is counted anew each time. */
+ * Percentiles of recent durations, compared with a list that is recounted each time. */
 #include "sim/client/recent.h"
 
 #include "sim/base/rng.h"

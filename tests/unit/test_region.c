@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Regions from the text of a scenario to the moment when a request arrives: distances, what is
- * measured between two places, and whom a fault of a region strikes. */
+ * Regions, from scenario text to request arrival: distances, measurements between two regions, and
+ * the targets of a regional fault. */
 #include "tests/unit/scripted_model.h"
 
 #include "analysis/measure/threshold.h"

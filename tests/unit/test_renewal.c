@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chance drawn anew from an instant on: nothing before it changes, and everything after it may. */
+ * Reseeding at an instant: nothing before it changes, and everything after it may. */
 #include "sim/base/units.h"
 #include "sim/run.h"
 #include "tests/unit/harness.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * YCSB's scrambled Zipf law against values computed in floating point by its own formulas, and
- * against the shares that it gives to 1000 keys. */
+ * YCSB's scrambled Zipf distribution, compared with its own formulas in floating point, and with
+ * the frequencies that it gives to 1000 keys. */
 #include "sim/base/scrambled.h"
 
 #include "sim/base/base.h"

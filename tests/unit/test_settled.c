@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each rule about the end of a store that merges, in a history by hand that breaks it alone. */
+ * The final-state checker for merging stores: a handwritten history per rule that violates only
+ * that rule. */
 #include "analysis/history/settled.h"
 
 #include "tests/unit/harness.h"

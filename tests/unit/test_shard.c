@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Who does which runs of a campaign, and what becomes of those that several have done. */
+ * The assignment of a campaign's runs to shards, and the handling of duplicate runs. */
 #include "analysis/results/merge.h"
 #include "sim/base/base.h"
 #include "sim/campaign/shard.h"

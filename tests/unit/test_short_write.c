@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * write(2) may write less than it was given: who goes on loses nothing, who does not has to know.
- */
+ * Short writes, as write(2) allows: a caller that continues loses nothing, and one that does not
+ * must be able to detect it. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/fault/fault.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The story of a real run, and what its writers make of it: read back by other means than those
- * that wrote it. */
+ * The story of a real run and its output formats, read back by independent parsers. */
 #include "tests/unit/planned.h"
 
 #include "analysis/story/moments.h"

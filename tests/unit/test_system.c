@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The picture of the system, and the reader of canonical text that it is drawn from. */
+ * The topology diagram, and the canonical text parser that supplies it. */
 #include "reports/html/canonical.h"
 #include "reports/html/data_uri.h"
 #include "reports/html/run_draw.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * P(stuck) is one figure: that of the tally, of the view v_metastability and of the threshold
- * `metastable`. */
+ * P(stuck) must agree in the tally, the view v_metastability and the threshold `metastable`. */
 #include "analysis/outcome/tally_load.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What `transport: tcp` promises, to the millisecond where no timer runs. A way takes 1 ms, so once
- * a message was acknowledged a time-out is 204 ms: SRTT 2 ms, the 200 ms that Linux adds at least,
- * and all in ticks of 4 ms. Timers run out late: by a tick, from 252 ms on by up to 32 ms, from
- * 2 s on by up to 256 ms and from 16 s on by up to 2 s. */
+ * The guarantees of `transport: tcp`, exact to the millisecond where no timer runs. One-way latency
+ * is 1 ms, so after the first acknowledgement the timeout is 204 ms: SRTT 2 ms plus Linux's minimum
+ * of 200 ms, in ticks of 4 ms. Timers expire late: by a tick, from 252 ms on by up to 32 ms, from 2
+ * s on by up to 256 ms, and from 16 s on by up to 2 s. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/core/net.h"

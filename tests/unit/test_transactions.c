@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Anomalies of transactions, each in a history by hand that has it and nothing else, and random
- * histories beside a judge that tries every order. */
+ * Transaction anomalies: a handwritten history for each that has no other, and random histories
+ * against an exhaustive checker. */
 #include "tests/unit/harness.h"
 #include "tests/unit/scribe.h"
 #include "tests/unit/transactions_lab.h"

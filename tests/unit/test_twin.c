@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Copies of a process that go on from where it stands; and the arms of a verdict, which go on so
- * from one past, beside the same arms made alone. */
+ * Forked copies of a running process, and verdict arms forked from a shared prefix, compared with
+ * the same arms run separately. */
 #include "sim/campaign/twin.h"
 
 #include "analysis/metastability.h"

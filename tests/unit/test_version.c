@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Versions of the language: a table of the test's own, with each kind of change at each kind of
- * place, and what the built-in one makes of scenarios. */
+ * Scenario format versions: a test table with each kind of change at each kind of location, and the
+ * built-in table applied to scenarios. */
 #include "sim/input/version.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Promises below linearizability: each pattern that breaks one, in a history by hand, and random
- * histories beside judges that try every order (weaker_lab.h, small_histories.h). */
+ * Weak consistency models: a handwritten history for each bad pattern, and random histories against
+ * exhaustive checkers (weaker_lab.h, small_histories.h). */
 #include "analysis/history/sequential.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/scribe.h"

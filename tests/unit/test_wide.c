@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A thousand nodes in one world: faults strike those that they name, and cut the links that they
- * are to cut. Each node greets the next one, and the one on the other side of the ring. */
+ * A simulation of a thousand nodes: faults affect the specified nodes and cut the specified links.
+ * Each node greets the next one, and the one opposite it on the ring. */
 #include "tests/unit/scripted_model.h"
 
 #include "sim/campaign/trace_words.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Worker processes: who gets which orders, and whose fault a dead worker is. The model tells by way
- * of memory that it shares with its parent. Sleeps are real, so that workers take time without
- * taking a processor from each other. */
+ * Worker processes: the assignment of orders, and the blame for a dead worker. The model reports
+ * through memory shared with its parent. Sleeps are real, so that workers take time without
+ * competing for a CPU. */
 #include "sim/campaign/pool.h"
 #include "tests/unit/scripted_model.h"
 

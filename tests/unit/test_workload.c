@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Workloads against a store that does what squall.h says of steps, and against itself: what is
- * asked, how often, with which values, and what the history keeps of it. */
+ * Workloads against a store that implements the steps of squall.h, and against themselves: the
+ * requests, their frequencies and values, and the recorded history. */
 #include "tests/unit/scripted_model.h"
 
 #define MS       NS_PER_MS

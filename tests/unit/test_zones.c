@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What zones say of single histories; beside a judge that tries every order they stand in
- * test_linearity.c. */
+ * The zones algorithm on single histories. test_linearity.c compares it with exhaustive search. */
 #include "analysis/history/zones.h"
 #include "tests/unit/harness.h"
 

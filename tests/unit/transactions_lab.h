@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Small random histories of transactions, and a judge of them that knows nothing of dependencies:
- * it tries every order. A store of several defects makes them: snapshots may be old, steps may see
- * different ones, what failed may stay, a transaction may see its own later writes, and its steps
- * may be reordered or dropped. The last transaction reads every key, so the order of all that
- * happened to a list is known. */
+ * Small random transaction histories, and an exhaustive checker that tries every order and uses no
+ * dependencies. A store with several bugs generates them: snapshots may be stale, steps may see
+ * different snapshots, failed writes may persist, a transaction may see its own later writes, and
+ * its steps may be reordered or dropped. The last transaction reads every key, so each list's order
+ * is known. */
 #ifndef SQUALL_TESTS_TRANSACTIONS_LAB_H
 #define SQUALL_TESTS_TRANSACTIONS_LAB_H
 
@@ -35,8 +35,8 @@ struct lab_transaction {
     enum sq_outcome outcome;
     uint64_t start;
     uint64_t finish;
-    uint32_t place; /* when it took effect in the store that made it */
-    bool is_there;  /* it did */
+    uint32_t place; /* its position in the generating store's commit order */
+    bool is_there;  /* it took effect */
     uint32_t step_count;
     struct lab_step steps[LAB_STEPS];
 };
@@ -55,7 +55,8 @@ static inline bool lab_one_in(struct rng *rng, uint32_t count)
     return rng_below(rng, count) == 0;
 }
 
-/* Times: two of 2 * count places for each, in order of start; the last one comes after all. */
+/* Assigns each transaction two of 2 * count positions, in order of start. The last transaction
+ * follows all others. */
 static inline void lab_draw_times(struct lab *lab, struct rng *rng)
 {
     const uint32_t count = lab->count - 1;
@@ -82,7 +83,7 @@ static inline void lab_draw_times(struct lab *lab, struct rng *rng)
     lab->items[count].finish = 2 * (uint64_t)count + 1;
 }
 
-/* In the order in which they ended, or in any. */
+/* Chooses the commit order: by finish time, or at random. */
 static inline void lab_draw_places(struct lab *lab, struct rng *rng)
 {
     const uint32_t count = lab->count - 1;
@@ -298,8 +299,8 @@ static inline bool lab_writes_same(const struct lab *lab, uint32_t left, uint32_
     return false;
 }
 
-/* Snapshot isolation in this order of commits: is there an earlier state that the transaction at
- * `place` may have read, since which nobody has written what it writes? */
+/* Snapshot isolation in this commit order: true if the transaction at `place` may have read an
+ * earlier state, after which no other transaction wrote a key that it writes. */
 static inline bool lab_has_snapshot(const struct lab *lab, const uint32_t *order, uint32_t place,
                                     struct lab_list states[][LAB_KEYS])
 {
@@ -348,7 +349,7 @@ static inline bool lab_order_holds(const struct lab *lab, const uint32_t *order,
     return true;
 }
 
-/* The next one in the order of dictionaries; false: that was the last. */
+/* Advances to the next permutation in lexicographic order. Returns false after the last. */
 static inline bool lab_permute(uint32_t *order, uint32_t count)
 {
     uint32_t at = count;
@@ -373,8 +374,8 @@ static inline bool lab_permute(uint32_t *order, uint32_t count)
     return true;
 }
 
-/* Is there an order of the transactions that explains all that was read? What failed has no place
- * in it, and what nobody knows the outcome of may have one. */
+/* True if some order of the transactions explains all reads. Failed transactions are excluded, and
+ * those of unknown outcome are optional. */
 static inline bool lab_holds(const struct lab *lab, enum transactions_promise promise)
 {
     for (uint32_t set = 0; set < UINT32_C(1) << lab->count; set++) {
@@ -403,7 +404,7 @@ static inline bool lab_holds(const struct lab *lab, enum transactions_promise pr
 
 struct lab_score {
     uint32_t histories;
-    uint32_t valid;  /* as every order says */
+    uint32_t valid;  /* according to exhaustive search */
     uint32_t missed; /* violated, and not found */
     uint32_t wrong;  /* valid, and called violated */
 };
@@ -423,7 +424,7 @@ static inline void lab_compare(struct lab_score *score, const struct lab *lab,
     finding_release(&finding);
 }
 
-/* Histories of lists or of registers, judged in both ways. */
+/* Runs both checkers on histories of lists or of registers. */
 static inline struct lab_score lab_run(uint32_t histories, bool is_register,
                                        enum transactions_promise promise)
 {

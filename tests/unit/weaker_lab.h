@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Small random histories of a few clients on registers, and whether a weaker promise is kept, by
- * trying every order of the writes. What each promise asks for is written out from its definition,
- * without clocks or cycles. */
+ * Small random register histories of a few clients, and exhaustive checkers for the weak
+ * consistency models, which try every order of the writes. Each model is coded from its definition,
+ * without vector clocks or cycle search. */
 #ifndef SQUALL_TESTS_WEAKER_LAB_H
 #define SQUALL_TESTS_WEAKER_LAB_H
 
@@ -30,7 +30,7 @@ struct acts {
     uint32_t source[LAB_ACTS];             /* of a read; LAB_ACTS: nothing */
 };
 
-/* What a read shows: mostly the newest, sometimes anything. */
+/* Chooses a read's value: usually the newest, sometimes any. */
 static inline int64_t draw_value(const struct acts *acts, uint32_t key, struct rng *rng,
                                  uint32_t staleness)
 {
@@ -116,7 +116,8 @@ static inline bool must_know(const struct acts *acts, enum weaker_promise promis
     return must;
 }
 
-/* Does the read see the last of what it must know and of what it saw? `order`: place of a write. */
+/* True if the read returns the last of the writes that it must know or saw. `order` has each
+ * write's position. */
 static inline bool sees_last(const struct acts *acts, enum weaker_promise promise, uint32_t read,
                              const uint32_t *order)
 {
@@ -171,8 +172,9 @@ static inline bool has_sequence(const struct acts *acts, uint32_t left, uint32_t
     return is_found;
 }
 
-/* Causal consistency and causal memory (Bouajjani et al., definitions 2 and 3): for each read, or
- * each client's last act, an order of its past in which it, or the whole client, is answered so. */
+/* Causal consistency and causal memory (Bouajjani et al., definitions 2 and 3). Each read, or each
+ * client's last act, needs an order of its causal past that explains its response, or all of the
+ * client's responses. */
 static inline bool explains_pasts(const struct acts *acts, bool is_memory)
 {
     const uint32_t nothing[2] = {LAB_ACTS, LAB_ACTS};
@@ -229,7 +231,7 @@ static inline void write_acts(const struct acts *acts, struct chronicle *chronic
 
 /* -------------------------------------------------------------------------------- side by side */
 
-/* Every second history is to be a violated one, which are rare for some promises. */
+/* Generates a history. Every second one must be a violation, which is rare for some models. */
 static inline bool lab_draw(struct acts *acts, enum weaker_promise promise, struct rng *rng,
                             bool is_violated)
 {
@@ -272,7 +274,7 @@ struct set_act {
     uint32_t client;
     uint32_t key;
     uint32_t seen;  /* adds whose elements the read found */
-    uint32_t known; /* adds that may have been known of, by causality */
+    uint32_t known; /* adds in its causal past */
     bool is_add;
 };
 
@@ -294,7 +296,7 @@ static inline uint32_t seen_before(const struct set_act *acts, uint32_t count, u
     return seen;
 }
 
-/* What the promise wants the read to find, if it is of its key. */
+/* The adds that the model requires the read to find, if they are on its key. */
 static inline uint32_t wanted_by(const struct set_act *acts, uint32_t read,
                                  enum weaker_promise promise)
 {
@@ -317,7 +319,7 @@ static inline uint32_t wanted_by(const struct set_act *acts, uint32_t read,
                                                    : acts[read].known;
 }
 
-/* Makes a history of adds and reads that find what there is, or less; does it keep the promise? */
+/* Generates a history of adds and possibly incomplete reads. True if it satisfies the model. */
 static inline bool draw_sets(struct chronicle *chronicle, enum weaker_promise promise,
                              struct rng *rng)
 {
@@ -378,8 +380,8 @@ static inline struct small_score lab_compare_sets(enum weaker_promise promise, u
     return score;
 }
 
-/* As small_has_order, with each client's order instead of time; who has no answer holds up nobody.
- */
+/* Like small_has_order, by client order instead of time. An operation without a response blocks
+ * none. */
 static inline bool has_sequential_order(const struct chronicle *chronicle, enum small_type type,
                                         uint32_t left, const struct small_store *store)
 {
@@ -403,7 +405,7 @@ static inline bool has_sequential_order(const struct chronicle *chronicle, enum 
     return is_done;
 }
 
-/* Each client asks for one thing after another, and never again where it got no answer. */
+/* Assigns clients. Each sends requests sequentially, and stops after one without a response. */
 static inline void draw_clients(struct chronicle *chronicle, struct rng *rng)
 {
     const uint32_t count = chronicle->operations.count;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * bare-squall SCENARIO SEED TIMES [TAPE]: makes a run so many times as a campaign does, all checks
- * on, and prints the least processor time of one in ns. With TAPE, it makes it once and writes down
- * what its nodes ask of libraft and SQLite (tape.h).
+ * bare-squall SCENARIO SEED TIMES [TAPE]: repeats a run TIMES times as a campaign would, with all
+ * checks on, and prints the lowest CPU time of one run in ns. With TAPE, it runs once and records
+ * the nodes' calls to libraft and SQLite (tape.h).
  *
- * The linker leads the models' calls through the functions below (--wrap), which pass them on;
- * libraft's questions come by way of the struct raft_io that it is given, SQLite's by way of the
- * VFS. While nothing is recorded, neither is touched. A run that uses more of the libraries than is
- * written down here does not get the same results in the replay, which says so. */
+ * The linker routes the models' calls through the wrappers below (--wrap). Callbacks from libraft
+ * are intercepted in its struct raft_io, and those from SQLite in the VFS. Neither is touched
+ * unless recording. If a run uses library calls that are not recorded here, the replay gets
+ * different results and reports that. */
 #include "tests/bench/bare/tape.h"
 
 #include "sim/campaign/machine.h"

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * bare TAPE TIMES: plays the calls of a tape (tape.h) to libraft and SQLite so many times and
- * prints the least processor time of one replay in ns: the time that the code under test needs
- * without anything around it.
+ * bare TAPE TIMES: replays the calls of a tape (tape.h) to libraft and SQLite TIMES times, and
+ * prints the lowest CPU time of one replay in ns. That is the time of the code under test without
+ * the simulator.
  *
- * Around it is the cheapest that there can be. Memory is malloc's. A disk takes what is written
- * with one copy and gives back what the tape says; a sync is nothing. A message is one copy, from
- * the tape to its receiver. Nobody judges, and libraft's state machine does nothing with what is
- * committed, for what the run's one asked of SQLite is on the tape. The end of a process costs
- * nothing. Calls come in the order in which they came in the run.
+ * The environment is as cheap as possible. Memory comes from malloc. A disk write is one copy, a
+ * read returns the tape's data, and a sync does nothing. A message is one copy from the tape to its
+ * receiver. No checker runs. libraft's state machine ignores committed entries, because its SQLite
+ * calls are on the tape. A process exit costs nothing. Calls are in the order of the run.
  *
- * Each call must return what it did in the run, or the replay ends with an error. */
+ * Each call must return the same result as in the run, or the replay fails. */
 #include "tests/bench/bare/tape.h"
 
 #include <malloc.h>

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Tape: what a run asked of libraft and SQLite, and what they were answered when they asked in
- * turn. record.c writes it, replay.c plays it to the libraries alone.
+ * A tape records a run's calls to libraft and SQLite, and the results of their callbacks. record.c
+ * writes it, and replay.c replays it to the libraries alone.
  *
- * A tape has a stream of records for each library in each process that a node was. A record is a
- * call with its arguments, or the answer to a question of the library's own (for a page, for the
- * time) during the call before it. In front stands whose turn it is, call by call: a struct
- * tape_head, `calls` numbers of streams, and then the streams, each behind a struct tape_stream.
- * Structs are those of this machine and build: a tape is made for one measurement.
- */
+ * A tape has one stream of records per library and node process. A record is a call with its
+ * arguments, or the result of a callback (for a page, for the time) made during the preceding call.
+ * The file has a struct tape_head, then `calls` stream numbers that give the call order, and then
+ * the streams, each after a struct tape_stream. Structs have the layout of this machine and build,
+ * because a tape serves one measurement. */
 #ifndef SQUALL_TESTS_BENCH_BARE_TAPE_H
 #define SQUALL_TESTS_BENCH_BARE_TAPE_H
 
@@ -50,7 +49,7 @@ enum tape_kind {
     TAPE_COLUMN_SIZE, /* b: the column */
     TAPE_COLUMN_TEXT, /* b: the column */
     TAPE_AUTOCOMMIT,  /* */
-    /* Answers to its VFS */
+    /* Results of its VFS callbacks */
     TAPE_VFS_OPEN,   /* a: result, b: the device's characteristics, c: size of its sectors */
     TAPE_VFS_READ,   /* a: result, b: offset, c: size; bytes */
     TAPE_VFS_SIZE,   /* a: bytes of the file */
@@ -70,7 +69,7 @@ enum tape_kind {
     TAPE_STORED,    /* a: the request, b: status */
     TAPE_FETCHED,   /* a: the request, b: status; bytes: a snapshot, if it went well */
     TAPE_WORKED,    /* a: the request, b: status, c: bytes of the snapshot that was made */
-    /* Answers to its I/O and its state machine */
+    /* Results of its I/O and state machine callbacks */
     TAPE_LOAD,     /* a: term, b: vote, c: first index; bytes: a snapshot or none, entries */
     TAPE_TIME,     /* a: milliseconds */
     TAPE_RANDOM,   /* a: the number */
@@ -123,8 +122,8 @@ static inline size_t tape_pad(size_t size)
     return (size + 7) & ~(size_t)7;
 }
 
-/* Requests under way get the lowest free number, in the recording as in the replay, so that both
- * know which one has ended. */
+/* In-flight requests get the lowest free number, in both recording and replay, so that both
+ * identify a completed request in the same way. */
 struct tape_slot {
     void *request; /* NULL: the number is free */
     union {
