@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Policy of a caller, a part of run_spec: when it gives up, tries again, or does not even ask. */
+ * A caller's policy, part of run_spec: timeouts, retries, and limits on sending. */
 #ifndef SQUALL_SPEC_CLIENT_H
 #define SQUALL_SPEC_CLIENT_H
 
@@ -23,58 +23,59 @@ enum spec_backoff {
 };
 
 enum spec_route {
-    SPEC_ROUTE_LEADER, /* the node believed to lead; redirects and time-outs move the belief */
+    SPEC_ROUTE_LEADER, /* the presumed leader; redirects and timeouts update the guess */
     SPEC_ROUTE_RANDOM, /* each attempt to a random node */
     SPEC_ROUTE_FIRST,  /* node 0 of the group, the next one after a failure */
     SPEC_ROUTE_ROUND_ROBIN,
-    SPEC_ROUTE_LEAST_REQUESTS, /* of a few random nodes the one with the fewest attempts out */
-    SPEC_ROUTE_PICK_FIRST,     /* the node with the connection, until it is closed */
-    SPEC_ROUTE_NEAREST,        /* one with the shortest way, the next one after a failure */
+    /* of a few random nodes, the one with the fewest in-flight attempts */
+    SPEC_ROUTE_LEAST_REQUESTS,
+    SPEC_ROUTE_PICK_FIRST, /* the node with the connection, until it is closed */
+    SPEC_ROUTE_NEAREST,    /* a nearest node, the next one after a failure */
 };
 
-/* Outlier detection of Envoy and gRPC A50, see sim/client/balance.c. Shares are millionths. */
+/* Outlier detection of Envoy and gRPC A50, see sim/client/balance.c. Fractions are millionths. */
 struct spec_outlier {
     bool is_enabled;
-    uint32_t errors;     /* in a row that eject a node; >= 1 */
+    uint32_t errors;     /* consecutive errors that eject a node; >= 1 */
     int64_t interval_ns; /* from sweep to sweep; > 0 */
-    int64_t base_ns;     /* of an ejection, times their number; > 0 */
+    int64_t base_ns;     /* ejection time, multiplied by the number of ejections; > 0 */
     int64_t longest_ns;
-    uint32_t share_max;   /* of the nodes that are ejected at once */
-    uint32_t panic_share; /* with fewer left all are used */
+    uint32_t share_max;   /* maximum fraction of nodes ejected simultaneously */
+    uint32_t panic_share; /* if a smaller fraction is left, all nodes are used */
     uint64_t failure_on;  /* bit (1 << enum sq_status) */
 };
 
-/* What limits the retries (and hedges) of a caller as a whole. */
+/* The kind of budget that limits all retries and hedges of a caller. */
 enum spec_budget {
     SPEC_BUDGET_NONE,
-    SPEC_BUDGET_TOKENS,      /* a bucket that retries take from (AWS SDKs: the retry quota) */
+    SPEC_BUDGET_TOKENS,      /* a token bucket for retries (AWS SDKs: the retry quota) */
     SPEC_BUDGET_GRPC,        /* a count of failures against successes (gRPC A6: retryThrottling) */
-    SPEC_BUDGET_CONCURRENCY, /* a share of what is under way (Envoy: retry_budget) */
-    SPEC_BUDGET_RATIO,       /* a share of the last calls, and some a second (Finagle, Linkerd) */
+    SPEC_BUDGET_CONCURRENCY, /* a fraction of in-flight attempts (Envoy: retry_budget) */
+    SPEC_BUDGET_RATIO,       /* a fraction of recent calls plus a rate (Finagle, Linkerd) */
 };
 
-#define SPEC_CALLERS_MAX 32768 /* of a load: what an answer has room for */
-#define SPEC_RECENT_MAX  1000  /* attempts of a caller that a percentile is of */
-#define SPEC_HEDGES_MAX 5 /* attempts of a hedged call, as gRPC A6 limits them */
+#define SPEC_CALLERS_MAX 32768 /* per load, limited by the space in a response */
+#define SPEC_RECENT_MAX  1000  /* recent attempts of a caller used for a percentile */
+#define SPEC_HEDGES_MAX  5     /* attempts of a hedged call, as gRPC A6 limits them */
 
-/* gRPC A6: the same request again before there is an answer to the first. */
+/* Hedging (gRPC A6): resends a request before the first response arrives. */
 struct spec_hedging {
     bool is_enabled;
     uint32_t attempts_max; /* the first included; at most SPEC_HEDGES_MAX */
     int64_t delay_ns;
-    uint32_t delay_share; /* millionths: what so many recent attempts did not exceed, in place of
-                             delay_ns; 0: no */
-    uint64_t non_fatal; /* bit (1 << enum sq_status): answers that do not end the call */
+    /* millionths: use this quantile of recent attempts instead of delay_ns; 0: off */
+    uint32_t delay_share;
+    uint64_t non_fatal; /* bit (1 << enum sq_status): responses that do not end the call */
 };
 
-/* resilience4j's CircuitBreaker, of all attempts of a caller. Shares are millionths. */
+/* resilience4j's CircuitBreaker, over all attempts of a caller. Fractions are millionths. */
 struct spec_breaker {
     bool is_enabled;
     bool only_retries;      /* first attempts are not stopped */
-    bool ends_calls;        /* what it does not permit is not retried */
+    bool ends_calls;        /* rejected calls are not retried */
     bool is_time_based;     /* the window is seconds, not calls */
     uint32_t window;        /* calls or seconds; >= 1 */
-    uint32_t calls_min;     /* outcomes before there is a judgement; >= 1 */
+    uint32_t calls_min;     /* outcomes needed before evaluation; >= 1 */
     uint32_t failure_share; /* opens the breaker, 1 .. 1000000 */
     uint32_t slow_share;
     int64_t slow_ns; /* an attempt that takes longer is slow */
@@ -85,25 +86,25 @@ struct spec_breaker {
 
 /* Envoy's circuit breakers; 0: no limit. */
 struct spec_limits {
-    uint32_t connections; /* attempts that wait for their answer; more wait for a connection */
+    uint32_t connections; /* in-flight attempts; more wait for a connection */
     uint32_t pending;     /* attempts that wait for a connection; more are refused */
-    uint32_t requests;    /* attempts that wait for their answer; more are refused */
+    uint32_t requests;    /* in-flight attempts; more are refused */
     uint32_t retries;     /* retries that back off or wait; SPEC_BUDGET_CONCURRENCY overrides it */
 };
 
 /* Send rate by CUBIC (AWS SDKs: adaptive mode). */
 struct spec_pacing {
     bool is_enabled;
-    uint32_t beta_milli;      /* what is left of the rate after a throttling error; < 1000 */
+    uint32_t beta_milli;      /* fraction of the rate kept after a throttling error; < 1000 */
     uint32_t scale_milli;     /* of the cubic; >= 1 */
     uint32_t smoothing_milli; /* weight of the newest measurement; <= 1000 */
-    uint32_t rate_min_milli;  /* a second */
+    uint32_t rate_min_milli;  /* per second */
 };
 
-/* Connections that have to be made, see sim/client/connection.c. */
+/* Connection setup, see sim/client/connection.c. */
 struct spec_connection {
     bool is_enabled;
-    bool is_awaited; /* calls wait for one however long it takes; else they fail between tries */
+    bool is_awaited; /* calls wait indefinitely for a connection; else they fail between tries */
     uint32_t round_trips;       /* before the first request; 1 .. SPEC_ROUND_TRIPS_MAX */
     int64_t timeout_ns;         /* of a try, at least; > 0 */
     int64_t backoff_initial_ns; /* from the start of a try to that of the next; > 0 */
@@ -114,40 +115,40 @@ struct spec_connection {
 
 #define SPEC_ROUND_TRIPS_MAX 10
 
-/* Some requests are not sent while others are turned away (Google's SRE book). */
+/* Adaptive throttling: drops some requests while others are rejected (Google's SRE book). */
 struct spec_throttling {
     bool is_enabled;
-    uint32_t multiplier_milli; /* requests for each that is accepted: K, >= 1000 */
+    uint32_t multiplier_milli; /* K: requests allowed per accepted request; >= 1000 */
     int64_t window_ns;
 };
 
-/* What a caller makes of a server that says when to try again (sq_reply_options.retry_after). */
+/* How a caller treats a server's retry time (sq_reply_options.retry_after). */
 enum spec_pushback {
     SPEC_PUSHBACK_IGNORE,
-    SPEC_PUSHBACK_EXACT,   /* then, and not at all if it says never (gRPC A6) */
-    SPEC_PUSHBACK_BOUNDED, /* not before the back-off is over, nor long after (AWS SDKs) */
-    SPEC_PUSHBACK_REPLACE, /* then, instead of this back-off (.NET) */
+    SPEC_PUSHBACK_EXACT,   /* retry at that time, or not at all if it is "never" (gRPC A6) */
+    SPEC_PUSHBACK_BOUNDED, /* not before the backoff ends, nor long after (AWS SDKs) */
+    SPEC_PUSHBACK_REPLACE, /* at that time, instead of this backoff (.NET) */
 };
 
-/* In retry_on: a full inbox turned the request away, whatever the status (HTTP/2: REFUSED_STREAM).
- */
+/* In retry_on: a full input queue rejected the request, with any status (HTTP/2:
+ * REFUSED_STREAM). */
 #define SPEC_REFUSED_STREAM SQ_STATUS_COUNT
 
-/* Policy of a caller: of a load, or of a group that calls another. In the parts that limit
- * something, 0 and false are "no limit". */
+/* The policy of a caller: a load, or a group that calls another. In limits, 0 and false mean no
+ * limit. */
 struct spec_client {
     const char *target; /* group called; index below */
     uint32_t target_group;
-    uint32_t copies; /* groups from that one on that share its keys (spec_group_of); 0: none */
-    uint32_t count; /* client identities at the start (loads); more are made when all are busy */
-    uint32_t callers;    /* of a load: clients with a stub of their own, see spec_callers */
+    uint32_t copies;  /* groups, from the target on, that share its keys (spec_group_of); 0: none */
+    uint32_t count;   /* client identities at the start (loads); more are made when all are busy */
+    uint32_t callers; /* of a load: clients with a stub of their own, see spec_callers */
     int64_t deadline_ns; /* from the intended start; INT64_MAX = none */
     int64_t timeout_ns;  /* per attempt; at most deadline_ns */
     enum spec_route route;
-    uint32_t choice_count; /* LEAST_REQUESTS: nodes that are drawn; >= 1 */
-    bool avoids_tried; /* retries go to nodes where the call has not been, while there are any */
+    uint32_t choice_count; /* LEAST_REQUESTS: number of nodes sampled; >= 1 */
+    bool avoids_tried;     /* retries go to untried nodes while there are any */
     struct spec_outlier outlier;
-    bool ignores_late;     /* an answer to an attempt that timed out is not heard */
+    bool ignores_late;     /* a response to an attempt that timed out is ignored */
     uint32_t attempts_max; /* sends of one operation, the first included; UINT32_MAX = unlimited */
     enum spec_backoff backoff;
     int64_t backoff_initial_ns;
@@ -157,41 +158,41 @@ struct spec_client {
     enum spec_jitter jitter;
     uint64_t jitter_proportion; /* for PROPORTIONAL, out of 2^32 */
     enum spec_pushback pushback;
-    int64_t pushback_max_ns;              /* BOUNDED: most that is added to the back-off */
-    struct spec_place pushback_max_place; /* line 0: it is the usual one */
-    bool is_transparent; /* a request that a full inbox turned away is sent again, once (A6) */
+    int64_t pushback_max_ns;              /* BOUNDED: maximum added to the backoff */
+    struct spec_place pushback_max_place; /* line 0: the default */
+    bool is_transparent; /* resend once if a full input queue rejected the request (A6) */
     uint32_t
-        redirects_max; /* not-leader answers followed at once per operation before backing off */
+        redirects_max; /* not-leader responses followed immediately per operation, before backoff */
     uint64_t retry_on; /* bit (1 << enum sq_status): statuses that are retried, and
                           SPEC_REFUSED_STREAM */
     enum spec_budget budget;
     uint32_t budget_capacity;   /* TOKENS: whole tokens (AWS: 500; costs 5 and 10, credit 1) */
-    uint32_t budget_retry_cost; /* of a retry, by what it follows: */
+    uint32_t budget_retry_cost; /* cost of a retry, by the preceding error: */
     uint32_t budget_timeout_cost;
     uint32_t budget_throttling_cost; /* SQ_E_OVERLOADED */
     uint32_t budget_success_milli;   /* credit of a success, thousandths of a token */
     uint32_t budget_call_milli;      /* credit of a call that begins, thousandths of a token */
-    bool budget_refunds;             /* a success after retries gives back what the last one took */
+    bool budget_refunds;             /* a success after retries refunds the last retry's cost */
     uint32_t budget_tokens_max;      /* GRPC: maxTokens, 1 .. 1000 */
     uint32_t budget_ratio_milli;     /* GRPC: tokenRatio */
-    uint32_t budget_share; /* millionths; CONCURRENCY: of the attempts under way; RATIO: of the
-                              last calls */
-    uint32_t budget_retries_min;     /* CONCURRENCY: so many retries are always allowed */
-    uint32_t budget_retries_per_s;   /* RATIO: so many besides the share; <= 100000 */
-    int64_t budget_ttl_ns;           /* RATIO: how long a call counts; 1 to 60 s */
-    bool budget_counts_answers;      /* RATIO: not calls, but attempts that are not retried */
-    uint32_t concurrency_max;        /* operations under way; 0 = no limit */
-    uint32_t queue_limit;            /* operations that wait to begin */
-    int64_t queue_timeout_ns;        /* how long they do; 0 = no limit */
+    /* millionths; CONCURRENCY: of in-flight attempts; RATIO: of recent calls */
+    uint32_t budget_share;
+    uint32_t budget_retries_min;   /* CONCURRENCY: this many retries are always allowed */
+    uint32_t budget_retries_per_s; /* RATIO: allowed in addition to the fraction; <= 100000 */
+    int64_t budget_ttl_ns;         /* RATIO: how long a call counts; 1 to 60 s */
+    bool budget_counts_answers;    /* RATIO: not calls, but attempts that are not retried */
+    uint32_t concurrency_max;      /* in-flight operations; 0 = no limit */
+    uint32_t queue_limit;          /* operations that wait to begin */
+    int64_t queue_timeout_ns;      /* maximum wait in the queue; 0 = no limit */
     bool
-        is_drop_unsent; /* what an open load has no room for is no operation; false: a failed one */
+        is_drop_unsent; /* an open load's overflow is not counted as operations; false: they fail */
     struct spec_hedging hedging;
     struct spec_breaker breaker;
     struct spec_limits limits;
     struct spec_pacing pacing;
     struct spec_throttling throttling;
     struct spec_connection connection;
-    bool has_priority; /* its calls are so important, whatever they are made for: */
+    bool has_priority; /* its calls have this priority, whatever request they serve: */
     enum sq_priority priority;
 };
 
@@ -201,13 +202,13 @@ static inline uint32_t spec_callers(const struct spec_client *client)
     return client->callers > 0 ? client->callers : 1;
 }
 
-/* How many groups are called, target_group and those behind it. */
+/* The number of groups called: target_group and those after it. */
 static inline uint32_t spec_copies(const struct spec_client *client)
 {
     return client->copies > 0 ? client->copies : 1;
 }
 
-/* The one of them that has the key. */
+/* The called group that has the key. */
 static inline uint32_t spec_group_of(const struct spec_client *client, uint64_t key)
 {
     return client->target_group + (uint32_t)(key % spec_copies(client));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A fault, a part of run_spec: when it strikes, whom, and what it does. Words, keys and functions
- * of each are in fault.def. */
+ * A fault, part of run_spec: its schedule, targets and effect. The words, keys and functions of
+ * each fault are in fault.def. */
 #ifndef SQUALL_SPEC_FAULT_H
 #define SQUALL_SPEC_FAULT_H
 
@@ -34,46 +34,47 @@ enum spec_mode {
 
 struct spec_selector {
     struct node_set nodes; /* candidates; node_set_all() = any */
-    uint64_t regions;  /* that it names, and nothing else, bit = index: a network fault of all
-                          nodes there is one of the clients there as well */
-    enum sq_role role; /* SQ_ROLE_NONE = any; judged when the fault strikes */
-    const char *as;    /* only those that the fault of this name struck last, or SPEC_AS_EVENT;
-                          NULL = any */
+    /* regions that are the whole selection, bit = index; a network fault on all nodes of a region
+     * also affects its clients */
+    uint64_t regions;
+    enum sq_role role; /* SQ_ROLE_NONE = any; evaluated at injection */
+    /* only the last targets of the fault with this name, or SPEC_AS_EVENT; NULL = any */
+    const char *as;
 };
 
-#define SPEC_AS_EVENT "event" /* the node whose event the fault has waited for */
+#define SPEC_AS_EVENT "event" /* the node whose event triggered the fault */
 
 enum spec_event_kind {
     SPEC_EVENT_NONE,
     SPEC_EVENT_PROBE, /* trace->sometimes */
     SPEC_EVENT_ROLE,  /* a node takes another role */
     SPEC_EVENT_SEEN,  /* trace->see */
-    SPEC_EVENT_FSYNC, /* of a file begins */
+    SPEC_EVENT_FSYNC, /* an fsync of a file begins */
     SPEC_EVENT_IO,    /* a file or a name has been changed, or is being synced */
 };
 
-/* What a power loss leaves of what was not synced. */
+/* Which unsynced data survives a power loss. */
 enum spec_survival {
-    SPEC_SURVIVAL_DRAWN, /* one of the others */
+    SPEC_SURVIVAL_DRAWN, /* one of the others, at random */
     SPEC_SURVIVAL_NOTHING,
     SPEC_SURVIVAL_EVERYTHING,
-    SPEC_SURVIVAL_SUBSET, /* a random one, with torn sectors */
+    SPEC_SURVIVAL_SUBSET, /* a random subset, with torn sectors */
     SPEC_SURVIVAL_CHOSEN, /* the state of this number: disk_states */
 };
 
 /* Images that a fault with is_every_io leaves after each I/O: nothing, everything, two subsets. */
 #define SPEC_CRASH_IMAGES 4
 
-/* Something that nodes do, and that a fault waits for. */
+/* A node event that triggers a fault. */
 struct spec_event {
     enum spec_event_kind kind;
     uint32_t what; /* ROLE: enum sq_role, SEEN: enum sq_see */
     const char
-        *name; /* PROBE: which; FSYNC, IO: glob of file names; others: as the scenario calls it */
+        *name; /* PROBE: its name; FSYNC, IO: glob of file names; others: as in the scenario */
     struct spec_selector selector; /* whose events count */
-    uint64_t count;                /* which of them is meant, from 1 */
+    uint64_t count;                /* which occurrence triggers, from 1 */
     int64_t after_ns;
-    bool is_repeated; /* waits again when it is over */
+    bool is_repeated; /* rearmed when the fault ends */
 };
 
 enum spec_direction {
@@ -91,25 +92,25 @@ struct spec_bursts {
     uint64_t loss_good;
 };
 
-/* Messages that a delay leaves out, so that they overtake others; as `reorder` of tc-netem(8). */
+/* Messages that skip a delay and so overtake others, like `reorder` of tc-netem(8). */
 struct spec_reorder {
     uint64_t probability; /* 0: none */
     uint64_t correlation;
-    uint64_t gap; /* one in so many at most */
+    uint64_t gap; /* at most one in this many messages */
 };
 
-/* How a partition divides the selected nodes among themselves; of Jepsen. */
+/* How a partition divides the selected nodes among themselves, as in Jepsen. */
 enum spec_shape {
-    SPEC_SHAPE_NONE, /* it does not: they are cut off from others */
+    SPEC_SHAPE_NONE, /* undivided: they are isolated from the other nodes */
     SPEC_SHAPE_HALVES,
     SPEC_SHAPE_BRIDGE, /* halves, and one node that both of them see */
     SPEC_SHAPE_RING,   /* each sees a majority, and no two the same one */
 };
 
-/* How the time of day gets right again when the clocks have stood still. */
+/* How wall-clock time is corrected after the clocks were stopped. */
 enum spec_catch_up {
-    SPEC_CATCH_UP_JUMP, /* at once; the monotonic clock does not count that time */
-    SPEC_CATCH_UP_SLEW, /* both clocks run faster until it is made up */
+    SPEC_CATCH_UP_JUMP, /* immediately; the monotonic clock omits the stopped time */
+    SPEC_CATCH_UP_SLEW, /* both clocks run faster until they catch up */
     SPEC_CATCH_UP_NONE, /* it stays behind */
 };
 
@@ -121,24 +122,25 @@ enum spec_io_method {
     SPEC_IO_DIRECTORY = 16, /* create, remove, rename, sync_dir */
 };
 
-/* How far a fault of the scenario came in a run; of several strikes the one that came furthest. */
+/* How far a fault got in a run. With several injections, the furthest counts. */
 enum fault_reach {
-    FAULT_WAITED,      /* its time did not come, or the seed's coin left it out */
-    FAULT_DREW_NOBODY, /* it was its time, and a random share of the nodes was none */
+    FAULT_WAITED,      /* never due, or disabled at random for this seed */
+    FAULT_DREW_NOBODY, /* due, but a random fraction selected no node */
     FAULT_NO_NODE,     /* none of the selected nodes was up, or had the role */
-    FAULT_NO_TARGET,   /* none was on the other side */
-    FAULT_NO_LINK,     /* there was none between the two */
+    FAULT_NO_TARGET,   /* no node was on the other side */
+    FAULT_NO_LINK,     /* no link joined the two sides */
     FAULT_BEGAN,
-    FAULT_FOUND_FILE, /* IOChaos: one whose name it is about was there, or was asked for */
+    FAULT_FOUND_FILE, /* IOChaos: a matching file existed or was requested */
     FAULT_REACH_COUNT
 };
 
-/* What became of a fault of the scenario in a run. It is no part of what a digest covers. */
+/* Statistics of one fault in a run. Digests do not cover them. */
 struct fault_count {
-    uint64_t began;   /* how often */
-    uint64_t passed;  /* what it could have changed while it was there: messages on its links, calls
-                         of its disks, looks at its clocks, work, operations, nodes ... */
-    uint64_t changed; /* ... and what of that it did */
+    uint64_t began; /* number of injections */
+    /* items that it could have affected while active: messages on its links, disk calls, clock
+     * reads, work, operations, nodes ... */
+    uint64_t passed;
+    uint64_t changed; /* ... and the items that it did affect */
     enum fault_reach reach;
 };
 
@@ -149,30 +151,30 @@ struct spec_fault {
     enum spec_mode mode;
     uint32_t mode_value; /* FIXED: nodes; percents: 0..100 */
     struct spec_selector selector;
-    struct spec_selector target; /* NetworkChaos: other side; without: everybody else (partition),
-                                    or whoever has a link to a struck node (others). Clients are
-                                    never cut off unless `clients` */
+    /* NetworkChaos: the other side. Default: all other nodes (partition), or all linked to an
+     * affected node (others). Clients are isolated only with `clients` */
+    struct spec_selector target;
     bool has_target;
     bool targets_clients; /* links between selected nodes and clients are affected too */
     enum spec_direction direction;
     enum spec_shape shape; /* PARTITION */
-    /* When: at `at_ns` once, or once after an event inside [from, until), or a renewal process:
-     * wait `every`, strike, hold `duration`, and so on, inside [from, until). */
+    /* Schedule: once at `at_ns`, once after an event in [from, until), or as a renewal process in
+     * [from, until): wait `every`, inject, stay active for `duration`, and repeat. */
     bool has_at;
     bool has_no_end;
     int64_t at_ns;
     struct spec_event when;
     struct dist every;
-    bool is_every_start; /* the pause is from start to start, and not from the end to the next */
+    bool is_every_start; /* `every` is measured from start to start, not from end to start */
     int64_t from_ns;
     int64_t until_ns;
     struct dist duration; /* 0: instantaneous (kill: stays down for ever when has_no_end) */
-    /* What: */
+    /* Effect: */
     struct dist delay;    /* DELAY, IO_LATENCY: added */
     uint64_t probability; /* LOSS, CORRUPT, DUPLICATE, IO_FAULT, LOST_FSYNC, BIT_ROT, IO_LATENCY,
                              MALLOC: per operation */
-    uint64_t correlation; /* LOSS, CORRUPT, DUPLICATE, DELAY: how much a draw hangs on the last one
-                             of its link, out of 2^32 */
+    /* LOSS, CORRUPT, DUPLICATE, DELAY: correlation with the link's previous sample, out of 2^32 */
+    uint64_t correlation;
     struct spec_bursts bursts;   /* LOSS, when loss_bad > 0: in place of the probability */
     struct spec_reorder reorder; /* DELAY */
     int64_t bandwidth;           /* BANDWIDTH: bytes/s */
@@ -182,36 +184,37 @@ struct spec_fault {
     int64_t clock_offset_ns;
     int64_t clock_drift_ppm;
     bool jumps_monotonic;        /* the monotonic clock has the offset as well ... */
-    bool keeps_date;             /* ... and the time of day has not */
-    int64_t strobe_ns;           /* STROBE: the offset comes and goes so often */
+    bool keeps_date;             /* ... and the wall clock does not */
+    int64_t strobe_ns;           /* STROBE: interval at which the offset is switched */
     enum spec_catch_up catch_up; /* STOP, SUSPEND */
     uint32_t slowdown_milli;     /* CPU: 3000 = three times slower */
     uint32_t limit;              /* CONNECTIONS */
     uint32_t factor; /* millionths. CAPACITY: at most 1000000, SCALE: at most 100000000 */
 
-    const char *signal;                      /* SIGNAL: its name ... */
-    int64_t signal_value;                    /* ... what it carries when the fault strikes ... */
-    bool has_end_value;                      /* ... and is it sent again at the end, ... */
-    int64_t signal_end_value;                /* ... with this? */
-    const bool *loads;                       /* SCALE, POLICY: which, by index; NULL: none */
-    const bool *groups;                      /* POLICY: whose calls, by index; NULL: none */
-    const struct spec_client *load_policies; /* POLICY: of each of `loads`, its own with what the
-                                                fault changes */
+    const char *signal;       /* SIGNAL: its name ... */
+    int64_t signal_value;     /* ... its value at injection ... */
+    bool has_end_value;       /* ... whether it is sent again at the end ... */
+    int64_t signal_end_value; /* ... and its value then */
+    const bool *loads;        /* SCALE, POLICY: which, by index; NULL: none */
+    const bool *groups;       /* POLICY: whose calls, by index; NULL: none */
+    /* POLICY: for each of `loads`, its policy with the fault's changes */
+    const struct spec_client *load_policies;
     const struct spec_client *const *group_policies; /* the same of `groups`: one for each of the
                                                         group's clients */
     uint32_t batch; /* ROLLING: nodes at a time, or a percentage of those selected */
     bool is_batch_percent;
     int64_t interval_ns; /* ROLLING: from the end of one batch to the next */
 
-    /* POWER_LOSS: after which I/O, and what it leaves, is decided by the number of the seed. */
+    /* POWER_LOSS: the seed number selects the I/O to crash after, and the surviving data. */
     bool is_every_io;
     bool is_every_state; /* ... in one history that all seeds share (run_spec.has_one_history) */
     enum spec_survival survival; /* POWER_LOSS */
 
-    bool is_swarm;     /* on or off by a coin of the seed */
-    uint64_t strength; /* out of 2^32: the most that the seed may draw, which then scales how often
-                          it strikes, its delay and its probability; 0: all is as written */
-    bool is_trigger;   /* of the four arms: the control arm does without it */
+    bool is_swarm; /* enabled or disabled at random for each seed */
+    /* out of 2^32: maximum of a random per-seed factor that scales its frequency, delay and
+     * probability; 0: no scaling */
+    uint64_t strength;
+    bool is_trigger; /* four arms: the control arm omits it */
     struct spec_place place;
 };
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The fleet, a part of run_spec: how machines live and are repaired, and what is up then. */
+ * The fleet, part of run_spec: machine failures and repairs, and the services that depend on
+ * them. */
 #ifndef SQUALL_SPEC_FLEET_H
 #define SQUALL_SPEC_FLEET_H
 
 #include "sim/base/dist.h"
 #include "sim/spec/place.h"
 
-/* The fleet: machines that fail and are repaired, whatever runs on them. It decides when machines
- * are there; which service is up then is a question of its own. */
+/* The fleet is a set of machines that fail and are repaired, whatever runs on them. It determines
+ * when machines are available. Service availability is derived separately. */
 enum spec_estimator {
     SPEC_ESTIMATOR_AUTO, /* exact when it can be, else is, else restart */
     SPEC_ESTIMATOR_EXACT,
@@ -18,8 +19,8 @@ enum spec_estimator {
     SPEC_ESTIMATOR_DECOMPOSE, /* with the real code, in episodes around each transition */
 };
 
-/* Up while at least `needed` machines are available, and, with a fail-over time, a leader is known.
- */
+/* A service is up while at least `needed` machines are available and, if it has a failover time, a
+ * leader is known. */
 struct spec_service {
     const char *name;
     uint32_t needed;     /* 1 .. machines */
@@ -27,23 +28,23 @@ struct spec_service {
     struct spec_place place;
 };
 
-/* Episodes of the real code around the transitions of the fleet, and the long run that checks
- * what is made of them. The machines are the nodes of the first group. */
+/* Episodes of the real code around the fleet's transitions, and the long run that validates their
+ * combined result. The machines are the nodes of the first group. */
 struct spec_episodes {
-    int64_t settle_ns;   /* from the losses that come before to the earliest transition */
-    int64_t phase_ns;    /* the transition comes uniformly within so long after that; 0: at once */
-    int64_t window_ns;   /* it is watched for so long */
+    int64_t settle_ns;   /* from the preceding failures to the earliest transition */
+    int64_t phase_ns;    /* the transition is uniform in this period after that; 0: immediate */
+    int64_t window_ns;   /* observation time */
     uint32_t pilot;      /* episodes of each class that decide how many it gets; >= 2 */
     uint32_t count;      /* episodes of a seed, over all classes; each class gets at least two */
     int64_t validate_ns; /* length of the run with accelerated faults; 0: none */
-    int64_t validate_life_ns;         /* mean life of a machine in it, ... */
-    int64_t validate_repair_ns;       /* ... and mean repair; all laws are scaled alike */
+    int64_t validate_life_ns;         /* MTTF of a machine in that run, ... */
+    int64_t validate_repair_ns;       /* ... and MTTR; all distributions are scaled equally */
     struct spec_place place;          /* of `episodes`; line 0: not given */
     struct spec_place validate_place; /* of `validate`, the same */
 };
 
-/* Where the replicas of data are, and how many nodes are lost at once (copysets.h): asked
- * for instead of machines that fail and are repaired. */
+/* Replica placement and the number of nodes lost simultaneously (copysets.h). It is an alternative
+ * to machines that fail and are repaired. */
 enum spec_placement_policy {
     SPEC_PLACEMENT_RANDOM,   /* the replicas of a chunk are anywhere */
     SPEC_PLACEMENT_WINDOW,   /* the others are among the next `scatter` nodes of a ring */
@@ -56,8 +57,8 @@ struct spec_placement {
     uint32_t lost; /* replicas .. nodes */
     uint32_t replicas;
     uint32_t scatter;
-    uint32_t chunks; /* RANDOM: replicas that a node has */
-    uint32_t trials; /* of a seed */
+    uint32_t chunks; /* RANDOM: replicas per node */
+    uint32_t trials; /* per seed */
 };
 
 /* Groups of one kind: racks, zones, power feeds. Machine i is in group i modulo count. */
@@ -65,47 +66,52 @@ struct spec_placement {
 struct spec_fleet_groups {
     const char *name; /* "rack" */
     uint32_t count;
-    struct dist life; /* a group that is down takes its machines away, as they are; mean 0: groups
-                         never fail by themselves */
+    /* a group outage makes its machines unavailable, with their state intact; mean 0: groups never
+     * fail on their own */
+    struct dist life;
     struct dist repair;
-    uint64_t shock_share; /* as that of the fleet, of a machine's failures; they come to machines of
-                             one group, which itself stays up */
+    /* as for the fleet, but the correlated failures affect the machines of one group, which itself
+     * stays up */
+    uint64_t shock_share;
 };
 
-/* A machine that is unlike the others. */
+/* A machine with its own failure and repair distributions. */
 struct spec_machine {
     struct dist life;
     struct dist repair;
 };
 
 struct spec_fleet {
-    bool is_asked; /* the scenario says how machines fail; the rest is meaningless otherwise */
+    bool is_asked; /* the scenario specifies machine failures; else the rest is meaningless */
     struct spec_placement placement; /* is_asked: machines are its nodes, there is one service, and
                                         of the rest only estimator and precision mean something */
     uint32_t machines;               /* 1 .. 64; machine i is node i of the first group */
-    struct dist life;                /* of a machine, from the end of its repair */
+    struct dist life;                /* time to failure of a machine, from the end of its repair */
     struct dist repair;
-    const struct spec_machine *each; /* by machine, instead of these two, and each has its crew and
-                                        nothing but groups in common with others; NULL: all alike */
-    uint32_t crews;       /* that repair, groups first; 0: one for each machine and group */
-    uint64_t shock_share; /* of the failures of a machine, those that come to all machines that
-                             are up at once (Marshall-Olkin; beta factor), out of 2^32 */
-    uint64_t correlation; /* rho of a beta-binomial number of machines that are down, out of
-                             2^32: a still picture without dynamics */
+    /* per-machine distributions instead of these two; each machine then has its own crew and shares
+     * only groups. NULL: all are identical */
+    const struct spec_machine *each;
+    uint32_t crews; /* repair crews, serving groups first; 0: one per machine and group */
+    /* fraction of a machine's failures that affect all running machines together (Marshall-Olkin;
+     * beta factor), out of 2^32 */
+    uint64_t shock_share;
+    /* rho of a beta-binomial number of down machines, out of 2^32: a static model without
+     * dynamics */
+    uint64_t correlation;
     struct spec_fleet_groups groups[SPEC_GROUP_KINDS + 1]; /* those of count 0 end the list */
-    int64_t maintenance_every_ns; /* every machine in turn is taken away for maintenance_ns, and no
-                                     two at once; 0: never */
+    /* each machine in turn is down for maintenance_ns, never two simultaneously; 0: never */
+    int64_t maintenance_every_ns;
     int64_t maintenance_ns;
     struct spec_service *services;
     uint32_t service_count; /* >= 1 */
     enum spec_estimator estimator;
-    int64_t half_width_millionths; /* of the interval, relative to the estimate */
+    int64_t half_width_millionths; /* of the confidence interval, relative to the estimate */
     int64_t confidence_millionths;
-    bool is_sequential; /* stop asking for seeds when all services are as precise as that */
+    bool is_sequential; /* stop running seeds once all services reach that precision */
     struct spec_place precision_place; /* line 0: not given */
-    uint32_t runs_min;                 /* but not before so many */
+    uint32_t runs_min;                 /* minimum number of runs before stopping */
     struct spec_episodes episodes;     /* of the estimator decompose */
-    struct spec_place place;           /* of the estimator; of `life` when none is asked for */
+    struct spec_place place;           /* of the estimator; of `life` if none is specified */
 };
 
 #endif

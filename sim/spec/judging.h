@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What is made of runs, a part of run_spec: checks, expectations, thresholds, the four arms, when
- * the system counts as up. No code of the engine asks for it, but for the audit, which looks
- * whether a check wants it. */
+ * The evaluation of runs, part of run_spec: checks, expectations, thresholds, the four arms, and
+ * the definition of availability. In the engine only the audit reads it, to see whether a check
+ * needs it. */
 #ifndef SQUALL_SPEC_JUDGING_H
 #define SQUALL_SPEC_JUDGING_H
 
@@ -19,9 +19,9 @@ enum spec_check_word {
     SPEC_EVENTUALLY,
 };
 
-#define SPEC_OWN_CHECKS_MAX 64 /* checks of a scenario that squall has no name for */
+#define SPEC_OWN_CHECKS_MAX 64 /* user-defined checks per scenario */
 
-/* What a statement of SQL must return. */
+/* The required result of an SQL statement. */
 enum spec_sql_wanted {
     SPEC_SQL_NOTHING, /* no row */
     SPEC_SQL_EQUALS,  /* rows, and in their first column the value, */
@@ -29,25 +29,25 @@ enum spec_sql_wanted {
     SPEC_SQL_AT_LEAST /* or below it */
 };
 
-/* An invariant of the databases of nodes, each by itself. */
+/* An SQL invariant, checked on each node's database separately. */
 struct spec_sql {
     const char *statement;
     const char *database; /* file; NULL: the only one that a node has */
     enum spec_sql_wanted wanted;
     const char *value;
     struct node_set nodes;
-    int64_t every_ns; /* besides at the end of the run; INT64_MAX: not */
+    int64_t every_ns; /* check interval, besides at the end of the run; INT64_MAX: none */
     bool is_after_restart;
     struct spec_place place;
 };
 
 struct sq_checker;
 
-/* A checker that is a plug-in. */
+/* A checker plugin. */
 struct spec_checker {
     const struct sq_checker *table;
     const char *options; /* "": none */
-    /* Runs its code apart from all nodes. False: it has crashed, and `how` says so. */
+    /* Runs its code outside all nodes. Returns false if it crashed, and `how` describes that. */
     bool (*call)(void (*call)(void *argument), void *argument, char *how, size_t size);
 };
 
@@ -55,21 +55,21 @@ struct spec_check {
     enum spec_check_word word;
     const char *name; /* "raft.election-safety", "no-lost-acked-write", "linearizable", probe name,
                          "recovers" */
-    /* EVENTUALLY: goodput >= ratio of its share before the first fault, from `within_ns` after the
-     * last fault ended until the end. */
+    /* EVENTUALLY: goodput >= ratio of the success rate before the first fault, from `within_ns`
+     * after the last fault ended until the end. */
     int64_t ratio_millionths;
     int64_t within_ns;
-    int64_t hold_ns;       /* it must last so long; 0: an availability window */
-    uint64_t baseline_min; /* share that must have been answered before the first fault, out of
-                              2^32; with less nothing is known */
-    /* ALWAYS: both NULL: it is a check of squall. */
+    int64_t hold_ns; /* minimum duration; 0: one availability window */
+    /* minimum success rate before the first fault, out of 2^32; below it the result is unknown */
+    uint64_t baseline_min;
+    /* ALWAYS: both are NULL for a built-in check. */
     const struct spec_sql *sql;
     const struct spec_checker *checker;
     struct spec_place place;
 };
 
-/* A violation that is a known defect of the shipped code under test: counted apart, does not fail
- * the run. */
+/* A violation that is a known bug of the shipped code under test. It is counted separately and does
+ * not fail the run. */
 struct spec_known {
     const char *check;   /* the oracle that sees it */
     const char *library; /* applies only when the model's version contains this text */
@@ -82,24 +82,24 @@ enum spec_expect {
                              be violated */
 };
 
-/* What a threshold on a model's gauge or counter looks at. */
+/* The scope of a threshold on a model's gauge or counter. */
 struct spec_gauge {
     const char *name;
-    const char *node; /* NULL: all nodes that show it */
+    const char *node; /* NULL: all nodes that report it */
     int64_t from_ns;
     int64_t until_ns; /* INT64_MAX: the end of the run */
 };
 
-/* What a threshold on an estimate of the fleet looks at. */
+/* The scope of a threshold on a fleet estimate. */
 struct spec_estimate_tags {
     const char *service; /* NULL: it is no such threshold */
     const char *cell;    /* only cells whose label has this text; NULL: any */
-    const char *method;  /* only cells that were estimated so; NULL: any */
-    uint32_t machines;   /* only cells with so many; 0: any */
+    const char *method;  /* only cells estimated by this method; NULL: any */
+    uint32_t machines;   /* only cells with this many machines; 0: any */
     bool is_ratio;       /* not the value, but its ratio to that of the exact model */
 };
 
-/* Verdicts of the four arms that an expectation can be about; what is undecided never is. */
+/* The four-arm verdicts that a scenario can expect. Undecided is never one of them. */
 enum spec_verdict {
     SPEC_VERDICT_STABLE,
     SPEC_VERDICT_METASTABLE,
@@ -109,8 +109,8 @@ enum spec_verdict {
     SPEC_VERDICT_COUNT
 };
 
-/* Cells that are to have one of these verdicts: those whose label contains one of the texts; for
- * the text "all", those that no other text of any verdict is about. */
+/* The cells expected to have one verdict: those whose label contains one of the texts. The text
+ * "all" selects the cells that no other text of any verdict matches. */
 struct spec_verdict_cells {
     const char **texts;
     uint32_t count;
@@ -123,52 +123,54 @@ struct spec_threshold {
     const char *text;        /* as written: "gauge{name:bolt.bytes-per-commit,from:30s}" */
     struct spec_gauge gauge; /* of gauge and counter */
     int64_t window_ns;       /* of mcr; else 0 */
-    const char *status;      /* of failures, "timeout": only those that ended so; NULL: all */
+    const char *status;      /* of failures, "timeout": only those with this status; NULL: all */
     struct spec_estimate_tags estimate; /* of unavailability and downtime */
-    const char *region; /* of the tag {region:ireland}: only what clients there saw; NULL: all */
+    const char *region;     /* of the tag {region:ireland}: only its clients; NULL: all */
     const char *expression; /* "p(99) < 250ms" as written */
     struct spec_place place;
     const char *cell;  /* "rate=9/s", of the tag {cell:rate=9/s}: only of cells whose label contains
                           it; NULL: of all */
     bool is_elsewhere; /* not of this cell; set by the plan */
-    /* "rate=5/s", of the tag {than:rate=5/s}, which needs `cell`: not the value of this cell, but
-     * what it has more than another one, whose label contains the text and which differs on the
-     * fewest axes; NULL: no difference. */
+    /* "rate=5/s", of the tag {than:rate=5/s}, which needs `cell`. The threshold then applies to
+     * this cell's value minus that of another cell, whose label contains the text and which differs
+     * on the fewest axes. NULL: no difference. */
     const char *than;
     uint32_t than_cell; /* that cell's number in the plan, which sets it; meaningless elsewhere */
 };
 
-/* The question of the four arms (analysis/metastability.h): does a run that its trigger has pushed
- * over come back by itself? */
+/* The four-arm recovery test (analysis/metastability.h): whether a run that its trigger has
+ * overloaded recovers on its own. */
 enum spec_probe {
     SPEC_PROBE_RETRIES_OFF, /* clients send every operation once */
-    SPEC_PROBE_SHED,        /* loads start only a share of their operations */
+    SPEC_PROBE_SHED,        /* loads start only a fraction of their operations */
     SPEC_PROBE_RESTART,     /* every node is killed and started again, once */
-    SPEC_PROBE_NONE,        /* nothing: there is no probe arm, and what is stuck is undecided */
+    SPEC_PROBE_NONE,        /* no probe arm; runs that do not recover are undecided */
 };
 
 struct spec_metastability {
     bool is_asked; /* the scenario has the block; the rest is meaningless otherwise */
     enum spec_probe probe;
-    uint64_t shed_to;         /* SHED: share of operations that are still started, out of 2^32 */
+    uint64_t shed_to;         /* SHED: fraction of operations that are still started, out of 2^32 */
     int64_t probe_ns;         /* how long the probe lasts */
-    int64_t ratio_millionths; /* recovered: so much of what is asked is answered in time ... */
-    uint64_t timeouts_max; /* ... and at most this share of attempts times out, out of 2^32 ... */
-    int64_t hold_ns;       /* ... for so long */
-    int64_t within_ns;     /* what is back so soon after the trigger is not run any longer */
-    struct spec_place within_place; /* line 0: it is the usual one */
-    int64_t left_ns; /* of the run after the trigger, by its times; chance may take more */
-    bool has_gate;   /* a sequential test over the seeds decides on the cells that must be
-                        stable: P(stuck) <= gate_accept against >= gate_reject, shares out of
-                        2^32, either decision wrong with a chance of gate_error */
+    int64_t ratio_millionths; /* recovered: this fraction of requests succeeds in time ... */
+    /* ... and at most this fraction of attempts times out, out of 2^32 ... */
+    uint64_t timeouts_max;
+    int64_t hold_ns;   /* ... for this long */
+    int64_t within_ns; /* a run that recovers this soon after the trigger is not extended */
+    struct spec_place within_place; /* line 0: the default */
+    int64_t left_ns; /* scheduled run time after the trigger; random timing may use more */
+    /* a sequential test over the seeds decides the cells that must be stable: P(stuck) <=
+     * gate_accept against >= gate_reject, both out of 2^32, with error probability gate_error for
+     * either decision */
+    bool has_gate;
     uint64_t gate_accept;
     uint64_t gate_reject;
     uint64_t gate_error;
     struct spec_place place;
 };
 
-/* What may get worse than in an earlier campaign, and by how much: millionths, of a share as they
- * are, else of what it was; INT64_MAX: by anything. */
+/* The metrics compared with a baseline campaign. Tolerances are millionths: absolute for fractions,
+ * otherwise relative to the baseline; INT64_MAX: unlimited. */
 enum spec_baseline {
     SPEC_BASELINE_AVAILABILITY,
     SPEC_BASELINE_SUCCESS,
@@ -178,22 +180,24 @@ enum spec_baseline {
     SPEC_BASELINE_COUNT
 };
 
-/* What watches the system beside its clients: a load of its own (heartbeats, health checks), whose
- * operations are then not measured, or what a model says of its own checks. */
+/* A failure detector that watches the system alongside its clients. It is either a dedicated load
+ * (heartbeats, health checks), whose operations are then not measured, or a gauge with the result
+ * of a model's own checks. */
 struct spec_detector {
     bool is_asked;
     uint32_t load;     /* UINT32_MAX: a gauge */
-    uint32_t failures; /* operations of the load in a row that make it say "down" */
-    const char *gauge; /* says "down" while its latest value is below gauge_min */
+    uint32_t failures; /* consecutive failed operations of the load that mean "down" */
+    const char *gauge; /* means "down" while its latest value is below gauge_min */
     uint64_t gauge_min;
 };
 
 struct spec_availability {
     int64_t window_ns;
-    uint64_t success_min; /* share of operations that succeed, out of 2^32 */
-    int64_t p99_max_ns;   /* INT64_MAX = not asked */
-    int64_t idle_ns;      /* a user who asks nothing for so long is not there; 0: the 99th
-                             percentile of the pauses of the run */
+    uint64_t success_min; /* fraction of operations that succeed, out of 2^32 */
+    int64_t p99_max_ns;   /* INT64_MAX = no limit */
+    /* a user without a request for this long is absent; 0: the 99th percentile of the run's
+     * pauses */
+    int64_t idle_ns;
     struct spec_detector detector;
 };
 

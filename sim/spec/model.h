@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a model says of itself since version 4 of squall.h. The table of an older plug-in ends
- * before that, so whoever wants to know asks here. */
+ * Accessors for the model declarations added in version 4 of squall.h and later. An older plugin's
+ * table ends before these fields, so read them only through this file. */
 #ifndef SQUALL_SPEC_MODEL_H
 #define SQUALL_SPEC_MODEL_H
 
@@ -10,13 +10,13 @@
 #include <string.h>
 
 #define SPEC_MODEL_SAYS      4 /* version */
-#define SPEC_MODEL_HOSTED    7 /* from this version on ordinary calls of plug-ins are simulated */
+#define SPEC_MODEL_HOSTED    7 /* from this version on, ordinary calls of plugins are simulated */
 #define SPEC_MODEL_STEPS     9
 #define SPEC_MODEL_DESCRIBES 9
 #define SPEC_MODEL_ENDS      14
 #define SPEC_CALL_SAYS       5 /* the same for the priority in struct sq_call_options */
 
-/* Of the table in a plug-in of this version. */
+/* The size of the model table in a plugin of this version. */
 static inline size_t spec_size(uint32_t version)
 {
     return version < SPEC_MODEL_SAYS        ? offsetof(struct sq_model, signals)
@@ -25,7 +25,7 @@ static inline size_t spec_size(uint32_t version)
                                             : sizeof(struct sq_model);
 }
 
-/* 0: it takes none, or does not say which. */
+/* Number of declared signals. 0: the model takes none, or does not declare them. */
 static inline uint32_t spec_signal_count(const struct sq_model *model)
 {
     return model->abi_version >= SPEC_MODEL_SAYS ? model->signal_count : 0;
@@ -42,7 +42,7 @@ static inline const struct sq_signal *spec_signal(const struct sq_model *model, 
     return i < count ? &model->signals[i] : NULL;
 }
 
-/* Does the signal do something to a model with these options? */
+/* True if the signal affects a model with these options. */
 static inline bool spec_has_effect(const struct sq_model *model, const struct sq_value *options,
                                    const struct sq_signal *signal)
 {
@@ -56,7 +56,7 @@ static inline bool spec_has_effect(const struct sq_model *model, const struct sq
     return i < model->option_count && strcmp(options[i].text, signal->choice) == 0;
 }
 
-/* Does a model with these options take the signal, as far as it says? */
+/* True if a model with these options accepts the signal, according to its declarations. */
 static inline bool spec_takes_signal(const struct sq_model *model, const struct sq_value *options,
                                      const char *name)
 {
@@ -65,7 +65,7 @@ static inline bool spec_takes_signal(const struct sq_model *model, const struct 
                           : model->signal != NULL && spec_signal_count(model) == 0;
 }
 
-/* Does it say under which names its nodes show something? */
+/* True if the model declares the names that its nodes report. */
 static inline bool spec_says_names(const struct sq_model *model)
 {
     return model->abi_version >= SPEC_MODEL_SAYS && model->names != NULL;
@@ -76,7 +76,7 @@ static inline uint32_t spec_name_count(const struct sq_model *model)
     return spec_says_names(model) ? model->name_count : 0;
 }
 
-/* Bits 1 << SQ_ROLE_...; 0: it does not say. */
+/* Bits 1 << SQ_ROLE_...; 0: not declared. */
 static inline uint32_t spec_roles(const struct sq_model *model)
 {
     return model->abi_version >= SPEC_MODEL_SAYS ? model->roles : 0;
@@ -88,7 +88,7 @@ static inline uint32_t spec_steps(const struct sq_model *model)
     return model->abi_version >= SPEC_MODEL_STEPS ? model->steps : 0;
 }
 
-/* A message between nodes of the model, in words; "" when it does not say. */
+/* Describes a message between the model's nodes; "" if the model has no description. */
 static inline const char *spec_describe(const struct sq_model *model, const void *data, size_t size,
                                         char *text, size_t room)
 {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How operations end, in the words of scenarios and results. */
+ * The names of operation failures in scenarios and results. */
 #ifndef SQUALL_SPEC_STATUS_H
 #define SQUALL_SPEC_STATUS_H
 
 #include "sim/base/base.h"
 #include "squall.h"
 
-/* Why an operation was not answered: its status, or that its own client never sent it (its queue, a
- * breaker, a limit), which in counts by status has the place of SQ_OK. */
+/* Name of the reason why an operation failed: its status, or "not-sent" if its client never sent it
+ * (queue, circuit breaker, limit). In counts by status, "not-sent" takes the slot of SQ_OK. */
 static inline const char *status_failure_name(uint32_t index)
 {
     static const char *const names[] = {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a threshold says, as plain data. The language is described and read in
- * analysis/measure/threshold.h. */
+ * A parsed threshold, as plain data. analysis/measure/threshold.h describes and parses the
+ * syntax. */
 #ifndef SQUALL_SPEC_THRESHOLD_H
 #define SQUALL_SPEC_THRESHOLD_H
 
@@ -61,12 +61,12 @@ struct threshold {
     enum threshold_aggregation aggregation;
     uint32_t percentile_milli; /* p(99.9): 99900 */
     enum threshold_comparison comparison;
-    double value;       /* ns; shares of one; per second; plain; seconds in a year */
-    uint32_t digits;    /* significant ones written, of unavailability and downtime, ... */
+    double value;       /* ns; fraction of 1; per second; plain; seconds per year */
+    uint32_t digits;    /* significant digits written, for unavailability and downtime, ... */
     double unit;        /* ... in this unit: 3600 of "52.60h" */
-    double confidence;  /* 0.95; 0: the estimate is judged */
-    bool is_difference; /* of a cell less another; `value` may be negative */
-    bool is_void;       /* no value is beyond it: it cannot be crossed */
+    double confidence;  /* 0.95; 0: the point estimate is compared */
+    bool is_difference; /* one cell minus another; `value` may be negative */
+    bool is_void;       /* no value can violate it */
 };
 
 #endif

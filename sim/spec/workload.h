@@ -33,7 +33,7 @@ static inline const struct spec_workload_row *spec_workload_row(enum spec_worklo
 
 #define SPEC_WORKLOAD_PARTS 4 /* of the type mixed */
 
-/* The row by which a key is asked: that of the type, or of its part that has the key. */
+/* The row that applies to a key: that of the type or, for `mixed`, of the part that has the key. */
 static inline const struct spec_workload_row *spec_workload_row_of(enum spec_workload type,
                                                                    uint64_t key)
 {
@@ -43,7 +43,7 @@ static inline const struct spec_workload_row *spec_workload_row_of(enum spec_wor
     return spec_workload_row(type == SPEC_WORKLOAD_MIXED ? parts[key % SPEC_WORKLOAD_PARTS] : type);
 }
 
-/* Kinds of steps that it asks for, as bits 1 << SQ_STEP_...; 0: reads and updates alone. */
+/* The step kinds that the workload uses, as bits 1 << SQ_STEP_...; 0: only reads and updates. */
 static inline uint32_t spec_workload_steps(enum spec_workload type)
 {
     uint32_t steps = 0;
@@ -54,7 +54,7 @@ static inline uint32_t spec_workload_steps(enum spec_workload type)
     return steps & ~UINT32_C(1);
 }
 
-/* Does an operation have several steps, as many as `minSteps` and `maxSteps` say? */
+/* True if operations have several steps, between `minSteps` and `maxSteps`. */
 static inline bool spec_workload_is_transaction(enum spec_workload type)
 {
     return type == SPEC_WORKLOAD_LIST_APPEND || type == SPEC_WORKLOAD_RW_REGISTER;
