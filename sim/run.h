@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run from boot to audit. A world is made once per process and reused for many seeds (world_reset
- * keeps memory warm), and several may live side by side. */
+ * Runs one simulation, from boot to audit. A world (the simulation state) is created once per
+ * process and reused for many seeds; world_reset keeps its memory warm. Several worlds may
+ * coexist. */
 #ifndef SQUALL_SIM_RUN_H
 #define SQUALL_SIM_RUN_H
 
@@ -9,16 +10,16 @@
 
 struct world *world_new(void);
 void world_free(struct world *world);
-/* Prepares a run: nodes boot at time 0, loads start as the spec says. `observer` and `spec` must
- * outlive the run: they are not looked at by a later reset or by world_free. */
+/* Prepares a run: nodes boot at time 0, and loads start as the spec specifies. `observer` and
+ * `spec` must outlive the run. A later reset or world_free does not access them. */
 void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed,
                  const struct sq_observer *observer);
-/* Runs until the time limit, `until_ns` (INT64_MAX: no other bound), event `until_event`
- * (UINT64_MAX); nothing happens when a bound lies behind. May be called again to go
- * on: in pieces a run is the same as in one. A run that has ended stays as it is.
+/* Runs until the time limit, `until_ns` (INT64_MAX: no other bound), or event `until_event`
+ * (UINT64_MAX: none). Does nothing if a bound has already passed. Call it again to continue: a run
+ * in pieces equals a run in one call. A run that has ended does not change.
  *
- * A run in which time stands still (steps_max) is stopped; the observer is told that the
- * invariant "engine.time-advances" does not hold. */
+ * A run whose virtual time stops advancing (steps_max) is ended. The observer is notified that the
+ * invariant "engine.time-advances" is violated. */
 enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_event);
 /* Closes the history (open operations become INFO). Once, after the last world_run. */
 void world_finish(struct world *world);
