@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The parser of options ends the process by itself, and so does code under test that crashes. */
+ * Runs a command in a child process for --bisect, because both the option parser and crashing code
+ * under test end the process themselves. */
 #include "sim/cli/bisect.h"
 
 #include "sim/cli/cli.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The main fiber handles one thing at a time. Other fibers write for the updates that wait, and the
- * oldest one is what most stores are at. */
+ * Attributes a node's activity to a request. The main fiber handles one event at a time. Other
+ * fibers write for the pending updates, and most stores work on the oldest one. */
 #include "sim/cli/cause.h"
 
 #include "sim/campaign/trace_words.h"

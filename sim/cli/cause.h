@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Cause: what the process of a node does something for, as far as one can see from outside. */
+ * The request or event that a node's process is working on, as far as it is visible from
+ * outside. */
 #ifndef SQUALL_CLI_CAUSE_H
 #define SQUALL_CLI_CAUSE_H
 
@@ -9,8 +10,8 @@
 #include "sim/core/world.h"
 
 struct cause {
-    struct text item; /* what its main fiber handles */
-    struct vec asked; /* struct asked: updates that it has begun to handle and not answered */
+    struct text item; /* the event that its main fiber is handling */
+    struct vec asked; /* struct asked: updates in progress, without a response yet */
 };
 
 void cause_init(struct cause *cause);
@@ -18,7 +19,8 @@ void cause_release(struct cause *cause);
 /* For a sink of the trace: a record of this node. */
 void cause_on_record(struct cause *cause, const struct world *world,
                      const struct trace_record *record, const void *subject);
-/* "update key 7 := 596"; "": nobody knows. Called on the fiber that does it, or on none. */
+/* Describes the cause, "update key 7 := 596", or "" if unknown. Call it on the working fiber, or
+ * outside any fiber. */
 const char *cause_of(struct cause *cause, const struct node *node);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall check-history: was a promise kept in a history of operations, whoever recorded it? */
+ * squall check-history: checks an operation history from any source against a consistency model. */
 #include "sim/cli/cli.h"
 
 #include "analysis/history/balances.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall compare: is this build better or worse than that one? The same as `squall gate` with a
- * baseline. */
+ * squall compare: reports whether one build is better or worse than another. It is the same as
+ * `squall gate` with a baseline. */
 #include "sim/cli/cli.h"
 #include "sim/cli/gate.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall completion: what a shell may offer for the word that is being typed.
+ * squall completion: shell completions for the word being typed.
  *
- * There is no list of options here. The command that is being typed runs with --version, and argp
- * hands its tables to the hook that would print one. What an option or a command takes is known by
- * the word that its help has for it: SCENARIO, RESULTS, PATH=VALUE, "json|text". */
+ * This file has no list of options. It runs the typed command with --version, and argp passes its
+ * tables to the version hook. The argument type of an option or command follows from its
+ * placeholder in the help: SCENARIO, RESULTS, PATH=VALUE, "json|text". */
 #include "sim/cli/cli.h"
 
 #include "analysis/results/results.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall corpus: looks after regressions.txt, the seeds with which `squall run` begins. */
+ * squall corpus: maintains regressions.txt, the seeds that `squall run` runs first. */
 #include "sim/cli/cli.h"
 
 #include "analysis/results/results.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall diff: the first event at which two runs part, in words, with what happened before it. A
- * run is a recording, or it is made here and now. Recordings hold numbers; the words come from
- * making the run again, and are only told of a run that is the recorded one up to there. */
+ * squall diff: describes the first event at which two runs diverge, and the events before it. Each
+ * run is a recording, or is made now. Recordings contain only numbers. Descriptions come from a
+ * rerun, and are printed only if the rerun matches the recording up to that event. */
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 #include "sim/cli/trace_text.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall gate: the outcome of results that are there, as `squall run` gave it. Nothing is run, no
- * scenario is needed and the file is not changed. */
+ * squall gate: the outcome of stored results, as `squall run` reported it. It runs nothing, needs
+ * no scenario and does not change the file. */
 #include "sim/cli/gate.h"
 
 #include "analysis/outcome/baseline.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall history: the operations of a run as Jepsen writes them. A results file has no operations,
- * so the run is made again; it must be the stored one. */
+ * squall history: writes a run's operations as a Jepsen history. A results file stores no
+ * operations, so the run is repeated, and must match the stored one. */
 #include "sim/base/outfile.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"

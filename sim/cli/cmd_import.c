@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall import: a file of another tool as a scenario, on the standard output. */
+ * squall import: converts another tool's file to a scenario, on standard output. */
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"

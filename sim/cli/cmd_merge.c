@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall merge: what several machines have recorded, in one results file. Nothing is run. */
+ * squall merge: combines the results of several machines in one results file. Nothing is run. */
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"

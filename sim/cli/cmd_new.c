@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall new: a first scenario for a question. Those in sim/cli/new/ are built in; their first line
- * is the question. The file says where editors find the schema, and takes its name from its own. */
+ * squall new: writes a starter scenario for a question. The templates in sim/cli/new/ are built in,
+ * and the first line of each is its question. The new file points editors to the schema, and the
+ * scenario is named after the file. */
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"

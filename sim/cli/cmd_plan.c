@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall plan: how much there is to run, and the jobs that run it on many machines. */
+ * squall plan: prints the size of a campaign, and exports jobs that run it on many machines. */
 #include "sim/cli/cli.h"
 
 #include "analysis/results/results.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall trace: what happened in a run, as a diagram for people or as a file for their tools. */
+ * squall trace: writes a run's events as a diagram, or as a file for external tools. */
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 

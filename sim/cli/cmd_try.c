@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall try: one seed, drawn in the terminal; with --set beside the scenario as it is, or beside
- * the same with another value. */
+ * squall try: plots one seed in the terminal. With --set, it is shown next to the unchanged
+ * scenario, or next to the same setting with another value. */
 #include "sim/cli/cli.h"
 
 #include "reports/text/course.h"

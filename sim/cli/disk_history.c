@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The run goes on event by event. In between, files that were touched are compared, part by part,
- * with the hashes of what the repository has, and what differs is sent to git: so the cost of an
- * event is what it changed, and memory is some bytes for each part of a file that is there. A file
- * of more than one part is a folder of its parts, else each write to a log of megabytes would be a
- * new copy of it; copy.sh in the tree puts them together.
+ * Exports disk history to git. The run advances one event at a time. After each event, the touched
+ * files are compared chunk by chunk with the hashes of the repository's content, and differing
+ * chunks are sent to git. An event therefore costs only its changes, and memory is a few bytes per
+ * existing chunk. A file of several chunks is stored as a directory of them, or each write to a
+ * large log would store a new copy. copy.sh in the tree reassembles them.
  *
- * What was touched is learned from a filter in front of each disk, which changes nothing, and from
- * the trace. Both are called on the stack of the code under test: they take notes, and no more. */
+ * A passive filter on each disk, and the trace, report the touched files. Both are called on the
+ * stack of the code under test, so they only take notes. */
 #include "sim/cli/disk_history.h"
 
 #include "sim/base/base.h"

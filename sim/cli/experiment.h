@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The command line of an experiment (sim/campaign/points.h): what `squall map` and its kin take. */
+ * The command line of experiments (sim/campaign/points.h): `squall map` and similar commands. */
 #ifndef SQUALL_CLI_EXPERIMENT_H
 #define SQUALL_CLI_EXPERIMENT_H
 
@@ -9,9 +9,9 @@
 
 #include <argp.h>
 
-/* Rows of a command's own table of options, for what several commands take, each in its own words.
- * Keys of its own begin at EXPERIMENT_KEY_OWN. --arms is 'all', or 'stuck', which does without the
- * probe by a setting. */
+/* Rows for a command's option table, for options that several commands share with their own help
+ * text. A command's own keys begin at EXPERIMENT_KEY_OWN. --arms is 'all', or 'stuck', which
+ * disables the probe by a setting. */
 enum { EXPERIMENT_KEY_LOAD = 256, EXPERIMENT_KEY_TRIGGER, EXPERIMENT_KEY_ARMS, EXPERIMENT_KEY_OWN };
 #define EXPERIMENT_LOAD(about)                                                                     \
     {                                                                                              \
@@ -26,8 +26,8 @@ enum { EXPERIMENT_KEY_LOAD = 256, EXPERIMENT_KEY_TRIGGER, EXPERIMENT_KEY_ARMS, E
         "arms", EXPERIMENT_KEY_ARMS, "all|stuck", 0,                                               \
             "stuck: no probe, so that metastable and permanent stay one (faster; default all)", 0  \
     }
-/* Reads these; a command with options of its own calls it for the others. The parser's input is
- * what the command's arguments are, and begins with a struct experiment_options. */
+/* Parses the shared options. A command with its own options calls it for all other keys. The
+ * parser's input is the command's arguments, which begin with a struct experiment_options. */
 error_t experiment_parse(int key, char *argument, struct argp_state *state);
 
 struct experiment_command {
@@ -35,11 +35,11 @@ struct experiment_command {
     const char *doc;
     const struct argp_option *options;
     error_t (*parse)(int key, char *argument, struct argp_state *state);
-    /* The scenario is open, and was read as theory does. The exit status. */
+    /* Called once the scenario is open and its theory inputs are read. Returns the exit status. */
     int (*run)(struct experiment *experiment, void *arguments);
 };
-/* A whole command: reads the command line into `arguments`, which begin with a struct
- * experiment_options of zeros, opens the scenario, runs. The exit status. */
+/* Runs a whole command: parses the command line into `arguments`, opens the scenario and runs it.
+ * `arguments` must begin with a zeroed struct experiment_options. Returns the exit status. */
 int experiment_command(const struct experiment_command *command, void *arguments, int argc,
                        char **argv);
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Each job calls `squall run` with its shard. What the machine has ended is tried again, and a
- * verdict never is: shards only record, so their exit status tells the two apart. Words of the
- * user's are quoted for the shell, and again for what calls the shell. */
+ * Writes job definitions. Each job calls `squall run` with its shard. A job that the machine killed
+ * is retried, but a verdict never is. Shards only record runs, so their exit status distinguishes
+ * the two. User arguments are quoted for the shell, and again for the program that calls the
+ * shell. */
 #include "sim/cli/export.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Export: the shards of a campaign as jobs of an engine that starts programs on many machines. */
+ * Exports the shards of a campaign as jobs for a job scheduler. */
 #ifndef SQUALL_CLI_EXPORT_H
 #define SQUALL_CLI_EXPORT_H
 
@@ -10,21 +10,21 @@
 
 struct export
 {
-    /* "squall", "run", ...: all but what a shard adds. No word has a line break. */
+    /* "squall", "run", ...: the command without the shard options. No word has a line break. */
     const char *const *words;
     uint32_t word_count;
     const char *const *results; /* of each scenario, as `squall merge` takes them */
     uint32_t result_count;
-    const char *folder; /* that all of them are in */
+    const char *folder; /* the directory that contains them all */
     uint32_t shards;
-    uint32_t jobs; /* processors of a shard, where an engine deals them out */
-    bool has_jobs; /* the user chose `jobs`, so it applies to the other engines too */
+    uint32_t jobs; /* CPUs per shard, for schedulers that allocate them */
+    bool has_jobs; /* the user chose `jobs`, so it applies to the other schedulers too */
 };
 
 struct export_format {
     const char *name;
     const char *summary;
-    uint32_t shards_max; /* that the engine takes */
+    uint32_t shards_max; /* the scheduler's limit */
     void (*write)(const struct export *export, FILE *out);
 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Results have the text of their scenario, so its file may have changed or be gone. */
+ * Finds the run to debug. Results contain their scenario's text, so the scenario file may have
+ * changed or been deleted. */
 #include "sim/cli/failure.h"
 
 #include "analysis/outcome/asked.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Failure: the run that a command is about, as its user names it: a seed of a scenario or of some
- * results, or the shortest failing run of those. */
+ * Selects the run that a debugging command works on: a seed of a scenario or of stored results, or
+ * their shortest failing run. */
 #ifndef SQUALL_CLI_FAILURE_H
 #define SQUALL_CLI_FAILURE_H
 
@@ -13,28 +13,28 @@
 #define FAILURE_SETS 64
 
 struct failure_options {
-    const char *scenario; /* or results: a folder or a file */
+    const char *scenario; /* or results: a directory or a file */
     const char *label;    /* of the cell; NULL: the first, or that of the shortest failing run */
     const char *sets[FAILURE_SETS];
     uint32_t set_count;
     uint64_t seed;
     bool has_seed;
-    bool takes_any;       /* runs of results that pass, when none fails */
-    bool takes_estimates; /* runs that estimate a fleet, and no code */
-    bool keeps_settings;  /* of a scenario, even if its results were made with --set */
+    bool takes_any;       /* accept passing runs of results if none fails */
+    bool takes_estimates; /* accept fleet estimates, which run no code */
+    bool keeps_settings;  /* keep the scenario's settings, even if its results used --set */
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
-    const char *check;    /* NULL: the first that the run breaks */
+    const char *check;    /* NULL: the first that the run violates */
     const char *output;   /* file to write to; NULL: standard output */
     enum outfile_kind output_kind;
 };
 
-/* The options that say which run, --no-plugins, and the name itself; the input is struct
- * failure_options, as it is for those that add --check, and --output to that. */
+/* Parsers for the run selection options, --no-plugins and the name. The second adds --check, and
+ * the third also --output. The input of each is a struct failure_options. */
 extern const struct argp failure_argp;
 extern const struct argp failure_check_argp;
 extern const struct argp failure_output_argp;
-/* Takes the value of -o, which is that of --out in other commands: a folder with results is meant
- * so. */
+/* Parses the value of -o. Other commands use -o for --out, so a results directory is taken in that
+ * sense. */
 void failure_parse_output(struct argp_state *state, struct failure_options *asked,
                           const char *name);
 
@@ -46,17 +46,19 @@ struct failure {
     const char *command; /* replays the stored cell from the scenario file; NULL: not known */
 };
 
-/* EXIT_HELD, else the user was told and nothing needs to be closed. */
+/* Returns EXIT_HELD on success. Otherwise the error was printed and nothing needs closing. */
 int failure_open(struct failure *failure, const struct failure_options *asked);
 void failure_close(struct failure *failure);
 
-/* Names the shortest run of a scenario's results that fails, to who has seen another one pass. */
+/* Suggests the shortest failing run in a scenario's results, after the user saw another run
+ * pass. */
 void failure_suggest(const struct plan *plan, const char *out);
 
-/* Says that the run does not break the check, so that there is nothing `to_do`; EXIT_USAGE. */
+/* Reports that the run does not violate the check, so there is nothing `to_do`. Returns
+ * EXIT_USAGE. */
 int failure_is_none(const struct failure *failure, const struct failure_options *asked,
                     const char *to_do);
-/* Writes what came out of it where it was asked for. */
+/* Writes the command's output to the requested destination. */
 int failure_write(const struct failure_options *asked, const struct text *text);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which results file people mean: by its path, its folder, or the scenario that was run. */
+ * Finds a results file by its path, its directory, or the scenario that was run. */
 #include "sim/base/text.h"
 #include "sim/campaign/folder.h"
 #include "sim/cli/cli.h"

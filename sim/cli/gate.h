@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What `gate` and `compare` share: results are judged again, perhaps against a baseline. */
+ * Shared code of `gate` and `compare`: reevaluates stored results, optionally against a
+ * baseline. */
 #ifndef SQUALL_CLI_GATE_H
 #define SQUALL_CLI_GATE_H
 

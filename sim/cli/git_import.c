@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An empty repository is three files and two folders, so it needs no `git init`, whose templates
- * and defaults are the user's. For the same reason git gets none of the variables that tell it
- * which repository it is in, as it does within a hook. */
+ * Runs `git fast-import`. An empty repository is three files and two directories, so it is created
+ * without `git init`, whose templates and defaults depend on the user. For the same reason, the
+ * variables that select a repository (set inside hooks) are removed from git's environment. */
 #include "sim/cli/git_import.h"
 
 #include "sim/base/base.h"

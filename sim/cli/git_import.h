@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A new bare git repository, and `git fast-import` that fills it with what is written to it. */
+ * Creates a bare git repository and fills it through a pipe to `git fast-import`. */
 #ifndef SQUALL_CLI_GIT_IMPORT_H
 #define SQUALL_CLI_GIT_IMPORT_H
 
@@ -15,19 +15,19 @@ struct git_import {
     pid_t pid;
 };
 
-/* The folder must not exist. SIGPIPE has to be ignored by who writes. */
+/* The directory must not exist. The caller must ignore SIGPIPE. */
 bool git_import_begin(struct git_import *import, const char *folder, struct err *err);
-/* The same for a repository that is there. */
+/* The same for an existing repository. */
 bool git_import_resume(struct git_import *import, const char *folder, struct err *err);
 /* A `data` command. */
 void git_import_data(const struct git_import *import, const void *data, size_t size);
-/* git need not read on, nor complain; git_import_end follows. */
+/* Makes git stop reading without an error message. Call git_import_end afterwards. */
 void git_import_give_up(const struct git_import *import);
-/* False: not all has arrived. git has said why on stderr. */
+/* Returns false if the import is incomplete. git has printed the reason on stderr. */
 bool git_import_end(struct git_import *import, struct err *err);
 
-/* Removes what no ref reaches, as `git gc` does after two weeks. In a damaged repository all stays:
- * `git fsck` is to say what is wrong. */
+/* Removes unreachable objects, as `git gc` does after two weeks. A damaged repository is left
+ * untouched, so that `git fsck` can diagnose it. */
 void git_import_prune(const char *folder);
 
 #endif

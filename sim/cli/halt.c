@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Sinks of the trace are called on the stack of whoever did what they are told. So a breakpoint in
- * a sink has the frames of the code under test above it, on whatever fiber it runs; the script for
- * gdb goes up to the first of them. */
+ * Debugger breakpoints. Trace sinks are called on the stack of the code that caused the record. A
+ * breakpoint in a sink therefore has the frames of the code under test above it, on any fiber. The
+ * gdb script moves up to the first of them. */
 #include "sim/cli/halt.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * They come through the trace, so they are in order with all that is printed of it. */
+ * Log lines arrive through the trace, so they are ordered with the other trace output. */
 #include "sim/cli/log_lines.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What code of nodes says while it is replayed: a line each, behind virtual time and node. */
+ * Prints the nodes' log output during a replay, each line prefixed with virtual time and node. */
 #ifndef SQUALL_CLI_LOG_LINES_H
 #define SQUALL_CLI_LOG_LINES_H
 
@@ -14,7 +14,7 @@ struct log_lines {
     bool is_silent;
 };
 
-/* Does somebody who writes --log mean this? "node=n1,n2", "all". Then `nodes` gets the names. */
+/* Parses the value of --log, "node=n1,n2" or "all", and sets `nodes` to the names. */
 bool log_lines_parse(const char *text, const char **nodes);
 /* From now on lines are printed, until log_lines_end. */
 void log_lines_begin(struct log_lines *lines, struct world *world, const char *nodes);

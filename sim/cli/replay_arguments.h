@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What `squall replay` is asked for. */
+ * The parsed arguments of `squall replay`. */
 #ifndef SQUALL_CLI_REPLAY_ARGUMENTS_H
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
@@ -27,7 +27,7 @@ struct replay_arguments {
     int64_t until_ns;
     uint64_t until_event;
     bool is_stopping;
-    const char *check; /* to stop before; NULL: the first that breaks */
+    const char *check; /* to stop before; NULL: the first that is violated */
     bool is_debugged;
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
@@ -45,7 +45,7 @@ struct replay_arguments {
     int heap_fill;
 };
 
-/* Reads the command line; what is wrong with it ends the process. */
+/* Parses the command line. An error ends the process. */
 void replay_parse(int argc, char **argv, struct replay_arguments *arguments);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A line is: virtual time, number of the event (that of --until), who, what, and what it was about
- * in words. */
+ * Formats the trace as text. A line has the virtual time, the event number (as for --until), the
+ * actor, the event kind and a description. */
 #include "sim/cli/trace_text.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Readers of the trace: a text writer for people, the last lines before the end, a file of all
- * records for `doctor`. */
+ * Trace sinks: a text writer, a buffer of the last lines, and a file of all records for
+ * `doctor`. */
 #ifndef SQUALL_CLI_TRACE_TEXT_H
 #define SQUALL_CLI_TRACE_TEXT_H
 
@@ -16,10 +16,10 @@ struct trace_text {
     struct trace_sink sink; /* first */
     const struct world *world;
     FILE *out;       /* text; NULL: none */
-    FILE *records;   /* struct trace_record as they are; NULL: none */
+    FILE *records;   /* raw struct trace_record; NULL: none */
     int64_t from_ns; /* text of records before it is left out */
     bool keeps_last; /* for trace_text_print_last */
-    bool is_brief;   /* of the last ones, those only that tell what was done */
+    bool is_brief;   /* keep only those last lines that describe actions */
     struct text line;
     struct text last[TRACE_TEXT_LAST];
     uint64_t last_count;
