@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A simulated disk has no folders, and git wants those that it makes itself, also when they are
- * empty. */
+ * Copies repositories from a simulated disk. That disk has no directories, but git requires its
+ * standard ones even when they are empty. */
 #include "sim/campaign/bare.h"
 
 #include "sim/base/outfile.h"

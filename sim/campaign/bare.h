@@ -9,11 +9,11 @@
 
 #define BARE_NAME_SIZE 41 /* hexadecimal digits, and a NUL */
 
-/* Is there one at the root of the disk? */
+/* True if there is a repository at the root of the disk. */
 bool bare_is_on(const struct disk *disk);
-/* The name of the commit that its HEAD leads to; false: there is no history to look at. */
+/* Gets the commit id of HEAD. Returns false if there is no history. */
 bool bare_tip(const struct disk *disk, char tip[BARE_NAME_SIZE]);
-/* Copies it, and all else that is there, to a folder, as the page cache shows it. */
+/* Copies the repository and all other files to a directory, as the page cache shows them. */
 bool bare_copy(const struct disk *disk, const char *folder, struct err *err);
 
 #endif

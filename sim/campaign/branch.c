@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Paths are read here as the schema reads them, but for names in lists, which nobody needs here. */
+ * Path-based edits of a scenario tree. Paths are parsed as in the schema, except that names in
+ * lists are not supported. */
 #include "sim/campaign/branch.h"
 
 #include "sim/base/arena.h"

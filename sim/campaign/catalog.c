@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Names to what they stand for: the built-in models, plug-ins by path, checks and thresholds. */
+ * Resolves names: built-in models, plugins by path, checks and thresholds. */
 #include "sim/campaign/catalog.h"
 
 #include "analysis/check/names.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Asks the dynamic linker which files were loaded, and which of them need which others. The C
- * library and what else squall needs for itself are no code under test; libraft, SQLite and
- * libdqlite are, whoever asked for them. What a plug-in opens by itself with dlopen is not seen. */
+ * Queries the dynamic linker for the loaded files and their dependencies. The C library and
+ * squall's other own dependencies are not code under test. libraft, SQLite and libdqlite always
+ * are, whichever file loaded them. Libraries that a plugin opens with dlopen are not detected. */
 #include "sim/campaign/code.h"
 
 #include "sim/base/base.h"

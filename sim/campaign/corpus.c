@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Lines keep the text that they have in the file, so that whoever merges two of them sees what was
- * added and nothing else. */
+ * Reads and writes regressions.txt. Lines keep their original text, so a merge or diff shows only
+ * the additions. */
 #include "sim/campaign/corpus.h"
 
 #include "analysis/check/names.h"

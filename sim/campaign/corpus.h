@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Corpus: `regressions.txt`, the seeds that once broke a check of a scenario in the same folder. It
- * is kept with the scenarios, so people edit it and merge it: a line is a seed,
+ * The corpus, `regressions.txt`: seeds that once violated a check of a scenario in the same
+ * directory. It is stored with the scenarios, so users edit and merge it. A seed is one line:
  *
- *     first.yaml "nodes=3 preset=none" linearizable 0x000000000000000b key 7: a read was stale
+ *   first.yaml "nodes=3 preset=none" linearizable 0x000000000000000b key 7: a read was stale
  *
- * which is file, cell ("-" without a sweep), check, seed and a word of why. All other lines are the
- * user's, and stay as they are. */
+ * The fields are file, cell ("-" without a sweep), check, seed and a short reason. All other lines
+ * belong to the user and are preserved. */
 #ifndef SQUALL_CAMPAIGN_CORPUS_H
 #define SQUALL_CAMPAIGN_CORPUS_H
 
@@ -18,7 +18,7 @@
 #define CORPUS_FILE "regressions.txt"
 
 struct corpus_seed {
-    const char *scenario; /* name of its file, without a folder */
+    const char *scenario; /* its file name, without a directory */
     const char *cell;     /* its label; "" without a sweep */
     const char *check;    /* or how the code under test died: "crash:SIGSEGV" */
     uint64_t seed;
@@ -38,38 +38,38 @@ struct corpus {
     int lock;         /* descriptor; -1: none */
 };
 
-/* Reads `text`, which is that of the file `path`. False: a line that begins with the name of a
- * scenario is no seed of it; there is nothing to close. */
+/* Parses `text`, the content of the file `path`. Fails if a line begins with a scenario name but is
+ * not a valid seed line. There is then nothing to close. */
 bool corpus_parse(struct corpus *corpus, const char *path, const char *text, struct err *err);
-/* Reads the file in the folder of a scenario, or in the folder `beside` itself. None is there: the
- * corpus is empty. */
+/* Reads the file in a scenario's directory, or in the directory `beside` itself. A missing file
+ * gives an empty corpus. */
 bool corpus_open(struct corpus *corpus, const char *beside, struct err *err);
-/* The same for who is going to write it: whoever else wants that waits until it is closed. */
+/* The same with an exclusive lock for writing. Other writers wait until it is closed. */
 bool corpus_open_alone(struct corpus *corpus, const char *beside, struct err *err);
 void corpus_close(struct corpus *corpus);
 void corpus_print(const struct corpus *corpus, struct text *text);
-/* Puts what was changed into the file's place. */
+/* Replaces the file with the changed corpus. */
 bool corpus_write(const struct corpus *corpus, struct err *err);
 
-/* Adds the line where it belongs in the order of scenario, cell, check and seed; all others stay
- * where they are. False: it is there already. */
+/* Inserts the line in order of scenario, cell, check and seed, without moving other lines. Returns
+ * false if it is already present. */
 bool corpus_add(struct corpus *corpus, const struct corpus_seed *seed);
 
-/* What the scenario no longer has of a line. */
+/* The part of a line that the scenario no longer has. */
 enum corpus_lack { CORPUS_WHOLE, CORPUS_NO_CELL, CORPUS_NO_CHECK };
-/* Finds the cell that a line is about. A model's own invariants, and ways to die, are known only
- * when they happen: these are never missed. */
+/* Finds a line's cell. A model's own invariants and crash kinds are known only when they occur, so
+ * they are never reported as missing. */
 enum corpus_lack corpus_find(const struct plan *plan, const struct corpus_seed *seed,
                              uint32_t *cell);
-/* That in words: "cell 'nodes=5'". */
+/* Describes the missing part: "cell 'nodes=5'". */
 const char *corpus_name_lack(const struct corpus_seed *seed, enum corpus_lack lack,
                              struct arena *arena);
-/* Is the line about the scenario in this file? */
+/* True if the line refers to the scenario in this file. */
 bool corpus_is_about(const struct corpus_seed *seed, const char *file);
 
-/* Puts the seeds of the plan's scenario before all others, each once; `count`: how many they are.
- * `is_part`: a cell may be missing because the user left it out, and then its seeds are. False: the
- * scenario has lost what a line is about, so nobody could say that it passes. */
+/* Puts the corpus seeds of the plan's scenario first, each once, and sets `count` to their number.
+ * `is_part`: the user may have excluded cells, whose seeds are then skipped. Fails if the scenario
+ * no longer has a line's cell or check, because that regression cannot be shown to pass. */
 bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, uint32_t *count,
                   struct err *err);
 /* Opens the corpus next to the plan's scenario and calls corpus_begin. Warns about lines whose

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * First nothing at all, then halves, then quarters: each part alone, and everything but each part.
- * What is found is divided again. */
+ * The ddmin algorithm. It tries the empty set, then halves, then quarters: each part alone, and
+ * each complement. A subset that reproduces the failure is divided again. */
 #include "sim/campaign/ddmin.h"
 
 #include "sim/base/base.h"

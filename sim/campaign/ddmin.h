@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", IEEE
- * TSE 2002): of many things, a few with which something still happens, and none of which can be
- * left out alone. Who asks tries the candidates in their order, several at a time if he likes, and
- * says which was the first with which it happens. */
+ * TSE 2002): finds a subset of items that still reproduces a failure, from which no single item can
+ * be removed. The caller tests the candidates in order, possibly in parallel, and reports the first
+ * that reproduces it. */
 #ifndef SQUALL_CAMPAIGN_DDMIN_H
 #define SQUALL_CAMPAIGN_DDMIN_H
 
@@ -14,18 +14,19 @@
 #define DDMIN_NONE UINT32_MAX
 
 struct ddmin {
-    uint32_t *kept; /* things that are left, ascending; at the end the answer */
+    uint32_t *kept; /* remaining items, ascending; finally the result */
     uint32_t count;
-    uint32_t parts; /* that they are divided into now; 0: it is done */
+    uint32_t parts; /* current number of parts; 0: done */
 };
 
-/* All of `count` things, with which it happens. Memory is the arena's. */
+/* Starts with all `count` items, which must reproduce the failure. Memory comes from the arena. */
 void ddmin_init(struct ddmin *ddmin, uint32_t count, struct arena *arena);
 /* How many candidates there are to try now; 0: it is done. */
 uint32_t ddmin_candidates(const struct ddmin *ddmin);
-/* Writes the things of a candidate, ascending, and returns how many; room for all that are left. */
+/* Writes a candidate's items, ascending, and returns their number. `things` needs room for all
+ * remaining items. */
 uint32_t ddmin_candidate(const struct ddmin *ddmin, uint32_t index, uint32_t *things);
-/* The first candidate with which it happens, or DDMIN_NONE. */
+/* Reports the first candidate that reproduces the failure, or DDMIN_NONE. */
 void ddmin_answer(struct ddmin *ddmin, uint32_t index);
 
 #endif

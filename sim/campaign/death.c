@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A handler on a stack of its own looks whose code was interrupted, by the addresses on the stack
- * of the fiber: the innermost that is not of the C library decides. For the code under test it
- * leaves the fiber for ever (node_die), and with it the handler: the kernel knows by the stack
- * pointer that its stack is free again. Locks of the C library that the dead code holds belong to
- * this thread, which may take them again.
+ * Fatal signal handling. A handler on an alternate stack walks the fiber's stack to find whose code
+ * was interrupted: the innermost frame outside the C library decides. For code under test, it
+ * abandons the fiber (node_die) and thereby the handler. The kernel sees from the stack pointer
+ * that the alternate stack is free again. C library locks held by the dead code belong to this
+ * thread, which may take them again.
  *
- * Looking may itself fault, where the code has damaged its stack. Then there is no place to tell.
- */
+ * The walk may itself fault if the code has corrupted its stack. No location is reported then. */
 #include "sim/campaign/death.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Cells are the same by their labels, and only if the same happens to them. The system may be
- * another one: that is what is compared. */
+ * Matches cells with the baseline by label, and only if they are tested under the same conditions.
+ * The system may differ, because that is the subject of the comparison. */
 #include "sim/campaign/earlier.h"
 
 #include "analysis/results/freeze.h"

@@ -7,9 +7,9 @@
 #include "analysis/outcome/baseline.h"
 #include "sim/input/plan.h"
 
-/* Reads the runs of the cells that `plan` has, too; the file is closed again, and may be written
- * to. `name`: what the user calls the results. `is_chosen`: the user has chosen seeds, so others
- * that the baseline has are not missed. False: there is nothing to release. */
+/* Reads the stored runs of the cells that `plan` also has. The file is closed again and may then be
+ * written. `name`: the user's name for the results. `is_chosen`: the user selected seeds, so other
+ * baseline seeds are not reported as missing. After a failure there is nothing to release. */
 struct earlier_options {
     const char *path; /* of the results file; NULL: there is none of this scenario */
     const char *name;

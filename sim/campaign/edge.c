@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * No order is assumed: a trigger that sticks while a longer one does not gives two edges, and both
- * are found if a point between them was run. Runs that tell nothing are like no other, so what is
- * next to them is run as well. */
+ * The edge search assumes no monotonicity. If a trigger causes sustained overload and a longer one
+ * does not, there are two edges, and both are found if a point between them was run. An
+ * inconclusive run differs from every other, so its neighbours are run too. */
 #include "sim/campaign/edge.h"
 
 #include "analysis/tally.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Edge: of the points of an experiment only those that say where verdicts change. In each seed, and
- * for each value of the first axis, the first and the last size are run, and then the middle
- * between any two that came out differently, until they are neighbours. What lies between two that
- * came out alike is taken to come out so too. An island between them is not seen. */
+ * Edge search: runs only the points of an experiment that locate verdict changes. For each seed and
+ * value of the first axis, it runs the first and last size, and bisects between differing results
+ * until they are adjacent. Points between two equal results are assumed equal, so an island between
+ * them is missed. */
 #ifndef SQUALL_CAMPAIGN_EDGE_H
 #define SQUALL_CAMPAIGN_EDGE_H
 
@@ -23,16 +23,17 @@ struct edge {
     uint64_t seed_count;
     uint64_t line_count;
     uint64_t first_open; /* all lines before it are complete */
-    uint32_t live_max;   /* lines under way: few, so that control arms are found again */
+    uint32_t live_max;   /* lines in progress; few, so that control arms are reused */
 };
 
-/* Of a plan with `values` times `sizes` cells, the sizes fastest. Memory is the arena's. */
+/* For a plan of `values` times `sizes` cells, sizes varying fastest. Memory comes from the
+ * arena. */
 void edge_init(struct edge *edge, struct arena *arena, uint32_t values, uint32_t sizes,
                uint64_t seeds);
 /* For experiment_run. */
 struct campaign_source edge_source(struct edge *edge, uint32_t jobs);
-/* Adds up for each cell, by verdict, the seeds in which it was not run because the points on either
- * side came out so. */
+/* Counts, per cell and verdict, the seeds that were skipped because the points on both sides had
+ * that verdict. */
 void edge_alike(const struct edge *edge, uint64_t (*seeds)[METASTABILITY_COUNT]);
 
 #endif

@@ -9,7 +9,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 
-/* What identifies the content of a results file or shard. */
+/* Identifies the content of a results file or shard. */
 struct stamp {
     const char *path;
     const char *problem; /* why the file is unusable; NULL: it is usable */

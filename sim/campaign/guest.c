@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What ends a guest is noticed by the handlers of death.c, which jump back to here. Nothing of
- * squall's lies between but what the guest itself has called. */
+ * Runs checker plugins. The handlers of death.c detect a crash and jump back here. The only squall
+ * frames in between are those that the plugin itself called. */
 #include "sim/campaign/guest.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A result is kept as the bytes in which a worker sends it. There are few: the pool gives no more
- * orders when HELD_MAX results wait for one that takes long. */
+ * Buffers results in the encoding that workers send. There are few, because the pool issues no more
+ * orders while HELD_MAX results wait for a slow one. */
 #include "sim/campaign/held.h"
 
 #include "analysis/result_flat.h"

@@ -1,30 +1,29 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A stored run is gone on with when this campaign would store the same rows. Five things decide
- * them beside the seed:
+ * Cell identity. A stored run is reused if this campaign would store the same rows. Besides the
+ * seed, five things determine them:
  *
- *   spec    the normalised scenario of the cell without what only describes or judges: name,
+ *   spec    the cell's normalised scenario, without the parts that only describe or evaluate: name,
  *           description, labels, expectations, thresholds, baseline, precision, gate, seeds, other
- *           cells of the sweep. Checks, windows of availability and the arms of `metastability`
- *           stay: they work while a run goes on, and what they say is in its rows. So does the
- *           verdict that is expected of the cell, which is one of those checks.
- *   code    the bytes of the code under test (code.h). An estimate of the fleet runs none.
- *   engine  the number of the engine (sim/core/engine.h). An estimate needs none either.
- *   judge   the number of the judge (analysis/judge.h), with the bytes of checkers that are
- * plug-ins: the rows of one cell never come from two definitions of what is answered, or has
- *           recovered. Estimates of the fleet have none.
- *   asks    metrics that are stored only because thresholds ask for them. A cell that has more of
- *           them than are asked for will do; once runs are added that have fewer, it has fewer.
+ *           cells of the sweep. Checks, availability windows and the arms of `metastability` are
+ *           included, because they work during a run and their results are in its rows. So is the
+ *           cell's expected verdict, which is one of those checks.
+ *   code    the bytes of the code under test (code.h). A fleet estimate runs none.
+ *   engine  the engine number (sim/core/engine.h). An estimate needs none either.
+ *   judge   the judge number (analysis/judge.h) and the bytes of checker plugins, so that a cell's
+ *           rows never mix two definitions of success or recovery. Fleet estimates have none.
+ *   asks    metrics that are stored only because thresholds use them. A cell with more of them than
+ *           needed is reusable. Once runs with fewer are added, the cell has fewer.
  *
- * They stand in the table `cell_identity`, which is never hashed. Its cells keep their ids while
- * campaigns with other texts, labels or builds go on with them, and always show the newest.
+ * They are stored in the table `cell_identity`, which is never hashed. Its cells keep their ids
+ * when campaigns with other texts, labels or builds reuse them, and always show the newest.
  *
- * `spec` is what today's squall makes of a scenario, and a new key of the language changes the text
- * of all of them. So the first campaign of another build reads the stored scenarios again, as any
- * user's: a key that they lack has its default, and a default that was another one is written in
- * them. Results of format version 1 before there was this table (commit 12339da) are read in the
- * same way; they hold no bytes of code, so the versions of its libraries count, and their engine is
- * number 1. Whether this was right is not believed: proof.h repeats some of the runs. */
+ * `spec` is the current build's normalisation, and a new scenario key changes the text of all
+ * scenarios. The first campaign of another build therefore parses the stored scenarios again, like
+ * user input: a missing key gets its default, and a former default is explicit in them. Results of
+ * format version 1 from before this table (commit 12339da) are read in the same way. They have no
+ * code hash, so their library versions are used, and their engine number is 1. proof.h verifies the
+ * reuse by repeating some of the runs. */
 #include "sim/campaign/identity.h"
 
 #include "analysis/judge.h"

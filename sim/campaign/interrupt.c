@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A flag for the whole process: a signal handler has no context. */
+ * The interrupt flag is process-wide, because a signal handler has no context. */
 #include "sim/campaign/interrupt.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Interrupt: what ends a command in an orderly way, so that it can say what it has: Ctrl-C, SIGTERM
- * and the SIGHUP of a closed terminal. */
+ * Graceful shutdown on Ctrl-C, SIGTERM and the SIGHUP of a closed terminal, so that a command can
+ * report its partial results. */
 #ifndef SQUALL_CAMPAIGN_INTERRUPT_H
 #define SQUALL_CAMPAIGN_INTERRUPT_H
 
@@ -14,10 +14,10 @@ struct interrupt {
     struct sigaction old[INTERRUPT_SIGNALS];
 };
 
-/* From now on they are noted and end nothing, until interrupt_restore. */
+/* Records these signals instead of terminating, until interrupt_restore. */
 void interrupt_heed(struct interrupt *interrupt);
 void interrupt_restore(const struct interrupt *interrupt);
-/* Has one come since interrupt_forget? */
+/* True if a signal has arrived since interrupt_forget. */
 bool interrupt_seen(void);
 void interrupt_forget(void);
 

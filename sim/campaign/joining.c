@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One machine stops a cell as soon as it knows enough; shards go on, since none sees the runs of
- * the others. What they have made too much is found out from all runs together, by the rule that
- * would have stopped the campaign (question.h), and left out: so the results are those of one
- * machine, and so is their digest. */
+ * Merges shards. A single machine stops a cell as soon as it has enough runs, but shards continue,
+ * because none sees the others' runs. The campaign's stopping rule (question.h) is applied to all
+ * runs together, and the surplus is dropped. The results and their digest then equal those of a
+ * single machine. */
 #include "sim/campaign/joining.h"
 
 #include "analysis/results/merge.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Joining: the results of shards, merged into those of one campaign. Nothing is run, and neither
- * the scenario's file nor its plug-ins are needed. */
+ * Merges the results of shards into those of one campaign. Nothing is run, and neither the scenario
+ * file nor its plugins are needed. */
 #ifndef SQUALL_CAMPAIGN_JOINING_H
 #define SQUALL_CAMPAIGN_JOINING_H
 
@@ -13,8 +13,8 @@
 
 struct joining {
     uint64_t added;   /* runs */
-    uint64_t known;   /* were there already */
-    uint64_t dropped; /* nobody needs them: a gate has decided, or estimates are precise enough */
+    uint64_t known;   /* runs that were already present */
+    uint64_t dropped; /* surplus runs: a gate has decided, or estimates are precise enough */
     uint64_t asked;
     uint64_t missing;
     char digest[17];
@@ -27,8 +27,7 @@ bool joining_run(struct joining *joining, struct results *results, const char *n
                  const struct vec *files, struct err *err);
 void joining_release(struct joining *joining);
 
-/* Adds a line for each shard that lacks runs of what the plan asks for; none where no shards were
- * at work. */
+/* Adds a line for each shard that lacks runs of the plan. Adds nothing if there were no shards. */
 bool joining_tell_absent(struct results *results, const struct plan *plan,
                          const struct asked *asked, struct text *text, struct err *err);
 

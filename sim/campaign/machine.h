@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The real machine under a campaign: its clocks, and the program that runs on it. */
+ * The host of a campaign: its real clocks, and the version of the running program. */
 #ifndef SQUALL_CAMPAIGN_MACHINE_H
 #define SQUALL_CAMPAIGN_MACHINE_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A scenario and its plan, opened together. What goes wrong is told to the user on stderr, and
- * comes back as the exit status that it stands for. */
+ * Opens a scenario and its plan together. Errors are printed to stderr and returned as exit
+ * statuses. */
 #ifndef SQUALL_CAMPAIGN_OPEN_H
 #define SQUALL_CAMPAIGN_OPEN_H
 
@@ -12,9 +12,9 @@ struct opened {
     struct scenario *scenario;
     struct plan plan;
 };
-/* The file of the scenario that `name` means: itself, `name`.yaml, or one in scenarios/, in its
- * folders, in the installed scenarios or in their folders, with or without ".yaml". NULL: there is
- * none. It may be in `room`. */
+/* Resolves `name` to a scenario file: the name itself, `name`.yaml, or a file in scenarios/, the
+ * installed scenarios or their subdirectories, with or without ".yaml". Returns NULL if there is
+ * none. The result may be stored in `room`. */
 const char *find_scenario(const char *name, char *room, size_t size);
 /* Opens the file that find_scenario finds. Returns EXIT_HELD, EXIT_USAGE or EXIT_INTERNAL. */
 int open_plan(struct opened *opened, const char *path, const struct plan_options *options);
@@ -23,10 +23,9 @@ int open_stored_plan(struct opened *opened, const char *path, const char *yaml,
                      const struct plan_options *options);
 void close_plan(struct opened *opened);
 
-/* Where `make install` puts what belongs to squall, PREFIX/share/squall/`what`, whether it exists
- * or not. */
+/* The path PREFIX/share/squall/`what` of `make install`, whether it exists or not. */
 void installed_path(const char *what, char *path, size_t size);
-/* The folder of the installed scenarios. */
+/* The directory of the installed scenarios. */
 const char *installed_scenarios(void);
 
 /* Prints "squall: <text>" to stderr and gives the exit status that the error stands for. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A process that is merely starved is runnable and not sleeping, so a busy machine ends nobody's
- * patience. */
+ * Detects blocked processes. A starved process is runnable and not sleeping, so a busy machine
+ * causes no false timeout. */
 #include "sim/campaign/patience.h"
 
 #include <stdio.h>

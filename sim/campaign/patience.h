@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How long somebody waits for a process that runs code under test and may be blocked for ever. */
+ * A watchdog for a process that runs code under test and may block indefinitely. */
 #ifndef SQUALL_CAMPAIGN_PATIENCE_H
 #define SQUALL_CAMPAIGN_PATIENCE_H
 
@@ -8,16 +8,16 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define PATIENCE_TICK_NS INT64_C(1000000000) /* between two looks */
+#define PATIENCE_TICK_NS INT64_C(1000000000) /* polling interval */
 
-/* Zeros: it has not been looked at. */
+/* Zero-initialised before the first poll. */
 struct patience {
-    int64_t cpu_ns;         /* its processor time at the last look */
-    uint32_t blocked_ticks; /* looks in a row at which it slept and had used none */
+    int64_t cpu_ns;         /* its CPU time at the last poll */
+    uint32_t blocked_ticks; /* consecutive polls at which it slept and had used no CPU */
 };
 
-/* Has it only slept, and used no processor time at all, for as long as a run with that limit may
- * compute? To be asked once a tick. */
+/* True if the process has slept, using no CPU time, for as long as a run with that CPU limit may
+ * compute. Call it once per tick. */
 bool patience_is_over(struct patience *patience, pid_t pid, int64_t cpu_limit_ns);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The first strike keeps the name of its fault, and so its streams; the second is "NAME-2", and so
- * on. Faults that the swarm has added are written out as the seed drew them, at full strength. */
+ * Pins faults. The first injection keeps its fault's name, and so its random streams. The second is
+ * "NAME-2", and so on. Faults added by the swarm are written as the seed chose them, at full
+ * strength. */
 #include "sim/campaign/pin.h"
 
 #include "analysis/result.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Pins: what repeating and random faults did in a run, as faults of their own that strike at fixed
- * times whom they struck then. */
+ * Converts the injections of repeating and random faults in a run into separate faults with fixed
+ * times and targets. */
 #ifndef SQUALL_CAMPAIGN_PIN_H
 #define SQUALL_CAMPAIGN_PIN_H
 
@@ -16,8 +16,8 @@ struct pin {
     const char *only; /* name of the fault to pin, the others stay as they are; NULL: all */
 };
 
-/* The faults that the scenario then has, a list. What chance decides inside of a fault (which
- * message is lost, which sector is torn) it decides anew where a fault struck more than once. */
+/* Returns the scenario's new fault list. If a fault was injected more than once, its internal
+ * random choices (which message is lost, which sector is torn) are made afresh. */
 const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Instants are those at which something happens in the run. First a few, evenly spaced in time;
- * then the gap with the steepest rise is halved until nothing happens inside of it. Whoever draws
- * at the instant of a point draws anew, so it is the earlier end of the gap that decided. Counts
- * alone decide which half it is, and of equal ones the later. A failure that was likely from the
- * start may have no rise that stands out from chance: then the gap is the last one before which a
+ * The pinpoint search considers the instants at which the run has events. It samples a few, evenly
+ * spaced in time, then bisects the gap with the steepest rise until it contains no event. Random
+ * choices at a point's own instant are resampled, so the earlier end of the gap is the deciding
+ * one. Failure counts alone choose the half, and a tie chooses the later one. A failure that was
+ * likely from the start may have no significant rise. The gap is then the last one before which a
  * continuation could still pass. */
 #include "sim/campaign/pinpoint.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Pinpoint: when did a failure become inevitable? The run is made again and again up to an instant,
- * and goes on from there with other chance. How many of these continuations fail, over time, has a
- * step where the failure was decided, which may be long before anybody could see it. */
+ * Finds when a failure became inevitable. The run is repeated up to an instant and continued from
+ * there with different randomness. The number of failing continuations, over time, has a step where
+ * the failure was decided. That may be long before it became visible. */
 #ifndef SQUALL_CAMPAIGN_PINPOINT_H
 #define SQUALL_CAMPAIGN_PINPOINT_H
 
@@ -11,8 +11,8 @@
 struct pinpoint_options {
     const struct cell *cell;
     uint64_t seed;
-    const char *check;      /* NULL: the first that the run breaks */
-    uint32_t continuations; /* of each instant */
+    const char *check;      /* NULL: the first that the run violates */
+    uint32_t continuations; /* per instant */
     uint32_t jobs;
     int64_t deadline_ns; /* of real_wall_ns; INT64_MAX: none */
 };
@@ -23,19 +23,21 @@ struct pinpoint_point {
 };
 
 struct pinpoint_found {
-    struct result_violation violation; /* check "": the run breaks none, or not the one */
-    struct vec points;                 /* struct pinpoint_point, in order of time */
-    uint32_t step; /* point before the steepest rise, or where none stands out from chance the last
-                      before which a continuation could pass: what happened then decided */
-    bool is_doubtful; /* the rise behind it may be chance: more continuations tell */
+    /* check "": the run violates none, or not the requested one */
+    struct result_violation violation;
+    struct vec points; /* struct pinpoint_point, in order of time */
+    /* the deciding point: the one before the steepest rise or, if none is significant, the last
+     * before which a continuation could pass */
+    uint32_t step;
+    bool is_doubtful; /* the rise after it may be noise; more continuations would settle it */
     uint64_t runs;
     bool is_whole; /* false: it was interrupted, or out of time */
 };
 
-/* False: the machine failed. `found` is to be released anyway. */
+/* Returns false on a host error. Release `found` in either case. */
 bool pinpoint_run(const struct pinpoint_options *options, struct pinpoint_found *found,
                   struct err *err);
-/* Does it fail whatever chance does, from the beginning? Then there is one point. */
+/* True if every continuation fails from the beginning. There is then only one point. */
 bool pinpoint_is_inevitable(const struct pinpoint_found *found,
                             const struct pinpoint_options *options);
 void pinpoint_found_release(struct pinpoint_found *found);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The engine's number says that two builds give the same runs; people forget to raise it, and a
- * library may differ where no golden digest looks. Which runs are repeated is decided by (cell,
- * seed), so everybody repeats the same ones. Runs that died or were cut have no digest. */
+ * Reruns a sample of stored runs. The engine number claims that two builds give the same runs, but
+ * developers may forget to raise it, and a library may differ where no golden digest covers it. The
+ * sample depends only on (cell, seed), so every user repeats the same runs. Runs that died or were
+ * cut short have no digest. */
 #include "sim/campaign/proof.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Proof: is what another build of squall has stored what this one would store? */
+ * Verifies that this build of squall reproduces the runs that another build stored. */
 #ifndef SQUALL_CAMPAIGN_PROOF_H
 #define SQUALL_CAMPAIGN_PROOF_H
 
@@ -16,12 +16,12 @@ enum proof_outcome {
     PROOF_CUT, /* is_cancelled */
 };
 
-/* Is the cell in the file, and has another build of squall gone on with it last? */
+/* True if the cell is in the file and was last extended by another build of squall. */
 bool proof_is_needed(const struct results_found *found);
 
-/* Repeats PROOF_PERCENT of the stored runs that the plan would go on with, at least one. `found`:
- * the cells in the file. Of `pool` it takes everything but the
- * call-backs for orders and deliveries. When it fails, `difference` says which run differs. */
+/* Repeats PROOF_PERCENT of the stored runs that the plan would reuse, at least one. `found`: the
+ * cells in the file. Uses all of `pool` except the callbacks for orders and deliveries. On a
+ * mismatch, `difference` names the run. */
 bool proof_run(struct results *results, const struct pool_options *pool,
                const struct results_found *found, enum proof_outcome *outcome,
                char difference[PROOF_DIFFERENCE_SIZE], struct err *err);

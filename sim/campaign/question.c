@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a cell no longer needs is decided by its seeds in their order (stopping.h). Here the same
- * decisions are taken once more over what the file holds, without running anything. */
+ * The stopping rules (stopping.h) decide from a cell's seeds, in order, which runs it no longer
+ * needs. This file repeats those decisions on the stored runs, without running anything. */
 #include "sim/campaign/question.h"
 
 #include "analysis/outcome/status.h"

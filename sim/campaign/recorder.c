@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A message belongs to an operation when it is a request or an answer of its calls, or when its
- * bytes have a key and the value that the operation gave it side by side, as in struct
- * sq_kv_request and struct sq_step: so do logs that replicate what they were asked. Models that
- * keep them apart name the key in words (sq_model.describe), which counts while the operation is
- * under way. */
+ * Attributes messages to operations. A message belongs to an operation if it is a request or
+ * response of its calls, or if its bytes contain the operation's key and value side by side, as in
+ * struct sq_kv_request and struct sq_step. This also matches logs that replicate requests. Models
+ * that store the two apart name the key in their description (sq_model.describe), which counts
+ * while the operation is in flight. */
 #include "sim/campaign/recorder.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recorder: a reader of the trace that makes a story of it (analysis/story/story.h): all that
- * happens between two instants, or only what has to do with a violation. */
+ * A trace sink that builds a story (analysis/story/story.h): either all events between two
+ * instants, or only those related to a violation. */
 #ifndef SQUALL_CAMPAIGN_RECORDER_H
 #define SQUALL_CAMPAIGN_RECORDER_H
 
@@ -18,19 +18,19 @@ struct focus_key {
     uint64_t value; /* 0: it was only read */
 };
 
-/* What a violation is about. */
+/* The time range, operations, keys and nodes relevant to a violation. */
 struct focus {
     int64_t from_ns; /* nothing before it matters */
     int64_t until_ns;
     uint32_t node; /* that shows it, or SQ_NODE_NONE */
     uint32_t operations[RESULT_OPERATIONS_MAX];
-    uint32_t operation_count; /* 0: it is about what nodes do among themselves */
+    uint32_t operation_count; /* 0: the violation concerns only the nodes' internal protocol */
     struct focus_key keys[FOCUS_KEYS_MAX];
     uint32_t key_count;
-    struct node_set others; /* of shards that it is not about */
+    struct node_set others; /* nodes of unrelated shards */
 };
 
-/* `world` is that of the run which had the violation, and has all its operations still. */
+/* `world` must be that of the violating run, with all its operations still present. */
 void focus_init(struct focus *focus, const struct world *world,
                 const struct result_violation *violation);
 
@@ -48,19 +48,19 @@ struct recorder {
     struct map faults;               /* id -> event */
     struct map written;              /* hash of a file that such an operation wrote -> where */
     uint64_t attempted;              /* id + 1 of the operation whose request leaves next */
-    uint32_t shown;                  /* operations that show the violation and are under way */
-    uint32_t handling[NODE_SET_MAX]; /* event of what each node is doing, or STORY_NOBODY */
-    uint32_t booting[NODE_SET_MAX];  /* event of its boot while that goes on, or STORY_NOBODY */
-    uint32_t serving[NODE_SET_MAX];  /* requests of such operations that it has */
-    uint32_t waiting[NODE_SET_MAX];  /* what its inbox held when it was last looked at */
+    uint32_t shown;                  /* in-flight operations that show the violation */
+    uint32_t handling[NODE_SET_MAX]; /* each node's current event, or STORY_NOBODY */
+    uint32_t booting[NODE_SET_MAX];  /* each node's boot event while it boots, or STORY_NOBODY */
+    uint32_t serving[NODE_SET_MAX];  /* requests of such operations at each node */
+    uint32_t waiting[NODE_SET_MAX];  /* each node's input queue, as last observed */
     struct text words;
 };
 
-/* Before the run, whose trace it hears from then on, and which it ends after until_ns; the world
- * must have been reset for it. The lanes of the story are made here. */
+/* Call before the run, after the world was reset for it. Attaches to the trace, ends the run after
+ * until_ns, and creates the story's lanes. */
 void recorder_begin(struct recorder *recorder, struct world *world, struct story *story,
                     const struct focus *focus);
-/* After it. */
+/* Call after the run. */
 void recorder_end(struct recorder *recorder, struct world *world);
 
 #endif

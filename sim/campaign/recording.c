@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A head is a line that names the format, and texts that end with a zero. */
+ * A recording's header is a line that names the format, followed by NUL-terminated strings. */
 #include "sim/campaign/recording.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recording: all records of a run's trace in a file, behind a head that says which run it is, so
- * that it can be made again. Records are as the machine has them. */
+ * A recording is a file with all trace records of a run, after a header that identifies the run so
+ * that it can be repeated. Records have the machine's native layout. */
 #ifndef SQUALL_CAMPAIGN_RECORDING_H
 #define SQUALL_CAMPAIGN_RECORDING_H
 
@@ -19,18 +19,18 @@ struct recording_head {
 };
 
 void recording_write_head(FILE *file, const struct recording_head *head);
-/* Reads up to the first record. A file without a head has an unknown one. */
+/* Reads up to the first record. For a file without a header, the run is unknown. */
 void recording_read_head(FILE *file, struct recording_head *head, struct arena *arena);
 
-/* Where two recordings part. */
+/* The point where two recordings diverge. */
 struct recording_parting {
-    uint64_t number; /* of the record, from 1; of equal ones, how many there are */
+    uint64_t number; /* of the record, from 1; for equal recordings, their length */
     bool has_left;   /* false: it has ended before */
     bool has_right;
     struct trace_record left;
     struct trace_record right;
 };
-/* From where the files are now; true: they are the same to the end. */
+/* Compares from the current file positions. Returns true if they are equal to the end. */
 bool recording_compare(FILE *left, FILE *right, struct recording_parting *parting);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Engines start the same command many times and tell each process by variables which one it is.
- * Some start a job on many machines, and others many processes within a job; where both are at
- * work, a part of the job is dealt out to its processes. GitHub sets no such variable. Nothing here
- * is read unless "auto" asks for it: a job of several nodes may also be one that runs another
- * scenario on each of them.
+ * Detects the shard from a job scheduler's environment. Schedulers start one command many times and
+ * identify each process by variables. Some start a job on many machines, and others many processes
+ * within a job. If both apply, a job's part is divided among its processes. GitHub sets no such
+ * variable. The variables are read only for "auto", because a multi-node job may instead run a
+ * different scenario on each node.
  *
  * Sources: sbatch(1) and srun(1), "output environment variables"; Kubernetes, "Indexed Job";
  * GitLab, "Predefined CI/CD variables"; CircleCI, "Project values and variables"; Buildkite,

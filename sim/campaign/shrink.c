@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Everything is tried on the text of a scenario, so that what comes out is one that anybody can
- * run. What struck is written down first, as faults of fixed times and targets; then delta
- * debugging takes out what is not needed. Streams are named, so a fault that is gone moves no other
- * draw, and the same seed is tried. Another number of nodes, other operations or times do move
- * chance: a few more seeds are tried then, and the scenario says which one it was.
+ * Shrinking edits the scenario's text, so the result is an ordinary runnable scenario. The injected
+ * faults are first pinned to fixed times and targets. Delta debugging then removes the unnecessary
+ * ones. Random streams are named, so removing a fault shifts no other random choice, and the same
+ * seed is used. Changing the node count, the operations or the times does shift them. A few more
+ * seeds are tried then, and the scenario records the one that failed.
  *
- * Values are looked for by bisection, as if a smaller one never worked where a larger one fails. It
- * is not always so, and then the result is small but not the smallest. */
+ * Values are found by bisection, which assumes that no value reproduces the failure below one that
+ * does not. Where that is false, the result is small but not minimal. */
 #include "sim/campaign/shrink.h"
 
 #include "analysis/check/check.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Shrink: from a run that breaks a check to the smallest scenario found that still breaks it:
- * fewest faults, then nodes, then operations, then the shortest run. */
+ * Shrinks a run that violates a check to the smallest scenario found that still violates it: fewest
+ * faults, then nodes, then operations, then the shortest run. */
 #ifndef SQUALL_CAMPAIGN_SHRINK_H
 #define SQUALL_CAMPAIGN_SHRINK_H
 
@@ -11,7 +11,7 @@
 #define SHRINK_HEADER "# What is left of"
 
 struct shrink_size {
-    uint32_t faults; /* strikes */
+    uint32_t faults; /* injections */
     uint32_t nodes;
     uint64_t operations;
     int64_t length_ns;
@@ -20,15 +20,17 @@ struct shrink_size {
 struct shrink_options {
     const struct cell *cell;
     uint64_t seed;
-    const char *check; /* NULL: the first that the run breaks */
+    const char *check; /* NULL: the first that the run violates */
     uint32_t jobs;
     uint64_t runs_max;
     int64_t deadline_ns; /* of real_wall_ns; INT64_MAX: none */
-    void (*on_step)(uint64_t runs, const struct shrink_size *size); /* something got smaller */
+    /* called after each reduction */
+    void (*on_step)(uint64_t runs, const struct shrink_size *size);
 };
 
 struct shrink_found {
-    char check[RESULT_NAME_SIZE]; /* "": the run breaks none, or not the one; the rest is empty */
+    /* "": the run violates none, or not the requested one; the rest is empty */
+    char check[RESULT_NAME_SIZE];
     struct shrink_size before;
     struct shrink_size after;
     uint64_t seed; /* that the smaller scenario needs */
@@ -37,8 +39,8 @@ struct shrink_found {
     struct text scenario;
 };
 
-/* False: the machine failed, or the scenario is one that cannot be written in the newest language;
- * `diag` or `err` says why. `found` is to be released anyway. */
+/* Returns false on a host error, or if the scenario cannot be written in the newest format; `diag`
+ * or `err` has the reason. Release `found` in either case. */
 bool shrink_run(const struct shrink_options *options, struct shrink_found *found, struct diag *diag,
                 struct err *err);
 void shrink_found_release(struct shrink_found *found);

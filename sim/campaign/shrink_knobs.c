@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a scenario has numbers for, and how each is made smaller. Values are round ones, 1, 2, 5, 10
- * and so on, and at last the present one with fewer digits, which are easier to read. */
+ * The numeric settings of a scenario, and how each is reduced. For readability the candidates are
+ * round values (1, 2, 5, 10 and so on), and finally the current value with fewer digits. */
 #include "sim/campaign/shrink_knobs.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What the files of a shrink know of each other: the smallest scenario so far, and how a value of
- * it is lowered. */
+ * Internal interface of shrinking: the smallest scenario so far, and the reduction of one value. */
 #ifndef SQUALL_CAMPAIGN_SHRINK_KNOBS_H
 #define SQUALL_CAMPAIGN_SHRINK_KNOBS_H
 
@@ -14,19 +13,19 @@ struct shrink {
     struct arena arena; /* of all trees */
     struct trials trials;
     const struct yaml_node *tree; /* the smallest so far ... */
-    struct trials_run run;        /* ... and the run of it that breaks the check */
+    struct trials_run run;        /* ... and its run that violates the check */
     const char *canonical;        /* its text while defaults are left out */
     bool keeps_end;               /* the check needs time after the last fault */
-    uint32_t seeds;               /* to try where a change moves chance */
+    uint32_t seeds;               /* seeds to try after a change that shifts random choices */
 };
 
 struct shrink_effort {
     uint32_t seeds;            /* to try: that of the run, and further ones */
-    bool has_fewer_operations; /* else as many at most */
+    bool has_fewer_operations; /* require fewer operations; else at most as many */
 };
 
-/* Tries scenarios; the first that breaks the check, with no more operations, is the smallest from
- * now on. */
+/* Tries the scenarios. The first that violates the check with no more operations becomes the
+ * smallest so far. */
 bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
                     const struct shrink_effort *effort);
 
@@ -36,18 +35,18 @@ struct shrink_knob {
                                     int64_t value);
     const struct yaml_node *base; /* set by shrink_lower */
     const char *path;
-    int64_t at_ns; /* what `make` needs besides */
+    int64_t at_ns; /* further arguments of `make` */
     int64_t gap_ns;
     struct shrink_effort effort;
-    int64_t values[SHRINK_VALUES]; /* rising, all below the present one */
+    int64_t values[SHRINK_VALUES]; /* ascending, all below the current value */
     uint32_t count;
 };
 
-/* Looks for the least of the values that still breaks the check; false: none. */
+/* Finds the lowest of the values that still violates the check. Returns false if none does. */
 bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob);
 
-/* Fewer nodes in each group; fewer and simpler operations; everything earlier, and the end; only
- * the end. */
+/* The reduction passes, in order: fewer nodes per group; fewer and simpler operations; earlier
+ * times and an earlier end; only an earlier end. */
 void shrink_nodes(struct shrink *shrink);
 void shrink_loads(struct shrink *shrink);
 void shrink_times(struct shrink *shrink);

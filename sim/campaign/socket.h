@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Bytes between two processes that both are ours. */
+ * Socket I/O between two squall processes. */
 #ifndef SQUALL_CAMPAIGN_SOCKET_H
 #define SQUALL_CAMPAIGN_SOCKET_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* All of them, however many calls it takes; false: the other side is gone, or never was. */
+/* Transfers all bytes, in as many calls as needed. Returns false if the peer is gone or missing. */
 bool socket_write(int socket, const void *data, size_t size);
 bool socket_read(int socket, void *data, size_t size);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The file has the scenario's text with all defaults and overrides, what was asked for, and the
- * cell of each place of the sweep. A file of squall 0.1.0 has the text alone: then all seeds of the
- * newest cells count as asked for, and cells are known by their labels. */
+ * A results file stores the scenario's text with all defaults and overrides, the planned runs, and
+ * the cell of each sweep position. A file of squall 0.1.0 has only the text. All seeds of its
+ * newest cells then count as planned, and cells are matched by label. */
 #include "sim/campaign/stored.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Stored: a campaign as its results file has it, ready to be judged again without the scenario's
- * file, and without running anything. */
+ * A campaign loaded from its results file, for reevaluation without the scenario file and without
+ * running anything. */
 #ifndef SQUALL_CAMPAIGN_STORED_H
 #define SQUALL_CAMPAIGN_STORED_H
 
@@ -15,18 +15,18 @@ struct stored {
     struct asked asked;
     const char *there;  /* seeds that the file has, "1..100" */
     uint64_t vague;     /* as in struct results_choice */
-    bool is_experiment; /* that is why it could not be opened */
-    bool is_whole;      /* all runs of the file are asked for */
+    bool is_experiment; /* opening failed because it is an experiment */
+    bool is_whole;      /* all runs of the file are selected */
 };
 
-/* Opens what the newest campaign was asked for; `seeds`: judge these, NULL: those that it was asked
- * for. Questions to `results` then see them only. False: `err` says why, as when the file holds an
- * experiment, which expects nothing. */
+/* Opens the newest campaign. `seeds` selects the seeds to evaluate; NULL: those it planned. Queries
+ * on `results` then see only these. Sets `err` on failure, for example if the file contains an
+ * experiment, which has no expectations. */
 bool stored_open(struct stored *stored, struct results *results, const char *seeds,
                  struct err *err);
-/* Gives the outcome of these results what only the file knows: the lines of the scenario as it was
- * written, and its digest, for which all of it is read, if somebody will see it (`has_digest`).
- * Questions then see all runs again. */
+/* Completes the outcome with data that only the file has: the original lines of the scenario and,
+ * with `has_digest`, the file's digest, which requires reading all of it. Queries then see all runs
+ * again. */
 bool stored_complete(struct results *results, bool has_digest, struct outcome *outcome,
                      struct err *err);
 void stored_close(struct stored *stored);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run is looked for by label and seed among the cells of the sweep, and by its settings among
- * those of experiments. A campaign with other overrides has runs of the same label and seed that
- * are none of this one, so the stored scenario is read and must have the same runs. Of several,
- * that of the same code and build comes first. */
+ * Looks up a run by label and seed among a sweep's cells, and by its settings among those of
+ * experiments. A campaign with other overrides has different runs with the same label and seed, so
+ * the stored scenario is parsed and must give the same runs. Among several matches, one of the same
+ * code and build is preferred. */
 #include "sim/campaign/stored_digest.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Stored digest: the one that a results file has for a run. */
+ * Finds the digest that a results file has stored for a run. */
 #ifndef SQUALL_CAMPAIGN_STORED_DIGEST_H
 #define SQUALL_CAMPAIGN_STORED_DIGEST_H
 
@@ -19,8 +19,8 @@ struct stored_question {
 
 struct stored_digest {
     char hex[17]; /* "": the file has none */
-    bool is_ours; /* stored by this build of squall from the same code under test: it must be the
-                     same again */
+    /* stored by this build of squall from the same code under test, so it must match */
+    bool is_ours;
 };
 
 bool stored_digest_find(struct results *results, const struct stored_question *question,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The dynamic linker knows the file, and the functions that the file exports. Others, such as the
- * static ones of a plug-in, are in the symbol table of the file, if it was not stripped. */
+ * The dynamic linker supplies the file and its exported functions. Other functions, such as a
+ * plugin's static ones, come from the file's symbol table, unless it was stripped. */
 #include "sim/campaign/symbol.h"
 
 #include <dlfcn.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A campaign keeps no events: a run that fails is made twice more in a worker, once to know which
- * operations show it, and once to listen to them. That is for the few that a report shows first,
- * and not for those that take long. */
+ * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
+ * operations that show the violation, and once to record their events. This is done only for the
+ * few runs that a report shows first, and not for slow ones. */
 #include "sim/campaign/telling.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Telling: what led to a violation, in some dozens of events. The run is made again by a recorder
- * that knows what to listen for. */
+ * Builds the story of a violation: a few dozen events that led to it. The run is repeated with a
+ * recorder focused on the violation. */
 #ifndef SQUALL_CAMPAIGN_TELLING_H
 #define SQUALL_CAMPAIGN_TELLING_H
 
@@ -23,8 +23,8 @@ struct telling {
 void telling_make(const struct telling *telling, const struct result_violation *violation,
                   struct story *story);
 
-/* Tells the shortest failures of the outcome, one for each thing that went wrong, and stores that
- * with their runs. `pool` has the plan and its settings. False: `err` says why. */
+/* Builds the stories of the outcome's shortest failures, one per kind of failure, and stores them
+ * with their runs. `pool` has the plan and its settings. Sets `err` on failure. */
 bool telling_store(struct results *results, const struct pool_options *pool,
                    const struct outcome *outcome, struct err *err);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a record is about is there while the run goes on. Of one from the flight recorder only the
- * numbers are left, and those are written as they are. */
+ * Describes trace records. A record's subject is available only during the run. A record from the
+ * flight recorder has only its numbers, which are printed raw. */
 #include "sim/campaign/trace_words.h"
 
 #include "analysis/history/record.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * All scenarios of a question become cells of one plan. Results are looked at in the order of the
- * question; what workers have run beyond the first hit is forgotten and not counted. */
+ * All scenarios of a trials_question become cells of one plan. Results are examined in that order.
+ * Runs beyond the first hit are discarded and not counted. */
 #include "sim/campaign/trials.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Of a process and its twins one computes at a time. Who waits wakes up now and then: the pool
- * takes a process that uses no time at all for one that is blocked, and a twin that is blocked
- * itself must be noticed by who waits for it. */
+ * Only one of a process and its twins computes at a time. The waiting process wakes periodically,
+ * because the pool treats a process that uses no CPU time as blocked, and because it must detect a
+ * blocked twin. */
 #include "sim/campaign/twin.h"
 
 #include "analysis/result_flat.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Twin: a copy of this process, made in the middle of a run, that ends the run in its own way. It
- * has all of the world (the memory of the code under test as well), by copy on write; here the run
- * stands as before. So runs that part at that instant have their past in common and pay for it
- * once. */
+ * A twin is a fork of this process, made during a run, that finishes the run in its own way. It has
+ * a copy-on-write copy of the whole simulation, including the memory of the code under test, while
+ * the run stays paused in the parent. Runs that diverge at that instant thus compute their common
+ * prefix only once. */
 #ifndef SQUALL_CAMPAIGN_TWIN_H
 #define SQUALL_CAMPAIGN_TWIN_H
 
@@ -13,15 +13,16 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* In the copy: ends the run in that way. What happens to the process then is nobody's concern. */
+/* Called in the twin to finish the run in the given way. The twin's state afterwards is
+ * irrelevant. */
 typedef void twin_way_fn(void *context, uint32_t way, struct run_result *result);
 
-/* False: no result came of it, as when the code under test has crashed, or hangs, or the machine
- * gives no process. What the same run does when it is made alone is then the finding. */
+/* Returns false if there is no result, for example because the code under test crashed or hung, or
+ * fork failed. The finding is then the result of the same run made on its own. */
 bool twin_run(twin_way_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
               struct run_result *result);
 
-/* This process ends when `parent`, which has made it, does. */
+/* Makes this process end when its parent does. */
 void twin_follow(pid_t parent);
 
 #endif

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * An order is a run, and the arms or episodes that its scenario asks for. The arms for twice as
- * long and with relief have their past in common with the run itself, up to the instant before its
- * end. Where they will be needed the run stands still there. Copies of the process go on from it
- * one after the other, each to the end of one of these runs; the last one is made here. So no page
- * is copied that nobody needs any more. */
+ * The worker. An order is one run, plus the arms or episodes that its scenario requires. The
+ * doubled arm and the mitigation arm share their prefix with the run itself, up to the instant
+ * before its end. If they will be needed, the run pauses there. Forks continue from that point one
+ * after another, each to the end of one of these runs, and the last one runs in this process. No
+ * page is therefore copied needlessly. */
 #include "sim/campaign/work.h"
 
 #include "analysis/metastability.h"
