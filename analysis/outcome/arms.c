@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * P(stuck) is of the runs that were decided (back, or down after twice the run) and whose control
- * held. The sequential test judges every cell with four arms; whether it decides the exit status is
- * a matter of `metastability.gate`. */
+ * Evaluates the four arms. P(stuck) covers the runs that were decided (recovered, or still down
+ * after twice the run) and whose control arm passed. The sequential test is applied to every cell
+ * with four arms. `metastability.gate` determines whether it affects the exit status. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/check/evidence.h"

@@ -1,30 +1,29 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a campaign was asked for: the cells of a sweep with the seeds of each, as a plan or a stored
- * results file has them. Judging needs nothing else besides the results. */
+ * The requested work of a campaign: the cells of a sweep and the seeds of each, from a plan or a
+ * stored results file. Evaluation needs only this and the results. */
 #ifndef SQUALL_ANALYSIS_ASKED_H
 #define SQUALL_ANALYSIS_ASKED_H
 
 #include "sim/spec/run.h"
 
-/* The seeds of each cell, in the order in which they are run: the first `count` of those that
- * `find` knows the places of. */
+/* The seeds of each cell, in run order: the first `count` of those that `find` gives an index. */
 struct asked_seeds {
     uint64_t count;
-    bool (*find)(const void *context, uint64_t seed, uint64_t *index); /* false: it is none */
+    bool (*find)(const void *context, uint64_t seed, uint64_t *index); /* false: not one of them */
     const void *context;
-    uint64_t regressions; /* so many of them, the first, need not be in another campaign */
+    uint64_t regressions; /* this many leading seeds may be absent from another campaign */
 };
 
 struct asked_cell {
     int64_t id;          /* in the results file */
     const char *label;   /* "nodes=5 preset=none"; "" for a scenario without a sweep */
-    const char *because; /* what decides its verdict, in words; "" or NULL: nobody says */
+    const char *because; /* explanation of its verdict; "" or NULL: none */
     const struct run_spec *spec;
     const char *const *sets; /* "client.retry.preset=none", one for each axis of the sweep */
     uint32_t set_count;
     const char *replay; /* "squall replay FILE --set ...": all but the seed */
-    uint64_t spared;    /* seeds that are not needed: what they would estimate is known */
+    uint64_t spared;    /* seeds not needed, because their estimate is already known */
 };
 
 enum asked_end {
@@ -47,18 +46,18 @@ struct asked {
     uint32_t cell_count;
     bool is_part; /* --set may have left out the cells that a threshold is about */
     enum asked_end end;
-    uint64_t runs_min; /* so many runs of each cell are enough; 0: all seeds are needed */
-    const struct baseline *baseline; /* what it is held against; NULL: nothing */
+    uint64_t runs_min; /* this many runs per cell are enough; 0: all seeds are needed */
+    const struct baseline *baseline; /* to compare with, or NULL */
     const char *stale; /* why the results are older than their shards; NULL: they are not */
 };
 
-/* Is a run of the cell a replication of an estimate of the fleet, without any code? */
+/* True if a run of the cell is a replication of a fleet estimate, which runs no code. */
 static inline bool asked_is_estimate(const struct run_spec *spec)
 {
     return spec->fleet.is_asked && spec->fleet.estimator != SPEC_ESTIMATOR_DECOMPOSE;
 }
 
-/* Do seeds of the cell number the changes of disks after which the power goes? */
+/* True if the cell's seeds enumerate the disk changes after which power is lost. */
 static inline bool asked_has_crashes(const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->fault_count; i++) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The values of a run are columns of its row, or metrics that every run has: nothing is worked out
- * from sums over a cell, so any seeds can be compared. */
+ * Loads per-run values: columns of the run's row, or metrics that every run has. Nothing is derived
+ * from cell sums, so any set of seeds can be compared. */
 #include "analysis/outcome/baseline.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Baseline: what an earlier campaign came to, run by run, as plain data: its file may be written to
- * before it is compared with. The campaign that is judged is read into the same data (changes.c).
- * Cells are those of that campaign, in its order. */
+ * The baseline: an earlier campaign's per-run results, copied into memory because its file may be
+ * written before the comparison. The current campaign is read into the same structures (changes.c).
+ * Cells are those of the current campaign, in its order. */
 #ifndef SQUALL_ANALYSIS_BASELINE_H
 #define SQUALL_ANALYSIS_BASELINE_H
 
@@ -12,16 +12,16 @@
 #include "sim/base/vec.h"
 #include "sim/spec/run.h"
 
-/* Chance that anything is called worse or better though both builds are alike. */
+/* False alarm rate: the probability of reporting any change between equivalent builds. */
 #define BASELINE_RISK .05
 
-/* Something that is measured in each run. */
+/* Quantities that are measured in each run. */
 #define BASELINE_QUANTITIES 6
 struct baseline_quantity {
     const char *name;           /* "latency p(99)" */
     const char *sql;            /* of a row `r` of the table run; NULL there: it was not measured */
-    struct threshold as;        /* its metric, which says how values are written */
-    enum spec_baseline allowed; /* what says how much worse it may get */
+    struct threshold as;        /* its metric, which determines the formatting */
+    enum spec_baseline allowed; /* the setting that gives its tolerance */
     bool is_more_better;
 };
 extern const struct baseline_quantity baseline_quantities[BASELINE_QUANTITIES];
@@ -29,12 +29,12 @@ extern const struct baseline_quantity baseline_quantities[BASELINE_QUANTITIES];
 struct baseline_run {
     uint64_t seed;
     uint64_t digest;   /* 0: none, as of a run that died or was cut short */
-    uint64_t violated; /* hash of what it violates: models say that beside the events */
+    uint64_t violated; /* hash of its violations, which models report outside the events */
     bool is_asked;     /* baseline_runs_mark */
     double values[BASELINE_QUANTITIES]; /* NaN: not measured */
 };
 
-/* What a run violates, or how it died ("crash", "hang"). Known defects are left out. */
+/* A check that a run violates, or how it died ("crash", "hang"). Known bugs are excluded. */
 struct baseline_violation {
     uint64_t seed;
     uint32_t check; /* index into baseline_runs.checks */
@@ -54,12 +54,12 @@ struct baseline_runs {
 
 /* Cells without runs. */
 void baseline_runs_init(struct baseline_runs *runs, uint32_t cell_count);
-/* Reads the runs of these cells, as far as questions to `results` see them; a cell 0 has none. On
- * false there is nothing to release. */
+/* Reads the runs of these cells that queries on `results` can see. A cell id of 0 has none. After a
+ * failure there is nothing to release. */
 bool baseline_runs_load(struct baseline_runs *runs, struct results *results,
                         const int64_t *cell_ids, uint32_t cell_count, struct err *err);
-/* Says which of the runs were asked for. Others are welcome, but nobody misses them: seeds that an
- * older campaign has run, and regressions, which may be newer than what they are held against. */
+/* Marks the requested runs. Other runs are used if present, but never reported as missing: seeds of
+ * an older campaign, and regression seeds, which may be newer than the baseline. */
 void baseline_runs_mark(struct baseline_runs *runs, const struct asked_seeds *seeds);
 void baseline_runs_release(struct baseline_runs *runs);
 
@@ -72,9 +72,9 @@ struct baseline {
     /* Of each cell, why its runs cannot be compared: "load.steady.rate was asked for otherwise";
      * "": they can. */
     const char **obstacles;
-    bool *is_sequential; /* of each cell: it asked for seeds until it knew enough */
+    bool *is_sequential; /* per cell: it ran seeds until a stopping rule was met */
     const char *alone;   /* labels of cells that only the baseline has, "nodes=7, nodes=9"; "" */
-    bool is_chosen;      /* the user has chosen the seeds: others that the baseline has are fine */
+    bool is_chosen;      /* the user selected the seeds, so the baseline may have others */
 };
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Loads that sent nothing, and groups that nobody asked anything. A scenario proves nothing about
- * them, so the campaign is unknown, unless another cell of the sweep does. Counted are requests
- * between the warm-up and the end, over all runs of a cell. */
+ * Finds loads that sent no request and groups that received none. The scenario proves nothing about
+ * them, so the campaign is unknown, unless they are active in another cell of the sweep. Requests
+ * are counted from the warm-up to the end, over all runs of a cell. */
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"

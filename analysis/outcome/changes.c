@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What got worse or better since the baseline: the same seeds of the same cells, run against run.
- * Streams of chance are named, so where runs differ it is the code that made the difference.
+ * Finds regressions and improvements against the baseline, pairing runs by cell and seed. Random
+ * streams are named, so a difference between paired runs is caused by the code.
  *
- * BASELINE_RISK is the chance that anything at all is called worse or better though the builds are
- * alike. It is shared out by what it takes to see a rare defect. If no run ever failed, n seeds
- * that do have a chance of 2^-n, and a defect that shows in 1 % of the seeds shows in at least 5 of
- * 1,000 with a chance of 97 %. So the question "is any check violated more often?" gets 2^-5, and
- * is asked once, of all checks together, by a sign test over the seeds. Only where the answer is
- * yes the checks are named, by tests with the same chance (closed testing: Marcus, Peritz and
- * Gabriel, Biometrika 63, 1976). The rest, 1.875 %, is for all that is measured in all cells, and
- * for checks that are violated less often (flips.h).
+ * BASELINE_RISK is the probability of reporting any change between equivalent builds. It is divided
+ * so that a rare bug can be detected. If no baseline run failed, n failing seeds have a probability
+ * of 2^-n. A bug that shows in 1% of the seeds shows in at least 5 of 1,000 with a probability of
+ * 97%. The test "is any check violated more often?" therefore gets 2^-5. It is one sign test over
+ * the seeds, for all checks together. Only if it is significant are single checks named, by tests
+ * at the same level (closed testing: Marcus, Peritz and Gabriel, Biometrika 63, 1976). The
+ * remaining 1.875% covers all measured quantities in all cells, and checks that are violated less
+ * often (flips.h).
  *
- * Cells share the chances of a seed, so seeds are what is counted, and not runs. */
+ * Cells share a seed's randomness, so seeds are counted, and not runs. */
 #include "analysis/outcome/pairs.h"
 
 #include "analysis/flips.h"

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Checks are counted by the results file for each cell. A violation that the scenario expects is
- * no failure, and a verdict of the four arms is judged by what is expected of the cell (expect.c),
- * not as a check. A `sometimes` is about the campaign: one hit in any cell is enough.
+ * Evaluates checks from the per-cell counts in the results file. An expected violation is not a
+ * failure. A four-arm verdict is evaluated against the cell's expectation (expect.c), not as a
+ * check. A `sometimes` applies to the campaign: one hit in any cell is enough.
  *
- * A check that compared nothing was not put to the test. That happens in single seeds, where chance
- * strikes with nothing that it is about; in all seeds of a cell the scenario asks for something
- * that never comes, and nothing is known.
+ * A check that made no comparison was not tested. That can happen at random in single seeds. If it
+ * happens in all seeds of a cell, the scenario checks something that never occurs, and the result
+ * is unknown.
  *
- * Where a violation is expected, what a run violates after a process has died counts as a
- * consequence: if that death was not expected, it fails the cell by itself. */
+ * Where a violation is expected, violations after a process died count as consequences of that
+ * death. An unexpected death fails the cell by itself. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/check/evidence.h"

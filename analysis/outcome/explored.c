@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How much there is to explore, and how much of it the seeds saw. One second of a cell's clients
- * says how many runs there may be; digests say how many different ones there were. Seeds are drawn
- * by chance, so what they did not show has a bound: of a kind that no run of n has, there is at
- * most 1 - 0.05^(1/n), with 95 % confidence (about 3 / n), and runs that were seen once are as
- * frequent as those that are still unseen (Good, "The population frequencies of species",
- * Biometrika 40, 1953). Seeds that number crashes are no such draws, and estimates have no events.
- */
+ * Estimates the number of possible runs and the seeds' coverage of them. One second of a cell's
+ * client load gives the number of possible runs, and digests give the number of distinct runs seen.
+ * Seeds are random samples, so unseen behaviour is bounded. A kind of run absent from n runs has a
+ * probability of at most 1 - 0.05^(1/n), about 3 / n, with 95% confidence. Runs seen once are as
+ * frequent as those still unseen (Good, "The population frequencies of species", Biometrika 40,
+ * 1953). Seeds that enumerate crashes are not random samples, and estimates have no events. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/theory/exploration.h"

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What faults did, and those that did nothing. A scenario whose fault touches nobody passes for the
- * wrong reason, so it proves nothing: the campaign is unknown, unless the fault does something in
- * another cell of the sweep. Asked is about all runs of a cell, and only where all of them were
- * counted: those of an older squall were not, nor those that died.
+ * Evaluates the effects of faults. A scenario whose fault has no effect passes for the wrong
+ * reason, so the campaign is unknown, unless the fault has an effect in another cell of the sweep.
+ * The test covers all runs of a cell, and applies only if all of them have fault counts. Runs of an
+ * older squall, and runs that died, have none.
  *
- * What chance left out is no fault of the scenario: the coin of a seed, drawn times, a percentage
- * that would miss so few things in one campaign of a hundred or more. The same goes for a fault
- * that asks for no change, as the first point of a sweep does (loss: 0%). */
+ * The scenario is not blamed for random omissions: a fault disabled by the seed, random times, or a
+ * percentage that would miss so few items in at least one campaign in a hundred. The same applies
+ * to a fault that specifies no change, like the first point of a sweep (loss: 0%). */
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"

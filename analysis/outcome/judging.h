@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Judging: the parts of outcome_judge, one file each, and what they share. Nobody else includes
- * this. */
+ * Internal interface of outcome_judge: its parts, one file each, and their shared state. No other
+ * code includes this. */
 #ifndef SQUALL_ANALYSIS_JUDGING_H
 #define SQUALL_ANALYSIS_JUDGING_H
 
@@ -20,19 +20,19 @@ struct check_row {
     int64_t known;
     int64_t unknown;
     int64_t comparisons;
-    bool is_idle;     /* no run put it to the test */
+    bool is_idle;     /* no run tested it */
     bool is_late;     /* it was violated only in runs in which a process had died before */
     const char *seed; /* of the shortest run that violates it, or else could not decide; NULL: none
                        */
     const char *message;
 };
 
-/* What a cell's expectation is judged by. */
+/* The counts used to evaluate a cell's expectation. */
 struct expectation {
     int64_t run_id;     /* of the last expected violation: a run counts once */
     int64_t expected;   /* runs that violate an expected check */
     int64_t unexpected; /* violations of others */
-    /* Of a cell that a verdict is expected of: */
+    /* For a cell with an expected verdict: */
     int64_t right; /* runs that have it */
     int64_t wrong; /* runs with another; the rest is undecided */
     int64_t vague; /* runs that have it, and are unknown for another reason */
@@ -43,10 +43,10 @@ struct cell_place {
     uint32_t index;
 };
 
-/* What is worked out of the runs of a cell when all are read. */
+/* Sums over a cell's runs, evaluated once all are read. */
 struct cell_sums {
     struct share down;       /* measured time without service */
-    struct share unanswered; /* operations that were not answered well */
+    struct share unanswered; /* operations that did not succeed */
     double recovery_ns;      /* of all that recovered */
     int64_t recoveries;
     struct vec digests; /* uint64_t, of runs that ended by themselves */
@@ -57,8 +57,8 @@ struct judging {
     const struct asked *asked;
     struct outcome *outcome;
     struct err *err;
-    bool is_fine;                     /* false: `err` is set, and nothing more is asked */
-    bool has_enough;                  /* no more rows of this question */
+    bool is_fine;                     /* false: `err` is set, and no more queries run */
+    bool has_enough;                  /* skip the remaining rows of this query */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
     struct vec rows;                  /* struct check_row, by cell and name */
@@ -67,7 +67,7 @@ struct judging {
     struct expectation *expectations; /* of each cell */
     struct cell_sums *sums;           /* of each cell */
     struct gate_outcome *gates;       /* of each cell with four arms */
-    struct map effective;             /* faults, loads and groups that did something in some cell */
+    struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *endings;    /* of each cell: message and command of the shortest run that
                                          has no verdict */
 };
@@ -77,8 +77,8 @@ struct judging {
     "EXISTS (SELECT 1 FROM violation d WHERE d.run_id=v.run_id AND d.ord<v.ord AND "               \
     "(d.invariant GLOB 'crash:*' OR d.invariant GLOB 'exit:*'))"
 
-/* Runs a SELECT whose first column is a cell. on_row is called for each row that is of a cell asked
- * for, until it sets judging->has_enough. */
+/* Runs a SELECT whose first column is a cell. Calls on_row for each row of a requested cell, until
+ * it sets judging->has_enough. */
 void judging_ask(struct judging *judging, const char *sql,
                  void (*on_row)(struct judging *judging, uint32_t cell,
                                 const struct results_row *row));
@@ -88,26 +88,26 @@ void judging_ask_cell(struct judging *judging, const char *sql, uint32_t cell,
                                      const struct results_row *row));
 /* Adds a claim; texts that are NULL become "". */
 void judging_claim(struct judging *judging, struct outcome_claim claim);
-/* The fault, load or group did something in some cell. A claim with the same topic and name that is
- * unknown because it did nothing in another one is then excused: a sweep over the number of nodes
- * may well begin with one, which no partition can cut off. */
+/* Records that the fault, load or group had an effect in some cell. This excuses claims with the
+ * same topic and name that are unknown for lack of an effect in other cells. For example, a sweep
+ * over the node count may begin with one node, which no partition can isolate. */
 void judging_take_effect(struct judging *judging, const char *topic, const char *name);
 /* A copy that lasts as long as the outcome. */
 const char *judging_text(struct judging *judging, const char *text);
 /* The command that repeats a run of a cell; `seed` as the results file has it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
 
-/* regions.c: what clients in each place saw. */
+/* regions.c: client results by region. */
 void load_regions(struct judging *judging);
-/* shards.c: how well the copies of a group have served. */
+/* shards.c: success rates of the copies of a group. */
 void load_shards(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
-/* Is a violation of this check in this cell what the scenario is meant to show? */
+/* True if the scenario is meant to show a violation of this check in this cell. */
 bool judging_is_meant(const struct asked_cell *cell, const char *check);
-/* arms.c: verdicts of the four arms, and what the sequential test says of them. */
+/* arms.c: four-arm verdicts and their sequential test. */
 void judge_arms(struct judging *judging);
-/* expect.c: what `expect` says of each cell, and whether its runs ended by themselves. */
+/* expect.c: each cell's `expect`, and whether its runs ended normally. */
 void judge_expectations(struct judging *judging);
 /* Must the cell violate something? */
 bool expects_violations(const struct asked_cell *cell);
@@ -118,7 +118,7 @@ void judge_limits(struct judging *judging);
 void judge_decompositions(struct judging *judging);
 /* faults.c: whether each fault of the scenario did anything. */
 void judge_faults(struct judging *judging);
-/* calls.c: loads that sent nothing, and groups that nobody asked anything. */
+/* calls.c: loads that sent no request, and groups that received none. */
 void judge_calls(struct judging *judging);
 /* unmet.c: the unmet requests that the specs list. */
 void judge_unmet(struct judging *judging);
@@ -129,9 +129,9 @@ void judging_unmet(struct judging *judging, uint32_t cell, const struct spec_unm
                    const char *seed);
 /* notes.c: refused calls and errors that nodes reported. */
 void judge_notes(struct judging *judging);
-/* changes.c: what got worse or better since the baseline, if there is one. */
+/* changes.c: regressions and improvements against the baseline, if there is one. */
 void judge_baseline(struct judging *judging);
-/* explored.c: how many runs there may be, how many were seen, and what may not have been. */
+/* explored.c: the number of possible runs, the number seen, and a bound on the unseen. */
 void judge_explored(struct judging *judging);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Thresholds. Each is judged in every cell that it is about; where a violation is expected it is
- * reported and decides nothing. A limit that no cell was judged by proves nothing. */
+ * Evaluates each threshold in every cell that it applies to. Where a violation is expected, it is
+ * only reported. A threshold that was evaluated in no cell proves nothing. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/outcome/compare.h"

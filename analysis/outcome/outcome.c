@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Everything is asked of the results file, so a resumed campaign is judged whole. Questions are
- * asked once for all cells, not once a cell: a sweep may have ten thousand. */
+ * Evaluates a campaign from the results file alone, so a resumed campaign is evaluated in full.
+ * Each query covers all cells together, because a sweep may have ten thousand. */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/fleet/decompose_store.h"

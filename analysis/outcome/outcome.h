@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Outcome: a campaign, judged once. Terminal, page, exit status and every format are written from
- * this value and judge nothing themselves.
+ * The outcome is the single evaluation of a campaign. The terminal output, the HTML report, the
+ * exit status and every format are written from it, and evaluate nothing themselves.
  *
- * What was asked of a campaign is a list of claims: "linearizable holds in cell nodes=3", "p(99) of
- * the latency is below 50 ms", "every seed was run". Each says what was seen and which exit status
- * that stands for; the status of a cell is the worst of its claims, and that of the campaign the
- * worst of all (exit_worse). A format that lists things lists claims.
+ * A campaign's requirements are a list of claims: "linearizable holds in cell nodes=3", "p(99) of
+ * the latency is below 50 ms", "every seed was run". Each claim has an observation and an exit
+ * status. A cell's status is the worst of its claims, and the campaign's is the worst of all
+ * (exit_worse). Formats that list items list claims.
  *
- * All texts belong to the arena of the outcome. They are the user's and may hold any character:
- * whoever writes them escapes them. */
+ * All strings belong to the outcome's arena. They come from the user and may contain any character,
+ * so writers must escape them. */
 #ifndef SQUALL_ANALYSIS_OUTCOME_H
 #define SQUALL_ANALYSIS_OUTCOME_H
 
@@ -29,45 +29,44 @@ enum outcome_kind {
     OUTCOME_CHECK,         /* an invariant or an `eventually` */
     OUTCOME_PROBE,         /* a `sometimes`: must be hit in some seed of some cell */
     OUTCOME_THRESHOLD,     /* a limit on a measured value */
-    OUTCOME_EXPECTATION,   /* what `expect` says of the cell: a violation, or a verdict */
+    OUTCOME_EXPECTATION,   /* the cell's `expect`: a violation, or a verdict */
     OUTCOME_DECOMPOSITION, /* a validation of a decomposition */
     OUTCOME_FAULT,         /* a fault of the scenario changed something in some run */
-    OUTCOME_LOAD,          /* a load sent something, a group was asked something */
+    OUTCOME_LOAD,          /* a load sent a request, a group received one */
     OUTCOME_RUNS,        /* runs ended by themselves: no crash, no limit, none without a verdict */
-    OUTCOME_SEEDS,       /* all that was asked for was run */
+    OUTCOME_SEEDS,       /* all requested seeds were run */
     OUTCOME_DETERMINISM, /* a seed that was run twice gave one digest */
     OUTCOME_BASELINE,    /* nothing got worse than in an earlier campaign (baseline.h) */
     OUTCOME_UNMET,       /* something requested did not happen (sim/spec/unmet.h) */
     OUTCOME_KIND_COUNT
 };
 
-/* A value with its 95 % interval; NaN: not known. */
+/* A value with its 95% confidence interval; NaN: not known. */
 struct outcome_range {
     double value;
     double low;
     double high;
-    bool is_bound; /* nothing was seen: `value` is the end of the interval that is known */
+    bool is_bound; /* no event was observed: `value` is the known end of the interval */
 };
 
-/* One thing that was asked. */
+/* One requirement and its result. */
 struct outcome_claim {
     enum outcome_kind kind;
-    uint32_t cell;        /* index into `cells`; OUTCOME_WHOLE */
-    const char *name;     /* "linearizable", "latency: p(99) < 50ms"; unique in its cell and kind */
-    const char *topic;    /* of a check its word, "always"; of a threshold its metric, which `name`
-                             begins with; of an expectation "violation", "verdict" or "gate"; of a
-                             baseline "worse", "better", "same", "unclear", or "runs" */
+    uint32_t cell;    /* index into `cells`; OUTCOME_WHOLE */
+    const char *name; /* "linearizable", "latency: p(99) < 50ms"; unique in its cell and kind */
+    /* check: its word, "always"; threshold: its metric, the start of `name`; expectation:
+     * "violation", "verdict" or "gate"; baseline: "worse", "better", "same", "unclear" or "runs" */
+    const char *topic;
     const char *observed; /* "violated in 3 of 20 runs", "61.2ms", "never hit" */
-    double value;         /* the number in `observed`, of a threshold; by how much it changed since
-                             the baseline, where it did; else NaN */
+    double value; /* threshold: the number in `observed`; baseline: the change, if any; else NaN */
     struct interval interval; /* of a change, 95 %; else NaN */
     uint64_t needed;          /* runs that would settle it; 0: not known, or it is settled */
     int status;               /* EXIT_HELD, or what it adds to the exit status */
     bool is_expected;         /* it failed, as the scenario expects: EXIT_HELD all the same */
-    bool is_open;             /* there is too little to tell, even where that decides nothing */
-    bool is_idle;             /* nothing in the runs of the cell put it to the test */
-    uint32_t line;            /* where the scenario asks for it; 0: nowhere by name */
-    const char *message;      /* of the shortest run that breaks it; "" where there is none */
+    bool is_open;             /* undecided, even if that does not affect the exit status */
+    bool is_idle;             /* no run of the cell tested it */
+    uint32_t line;            /* the scenario line that specifies it; 0: none */
+    const char *message;      /* of the shortest run that violates it; "" if there is none */
     const char *replay;       /* the command that repeats that run; "" */
 };
 
@@ -81,16 +80,16 @@ enum {
     OUTCOME_VERDICT_COUNT
 };
 
-/* What the four arms say of the runs of a cell (analysis/metastability.h). The means are of the
- * time after the trigger; NaN: no run has them. */
+/* The four-arm results of a cell's runs (analysis/metastability.h). Means cover the time after the
+ * trigger; NaN: no run has them. */
 struct outcome_arms {
     int64_t verdicts[OUTCOME_VERDICT_COUNT]; /* runs with each */
-    int64_t stuck;                           /* not back in twice the run */
-    double goodput;                          /* share of that without the trigger */
-    double attempts;                         /* sends for each operation */
-    double useless;                          /* share of the answers that nobody waited for */
+    int64_t stuck;                           /* not recovered in twice the run time */
+    double goodput;                          /* fraction of the goodput without the trigger */
+    double attempts;                         /* attempts per operation */
+    double useless; /* wasted work: fraction of responses that no client waited for */
     double recovery_s;
-    double censored_s; /* where nothing recovered: for how long it was looked for */
+    double censored_s; /* if no run recovered: the observation time */
     int64_t probe_ns;  /* length of the longest probe; 0: none was run, or it is a restart */
     int64_t extended;  /* runs whose probe was longer than the scenario specifies */
     const char *gate;  /* "accepted", "rejected", "open, 12 more seeds"; "-": nothing is decided */
@@ -99,42 +98,42 @@ struct outcome_arms {
 struct outcome_cell {
     int64_t id;          /* in the results file */
     const char *label;   /* "nodes=5 preset=none"; "" for a scenario without a sweep */
-    const char *because; /* what decides its verdict, in words; "": nobody says */
+    const char *because; /* explanation of its verdict; "": none */
     int status;          /* the worst of its claims */
     uint64_t asked;      /* seeds */
-    uint64_t spared;     /* of these not needed: what they would estimate is known well enough */
+    uint64_t spared;     /* of these, not needed: their estimate is precise enough */
     uint64_t missing;    /* not run, and needed */
-    int64_t runs;        /* judged */
+    int64_t runs;        /* evaluated */
     int64_t pass;
     int64_t fail;
     int64_t unknown;
     int64_t error;
     int64_t offered;                     /* operations */
-    int64_t ok;                          /* of these, answered well */
-    int64_t attempts;                    /* sends for them */
-    int64_t unanswered[SQ_STATUS_COUNT]; /* those that were not, by their last error */
-    int64_t dropped;              /* for which clients had no room: in none of these numbers */
-    int64_t cut_off;              /* under way when their runs ended: in none of these numbers */
+    int64_t ok;                          /* of these, successful */
+    int64_t attempts;                    /* attempts for them */
+    int64_t unanswered[SQ_STATUS_COUNT]; /* failed operations, by their last error */
+    int64_t dropped;              /* clients had no capacity for them; in none of these numbers */
+    int64_t cut_off;              /* in flight when their runs ended; in none of these numbers */
     int64_t conflicts;            /* that replicas met when they merged */
-    int64_t gone;                 /* processes that ended by themselves, and did not come back */
-    struct outcome_range success; /* operations answered well, of those offered */
-    struct outcome_range availability; /* share of the measured time; seeds are the observations */
-    struct outcome_range stuck; /* runs that do not come back by themselves, of those decided */
+    int64_t gone;                 /* processes that exited on their own and were not restarted */
+    struct outcome_range success; /* success rate of the offered operations */
+    struct outcome_range availability; /* fraction of the measured time; one sample per seed */
+    struct outcome_range stuck; /* fraction of decided runs that do not recover on their own */
     struct outcome_arms arms;
-    int64_t struck;    /* runs that a fault struck */
-    int64_t recovered; /* of these: goodput was back until the end */
+    int64_t struck;    /* runs with an injected fault */
+    int64_t recovered; /* of these: goodput recovered until the end */
     int64_t unclear;   /* of these: not known; the others never recovered */
     double recovery_s; /* mean of those that recovered; NaN: none */
     double recovery_s_max;
 };
 
-/* What clients that stand in a region saw in the runs of a cell. */
+/* The results of one region's clients in the runs of a cell. */
 struct outcome_region {
     uint32_t cell;
     const char *name;
     int64_t offered; /* operations */
-    int64_t ok;      /* of these, answered well */
-    double median_s; /* of the time to an answer, ... */
+    int64_t ok;      /* of these, successful */
+    double median_s; /* median latency, ... */
     double p99_s;    /* ... and its 99th percentile; NaN: there was none */
     int64_t struck;  /* as of a cell */
     int64_t recovered;
@@ -142,14 +141,13 @@ struct outcome_region {
     double recovery_s; /* mean of those that recovered; NaN: none */
 };
 
-/* How well the shards of a store (system.groups.copies) have served in the runs of a cell: shares
- * of their operations that were answered well. */
+/* Success rates of a store's shards (system.groups.copies) in the runs of a cell. */
 struct outcome_shards {
     uint32_t cell;
     double worst;     /* of the worst shard of each run, on average */
     double median;    /* the same of the median */
-    double whole;     /* share of the shards that have answered everything */
-    double out;       /* the largest share of them that gave no good answer in the same second */
+    double whole;     /* fraction of shards without a failure */
+    double out;       /* largest fraction of shards without a success in the same second */
     double least;     /* of the worst shard of all runs, ... */
     const char *name; /* ... its name, ... */
     uint64_t seed;    /* ... and that of the run */
@@ -160,12 +158,12 @@ struct outcome_check {
     const char *topic; /* "always", "eventually", "sometimes" */
     const char *name;
     bool is_asked; /* false: an invariant of the model itself, or an obligation of every scenario */
-    int64_t runs;  /* that it judged; of a `sometimes` those that hit it */
+    int64_t runs;  /* runs evaluated; for a `sometimes`, runs that hit it */
     int64_t violated;
-    int64_t known; /* by a known defect */
+    int64_t known; /* violated by a known bug */
     int64_t unknown;
     int64_t comparisons;
-    int64_t idle; /* cells in which it compared nothing, in any run */
+    int64_t idle;        /* cells in which it compared nothing, in any run */
     const char *missing; /* the evidence that one of the unknown runs lacked; NULL: none did */
 };
 
@@ -175,11 +173,12 @@ struct outcome_fault {
     const char *action; /* "loss" */
     uint32_t line;
     int64_t strikes;
-    double mean_s;      /* how long each lasted; 0: no time */
-    uint64_t passed;    /* messages, calls, ... that it could have changed, */
-    uint64_t changed;   /* and those that it did change */
-    double asked;       /* the share of them that the scenario asks for, ... */
-    double asked_most;  /* ... up to this in a sweep; NaN: all of them, or no share is asked for */
+    double mean_s;    /* how long each lasted; 0: no time */
+    uint64_t passed;  /* messages, calls, ... that it could have changed, */
+    uint64_t changed; /* and those that it did change */
+    double asked;     /* the configured fraction of them, ... */
+    /* ... up to this in a sweep; NaN: all of them, or no fraction is configured */
+    double asked_most;
     const char *effect; /* "9.98% of 10341 messages lost, 10% asked for" */
 };
 
@@ -200,11 +199,11 @@ struct outcome_failure {
     const char *reason;  /* "linearizable", "time-limit", "crash:SIGSEGV, after linearizable" */
     const char *message; /* "" where there is none */
     const char *replay;  /* the command that repeats it */
-    const char *struck;  /* where seeds draw faults: "kill, loss", those that struck; else "" */
+    const char *struck;  /* if seeds choose faults: the injected ones, "kill, loss"; else "" */
     double at_s;         /* of the first violation; NaN: none */
     int64_t events;
     bool is_expected;          /* the scenario expects such a failure */
-    const struct vec *moments; /* struct result_moment: what led to it; NULL: not told (yet) */
+    const struct vec *moments; /* struct result_moment: its story; NULL: not recorded (yet) */
 };
 
 struct outcome {
@@ -212,26 +211,28 @@ struct outcome {
     const char *scenario;    /* its name */
     const char *file;        /* as it was given on the command line; "" when not known */
     const char *description; /* "" */
-    const char *seeds;       /* those that were judged: "1..20" */
+    const char *seeds;       /* the evaluated seeds: "1..20" */
     const char *digest;      /* of the results file, 16 digits; "" */
     const char *unanswered;  /* "12 of 5700 operations: 9 timeout, 3 overloaded"; "": none */
     const char *gone;        /* "2 processes have ended by themselves, ..."; "": none */
     const char *conflicts;   /* "36 when replicas merged, 54 for 1000 operations"; "": none */
-    const char *dropped;     /* how many operations clients had no room for; "": none */
+    const char *dropped;     /* number of operations that clients had no capacity for; "": none */
     const char *cut_off;     /* where the end of runs cut off most operations: how many; else "" */
-    const char *explored;    /* how many different runs there may be, and how many there were: whole
-                                sentences without the last full stop; "": nothing to tell */
+    /* the possible and observed numbers of distinct runs, as sentences without the last full stop;
+     * "": nothing to report */
+    const char *explored;
     int status;
-    bool is_estimate; /* every run estimates a fleet: no code ran that checks could judge */
+    bool is_estimate;           /* every run estimates a fleet, so checks had no code to test */
     struct outcome_cell *cells; /* in the order of the sweep */
     uint32_t cell_count;
     struct outcome_region *regions; /* by cell, those with clients in order of the scenario */
     uint32_t region_count;
     struct outcome_shards *shards; /* of the cells that have any */
     uint32_t shards_count;
-    struct outcome_claim *claims; /* of the whole first, then by cell; by kind, then as asked */
+    /* campaign-wide first, then by cell; by kind, then as specified */
+    struct outcome_claim *claims;
     uint32_t claim_count;
-    struct outcome_check *checks; /* those that were asked for, then others that were violated */
+    struct outcome_check *checks; /* the configured ones, then others that were violated */
     struct outcome_fault *faults; /* those that were counted, as written */
     uint32_t check_count;
     uint32_t fault_count;
@@ -242,12 +243,12 @@ struct outcome {
     struct outcome_failure *failures; /* the shortest OUTCOME_FAILURES_MAX, the shortest first */
     uint32_t failure_count;
     int64_t failing; /* all that did not pass */
-    uint64_t asked;  /* of all cells: seeds that were asked for */
+    uint64_t asked;  /* requested seeds, over all cells */
     uint64_t missing;
     uint64_t needed; /* of the missing: those of cells that have fewer runs than are enough */
     uint64_t spared;
-    int64_t runs;             /* judged */
-    int64_t nondeterministic; /* runs that gave another digest when they were done again */
+    int64_t runs;             /* evaluated */
+    int64_t nondeterministic; /* runs whose rerun gave another digest */
     uint32_t nondeterministic_cell;
     const char *nondeterministic_seed; /* of the shortest, as in the results file; NULL: none */
 };
@@ -258,20 +259,20 @@ const char *outcome_kind_name(enum outcome_kind kind);
 /* "stable", "metastable", ...; verdict < OUTCOME_VERDICT_COUNT. */
 const char *outcome_verdict_name(uint32_t verdict);
 
-/* Judges what `results` has of the cells that were asked for; prints and stores nothing. The
- * outcome keeps texts of `asked`, which must outlive it. False: `err` says why, and there is
+/* Evaluates the stored runs of the requested cells. It prints and stores nothing. The outcome
+ * refers to strings of `asked`, which must outlive it. On failure `err` is set, and there is
  * nothing to release. */
 bool outcome_judge(struct results *results, const struct asked *asked, struct outcome *outcome,
                    struct err *err);
-/* Adds what the results file has by now of what led to the failures. */
+/* Adds the failure stories that the results file has so far. */
 bool outcome_load_stories(struct outcome *outcome, struct results *results, struct err *err);
 void outcome_release(struct outcome *outcome);
 /* An outcome of a campaign that could not be carried out or read: nothing but its status. */
 void outcome_init_failed(struct outcome *outcome, const char *scenario, const char *file,
                          int status);
-/* Keeps in the results file what was asked and its claims, which no digest covers. `is_whole`: all
- * runs of the cells were judged; then values of thresholds and terms of decompositions become rows
- * of the cells. */
+/* Stores the requested work and its claims in the results file, outside any digest. `is_whole`: all
+ * runs of the cells were evaluated, so threshold values and decomposition terms are also stored as
+ * rows of the cells. */
 bool outcome_store(struct results *results, const struct asked *asked,
                    const struct outcome *outcome, bool is_whole, struct err *err);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run with the same digest is the same run, whatever a newer squall measures in it: it counts on
- * both sides as it is now. But what it violates may be another thing all the same, since models say
- * that beside the events. */
+ * Pairs runs with the baseline. Runs with the same digest are the same run, whatever a newer squall
+ * measures in it, so the current values count on both sides. Their violations may still differ,
+ * because models report those outside the events. */
 #include "analysis/outcome/pairs.h"
 
 #include "sim/base/base.h"

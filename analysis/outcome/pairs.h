@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Pairs: a campaign and its baseline, seed by seed. Nobody but changes.c includes this. */
+ * A campaign and its baseline, paired by seed. Only changes.c includes this. */
 #ifndef SQUALL_ANALYSIS_PAIRS_H
 #define SQUALL_ANALYSIS_PAIRS_H
 
 #include "analysis/outcome/baseline.h"
 #include "analysis/outcome/judging.h"
 
-/* Something that both have: a check over all cells, or what is measured in one of them. */
+/* An item that both campaigns have: a check over all cells, or a quantity measured in one cell. */
 struct compared {
     const char *name;
     uint32_t cell;                            /* OUTCOME_WHOLE: a check */
@@ -20,11 +20,11 @@ struct compared {
     uint64_t example_seed; /* the first one of them */
 };
 
-/* How the runs of a cell fit together. */
+/* How a cell's runs pair up. */
 struct paired_cell {
     uint64_t pairs;
     uint64_t same;        /* of these, bit for bit */
-    uint64_t only_before; /* seeds that the baseline was asked for, and this campaign has not */
+    uint64_t only_before; /* seeds requested in the baseline and absent from this campaign */
     uint64_t only_now;
 };
 
@@ -37,11 +37,11 @@ struct pairs {
     uint64_t alike;       /* other seeds that both have */
     struct vec compared;  /* struct compared, checks first */
     uint32_t check_count; /* of these */
-    double *differences;  /* now less before, [seed * compared.count + place] */
+    double *differences;  /* current minus baseline, [seed * compared.count + place] */
 };
 
-/* Reads the campaign that is judged and holds it against its baseline. What the scenario expects to
- * be violated is left out. On false there is nothing to release. */
+/* Reads the current campaign and pairs it with its baseline. Expected violations are excluded.
+ * After a failure there is nothing to release. */
 bool pairs_open(struct pairs *pairs, struct judging *judging);
 void pairs_release(struct pairs *pairs);
 

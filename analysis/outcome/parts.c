@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Decompositions. Of a validation there are two comparisons in each cell, and any of them may fail
- * by chance: their intervals are those of a confidence that holds for all of them together
- * (Bonferroni). */
+ * Evaluates decompositions. A validation makes two comparisons per cell, and any of them may fail
+ * at random, so their confidence intervals are simultaneous (Bonferroni). */
 #include "analysis/outcome/judging.h"
 
 #include "analysis/fleet/decompose_store.h"

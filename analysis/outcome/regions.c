@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What clients in each region saw: the rows of its runs are read as those of whole runs are, so
- * that thresholds and tables have one way to judge both. */
+ * Loads client results by region. Their rows are read like those of whole runs, so that thresholds
+ * and tables evaluate both in the same way. */
 #include "analysis/outcome/judging.h"
 #include "analysis/outcome/threshold_data.h"
 #include "sim/base/base.h"

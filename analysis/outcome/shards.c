@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How well the shards of a store have served, cell by cell: means over its runs, and the worst
- * shard of all. */
+ * Loads the success rates of a store's shards per cell: means over its runs, and the worst
+ * shard. */
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * One table: the order of the rows is the precedence, the least first. */
+ * The table of exit statuses, in ascending order of precedence. */
 #include "analysis/outcome/status.h"
 
 #include "sim/base/base.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Exit statuses: what every command tells the shell, and what a campaign is judged to be. */
+ * Exit statuses of all commands. They are also the verdicts of a campaign. */
 #ifndef SQUALL_ANALYSIS_STATUS_H
 #define SQUALL_ANALYSIS_STATUS_H
 

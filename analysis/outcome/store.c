@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What reports need and runs do not say: values of thresholds, terms of decompositions. They are
- * rows of their cells, which no later campaign of fewer seeds may change; the outcome is that of
- * the newest campaign. */
+ * Stores derived data that reports need: threshold values and decomposition terms. They are rows of
+ * their cells, which a later campaign with fewer seeds must not change. The stored outcome is that
+ * of the newest campaign. */
 #include "analysis/outcome/outcome.h"
 
 #include "analysis/fleet/decompose_store.h"
