@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Causal delivery (Birman & Joseph 1987): no replica has an update before all that its maker had
- * when he made it. So nobody who asks there finds an effect without its cause: while the network is
- * cut, when it is whole again, and when a process comes back.
+ * Checks causal delivery (Birman & Joseph 1987): a replica gets an update only after all updates
+ * that its author had when making it. No client then sees an effect without its cause, whether
+ * during a partition, after it heals, or after a restart.
  *
- * Nodes say which updates they make and which they have heard of (analysis/history/spread.h). Of
- * what the maker had got a replica is asked for what it was not asked for before, so each item is
- * looked at once a replica. What comes within one event comes together, in any order. */
+ * Nodes report the updates that they make and receive (analysis/history/spread.h). Only
+ * dependencies not yet checked for a replica are checked, so each item is visited once per replica.
+ * Updates within one event arrive together, in any order. */
 #include "analysis/history/spread.h"
 
 #include "analysis/check/check.h"

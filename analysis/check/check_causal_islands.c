@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Is each side of a partition causally consistent by itself (analysis/history/islands.h)? Islands
- * follow from the partitions of the run: nodes that reach each other, by whatever way, and not all
- * of the others. One that stays the same when something else is cut goes on. Where messages pass in
- * one direction, or each node sees a majority (the shape ring), nobody is on an island. */
+ * Checks that each side of a partition is causally consistent on its own
+ * (analysis/history/islands.h). Islands are derived from the run's partitions: nodes that reach
+ * each other, by any path, but not all other nodes. An island that another cut leaves unchanged
+ * continues. There are no islands if messages pass in one direction, or if each node sees a
+ * majority (the shape ring). */
 #include "analysis/history/islands.h"
 
 #include "analysis/check/check.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The run is made again in other orders of delivery: clients ask the same nodes for the same at the
- * same times, and what goes wrong is the same, but what nodes tell each other takes other ways. So
- * whatever is merged is merged by the code under test itself. What each order answered is compared
- * by analysis/history/confluence.h. */
+ * Checks confluence by repeating the run in other delivery orders. Clients send the same requests
+ * to the same nodes at the same times, and the faults are the same, but messages between nodes are
+ * delivered differently. All merging is therefore done by the code under test.
+ * analysis/history/confluence.h compares the responses of the orders. */
 #include "analysis/history/confluence.h"
 
 #include "analysis/check/check.h"

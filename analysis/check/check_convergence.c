@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Strong eventual consistency (Shapiro, Preguica, Baquero & Zawirski 2011): replicas that got the
- * same updates hold the same, in whatever order these came, and in the end all got all. The end is
- * when faults have healed, the loads are over and replicas were left alone for a while
- * (sim/client/audit.c).
+ * Checks strong eventual consistency (Shapiro, Preguica, Baquero & Zawirski 2011): replicas with
+ * the same updates have the same state, in any delivery order, and finally all have all updates.
+ * The final state is taken after faults have healed, loads have ended and replicas have been idle
+ * for a while (sim/client/audit.c).
  *
- * Replicas that apply commands one after another say at which position they are, and what they hold
- * there (SQ_SEE_STATE); equal positions in between are for state-machine-agreement. Those that get
- * updates in any order say with it which they got, as one number. Others say which writes of a key
- * reached them, and which they keep (SQ_SEE_STORED): what a replica got is the sum of the hashes of
- * the values. Who has a key at all is asked. A restarted process says all anew. */
+ * Replicas that apply commands sequentially report their position and state (SQ_SEE_STATE).
+ * state-machine-agreement compares the intermediate positions. Replicas that get updates in any
+ * order also report the set of their updates, as one number. Others report which writes of a key
+ * reached them, and which they keep (SQ_SEE_STORED); their set of updates is the sum of the values'
+ * hashes. Every replica that has a key is checked. A restarted process reports everything again. */
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Workloads whose elements or sums can be followed one by one: a check for each type of workload,
- * judged at the end of the run, when the audit has read every key again and emptied every queue.
- * What each finds stands in analysis/history/elements.h. */
+ * One check per workload type whose elements or sums can be tracked individually. Each is evaluated
+ * at the end of the run, after the audit has reread every key and drained every queue.
+ * analysis/history/elements.h lists their anomalies. */
 #include "analysis/history/elements.h"
 
 #include "analysis/check/check.h"

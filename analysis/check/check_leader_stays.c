@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A group that elects somebody else again and again is not well, however many operations get
- * through in between. Ten election time-outs without a change tell it from one that has settled.
- * It has as long to find its leader after the last fault, so less than twenty decide nothing,
- * unless somebody has led for long enough all the same.
+ * Checks leader stability. A group that keeps electing new leaders is unhealthy, however many
+ * operations succeed in between. Ten election timeouts without a change count as stable. The group
+ * gets as long again to elect a leader after the last fault, so a period below twenty timeouts is
+ * undecided, unless a node has already led for long enough.
  *
- * The time-out is the option `electionTimeout` of the model, or `leaseTimeout`, or else a second.
+ * The timeout is the model's option `electionTimeout`, or `leaseTimeout`, or else 1 s.
  *
  * A node stops leading when it goes down or reports another role. A leader that is paused at the
  * end does not lead. A group that had candidates but never a leader is checked too. */

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Recovery as replicas see it: clients may be served well by a majority while a member that was
- * away never gets what it has missed, and the next fault is one too many.
+ * Checks that replicas catch up. A majority may serve clients well while a member that was down
+ * never gets the entries it missed, and then the next fault causes an outage.
  *
- * What counts is the last position up to the commit index at the end of the last fault that any
- * member of the group applies, for not every entry of a log is a command. A member has what a
- * snapshot stands for. Whoever is down or paused when the load ends is not asked: nothing but a
- * fault without an end does that. Nor is he who has no vote in the configuration of the last leader
- * that committed something: an operator put him out, or never took him in. */
+ * The target is the last position that any member applies, up to the commit index at the end of the
+ * last fault, because not every log entry is a command. A snapshot counts for the entries that it
+ * covers. A member that is down or paused when the load ends is exempt, since only a permanent
+ * fault causes that. So is a member without a vote in the configuration of the last leader that
+ * committed anything: an operator removed it, or never added it. */
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"

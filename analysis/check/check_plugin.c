@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The checker's code runs behind spec_checker.call, which holds it apart from the run. One that
- * crashes is a violation of its own, by a name that no scenario expects, and says nothing from then
- * on: its check is unknown. */
+ * Runs checker plugins through spec_checker.call, which isolates them from the run. A crashing
+ * checker is a violation of its own, with a name that no scenario expects. It reports nothing
+ * afterwards, and its check is unknown. */
 #include "analysis/check/check_plugin.h"
 
 #include "sim/base/base.h"

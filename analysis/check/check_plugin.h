@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * `always: {plugin: ...}`: checkers of users see all that an observer sees, in the same order. */
+ * `always: {plugin: ...}`: checker plugins receive all observer events, in the same order. */
 #ifndef SQUALL_ANALYSIS_CHECK_PLUGIN_H
 #define SQUALL_ANALYSIS_CHECK_PLUGIN_H
 
 #include "analysis/check/check.h"
 
-/* A call of an observer: which one, and what it is given. */
+/* One observer call: its kind and its arguments. */
 struct plugin_event {
     enum {
         PLUGIN_SEEN, /* those before PLUGIN_INVOKE have the number of an event */
@@ -40,7 +40,7 @@ struct plugins {
 
 void plugins_pass(const struct plugins *plugins, const struct plugin_event *event);
 
-/* Does one of them ask for sq_observer.wants_updates? */
+/* True if any of them sets sq_observer.wants_updates. */
 bool plugins_want_updates(const struct plugins *plugins);
 
 static inline void plugins_tell(const struct plugins *plugins, struct plugin_event event)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What stores that merge promise each type of value: sums, lists and queues are right in the end
- * (analysis/history/settled.h). The end is when loads are over, faults have healed and replicas
- * were left alone for a while; who reads then is the audit (sim/client/audit.c). */
+ * Checks the per-type guarantees of merging stores: the final sums, lists and queues are correct
+ * (analysis/history/settled.h). The audit (sim/client/audit.c) reads the final state after loads
+ * have ended, faults have healed and replicas have been idle for a while. */
 #include "analysis/history/settled.h"
 
 #include "analysis/check/check.h"

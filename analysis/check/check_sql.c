@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * `always: {sql: ...}`: what a scenario demands of the databases of its nodes. It is asked between
- * events, of a copy (database.h), so the run is the same without it.
+ * `always: {sql: ...}`: SQL invariants on the nodes' databases. They are evaluated between events,
+ * on a copy (database.h), so they do not affect the run.
  *
- * Until the end of the run a node may lack the database, or a table of it: it has just started, or
- * its disk was wiped. At the end that is a question which nobody can answer, and the check is
- * unknown. */
+ * During the run a node may lack the database or one of its tables, because it has just started or
+ * its disk was wiped. If that is so at the end of the run, the check is unknown. */
 #include "analysis/check/check.h"
 
 #include "analysis/check/database.h"

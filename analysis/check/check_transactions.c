@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The promises of transactions, from read uncommitted to strict serializability: one check for
- * each, judged at the end of the run from all that clients asked and were told. An operation of
- * several steps is a transaction, and so is a single read or update. What each promise forbids, and
- * what can be found, stands in analysis/history/transactions.h. */
+ * One check per isolation level, from read uncommitted to strict serializability, evaluated on the
+ * client history at the end of the run. A multi-step operation is a transaction, and so is a single
+ * read or update. analysis/history/transactions.h describes the forbidden anomalies and which can
+ * be detected. */
 #include "analysis/history/transactions.h"
 
 #include "analysis/check/check.h"

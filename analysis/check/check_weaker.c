@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Promises below linearizability, judged at the end of the run from all that clients asked and were
- * told. What each means stands in analysis/history/weaker.h and sequential.h. A client is whoever
- * asks for one thing after another, under one identity on the wire. */
+ * Checks for consistency models weaker than linearizability, evaluated on the client history at the
+ * end of the run. analysis/history/weaker.h and sequential.h define them. A client is one identity
+ * on the wire that sends requests sequentially. */
 #include "analysis/history/weaker.h"
 
 #include "analysis/check/check.h"

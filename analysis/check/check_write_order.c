@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Monotonic writes and writes follow reads (Terry et al. 1994): whoever has a write has what came
- * before it in its session, the write before it or what had been read. That is about what one
- * server holds, so it shows where operations read several keys (analysis/history/weaker.h), and
- * where replicas say which writes reach them (SQ_SEE_STORED).
+ * Checks monotonic writes and writes follow reads (Terry et al. 1994): a server that has a write
+ * also has its session predecessors, the previous write or the writes that had been read. This
+ * concerns the state of one server, so it is visible where operations read several keys
+ * (analysis/history/weaker.h), and where replicas report incoming writes (SQ_SEE_STORED).
  *
- * When a write reaches a replica, the last acknowledged operation before it in its session is
- * looked at that was on another key: an update, or a read of what somebody wrote. The replica must
- * not hold a value of that key that had certainly been replaced by then (freshness.h). A key of
- * which it holds nothing may be none of its own. */
+ * When a write reaches a replica, the check finds the session's last earlier acknowledged operation
+ * on another key: an update, or a read of a written value. The replica must not have a value of
+ * that key that had certainly been overwritten by then (freshness.h). If it has no value, it may
+ * not be responsible for the key. */
 #include "analysis/check/check.h"
 
 #include "analysis/measure/freshness.h"

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A VFS for one connection. Reads go to the simulated disk, whose world stands still meanwhile; a
- * file that SQLite writes to is copied first. The connection has the file for itself, so it keeps
- * the index of a WAL in its own memory and asks for no shared one. Temporary tables stay in memory.
+ * A VFS for one connection. Reads go to the simulated disk while the simulation is paused. A file
+ * is copied before SQLite writes to it. The connection has exclusive access, so it keeps the WAL
+ * index in its own memory and needs no shared memory. Temporary tables stay in memory.
  *
- * Each connection registers a VFS of its own: SQLite tells a VFS nothing else of who is asking. */
+ * Each connection registers its own VFS, because SQLite gives a VFS no other way to identify the
+ * caller. */
 #include "analysis/check/database.h"
 
 #include "sim/base/base.h"

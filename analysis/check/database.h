@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A node's SQLite database, opened beside the run: what the next process would find if the node's
- * were killed at that instant. SQLite recovers it (a hot journal, a WAL) in memory; the simulated
- * disk is only read, and no event, time or chance of the run is used. */
+ * Opens a node's SQLite database outside the run, in the state that the next process would find if
+ * the node were killed now. SQLite recovers it (a hot journal, a WAL) in memory. The simulated disk
+ * is only read, and the run's events, time and randomness are not affected. */
 #ifndef SQUALL_ANALYSIS_DATABASE_H
 #define SQUALL_ANALYSIS_DATABASE_H
 
@@ -17,7 +17,7 @@
 struct database_file {
     char name[256];
     bool is_there;
-    bool is_copy; /* SQLite has changed it: the disk no longer counts */
+    bool is_copy; /* SQLite has changed it, so the disk is no longer read */
     uint8_t *data;
     uint64_t size;
     uint64_t room;
@@ -34,9 +34,9 @@ struct database {
     uint32_t file_count;
 };
 
-/* `file`: NULL: the only database of the node. To be called between events, while `look` is good;
- * the connection may be written to, and nothing of that stays. False: there is no such database,
- * and err says so; nothing is open then. */
+/* Opens `file`, or the node's only database if it is NULL. Call it between events, while `look` is
+ * valid. Writes to the connection are allowed and discarded. Fails if there is no such database;
+ * `err` is then set and nothing is open. */
 bool database_open(struct database *database, const struct sq_look *look, sq_node node,
                    const char *file, struct err *err);
 void database_close(struct database *database);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What a scenario may name in `checks`: for catalogs, lists and messages. */
+ * The names that a scenario may use in `checks`, for catalogs, lists and messages. */
 #ifndef SQUALL_ANALYSIS_NAMES_H
 #define SQUALL_ANALYSIS_NAMES_H
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Probes of one run: what a scenario wants to have happened `sometimes`, and whatever squall and
- * models say has. */
+ * The probes (coverage markers) of one run: those that the scenario requires with `sometimes`, and
+ * all that squall and the models hit. */
 #ifndef SQUALL_ANALYSIS_PROBES_H
 #define SQUALL_ANALYSIS_PROBES_H
 
@@ -16,7 +16,7 @@ void probes_init(struct probes *probes);
 void probes_release(struct probes *probes);
 /* A new run: forgets the one before. */
 void probes_begin(struct probes *probes);
-/* The scenario asks for it, so it has a row even when it is never hit. */
+/* Registers a required probe, so that it has a row even if it is never hit. */
 void probes_ask(struct probes *probes, const char *name);
 /* Names are cut to RESULT_NAME_SIZE; hits of more than RESULT_PROBES_MAX probes are not counted. */
 void probes_hit(struct probes *probes, const char *name);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * SQLite asks an authorizer for each thing that a statement does, while it compiles it; what is not
- * known here to be harmless is refused. */
+ * SQLite calls an authorizer for each action of a statement while compiling it. Any action not
+ * known to be harmless is refused. */
 #include "analysis/check/statement.h"
 
 #include "sim/base/base.h"

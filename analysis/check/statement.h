@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A statement of SQL that a user has written: it may only read, give the same answer each time, and
- * take so many steps. */
+ * A user's SQL statement. It must be read-only and deterministic, and has a step limit. */
 #ifndef SQUALL_ANALYSIS_STATEMENT_H
 #define SQUALL_ANALYSIS_STATEMENT_H
 
@@ -15,19 +14,19 @@
 
 struct statement {
     sqlite3_stmt *handle;
-    const char *refusal; /* what it may not do; NULL: nothing of that */
+    const char *refusal; /* the forbidden action that it attempted, or NULL */
     uint32_t turns;
     bool is_premature; /* a table or column that it names is not there */
 };
 
-/* False: err says why. The connection is for this statement from then on, and it stays where it is
- * until statement_finish. */
+/* Sets `err` on failure. Until statement_finish, the connection is reserved for this statement, and
+ * the struct must not move. */
 bool statement_prepare(struct statement *statement, sqlite3 *connection, const char *sql,
                        struct err *err);
-/* What sqlite3_step gives, SQLITE_INTERRUPT when it takes too long. */
+/* Returns the result of sqlite3_step, or SQLITE_INTERRUPT at the step limit. */
 int statement_step(const struct statement *statement);
 void statement_finish(struct statement *statement);
-/* Is it one, as far as can be said without its tables? */
+/* Validates a statement as far as possible without its tables. */
 bool statement_check(const char *sql, struct err *err);
 
 #endif
