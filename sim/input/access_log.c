@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Columns are found by their names, lines of servers by the brackets around their time. In the
- * latter the bytes are those of the answer: what a read of a key has got is as much as its updates
- * write. A server also logs connections that never asked for anything ("-"); they are left out.
+ * Parses access logs. Table columns are found by name, and web server lines by the brackets around
+ * their time. In server lines the byte count is the response size, which is also used as the size
+ * of the key's updates. Logged connections without a request ("-") are skipped.
  *
- * Not here: the W3C format of IIS, whose fields are named by a remark. */
+ * The W3C format of IIS, whose fields are named in a comment, is not supported. */
 #include "sim/input/access_log.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What always holds: checks that squall has, and invariants that a scenario states in its own
- * words, `always: {sql: ...}`. Whether a statement is one is for SQLite to say, which this layer
- * does not know (sim/campaign/open.c). */
+ * Reads `always`: built-in checks, and the scenario's own invariants, `always: {sql: ...}`. This
+ * layer does not use SQLite, so sim/campaign/open.c validates the statements. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

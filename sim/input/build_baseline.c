@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * How much worse than an earlier campaign (`--baseline`) this one may be. */
+ * Reads the tolerances for the comparison with an earlier campaign (`--baseline`). */
 #include "sim/input/build.h"
 #include "sim/input/language.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The policy of a caller: when it gives up, tries again, or does not even ask. */
+ * Reads a caller's policy: timeouts, retries, and limits on sending. */
 #include "sim/input/build.h"
 
 #include "sim/input/idle.h"

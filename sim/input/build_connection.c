@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Connections that a client has to make. The numbers are gRPC's. */
+ * Reads a client's connection settings. The defaults are gRPC's. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

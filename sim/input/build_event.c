@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Whom a fault strikes, and the event that it waits for instead of a time. */
+ * Reads a fault's target selector, and the event that triggers it instead of a time. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

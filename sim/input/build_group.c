@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Groups of nodes: what runs there, on which hosts, with which options, and whom they call.
+ * Reads node groups: their model, hosts, options and callees.
  *
- * Nodes are numbered through all groups in the order of the file. With one group they are called
- * n1, n2, ...; with several, store-1, store-2, ...
+ * Nodes are numbered across all groups in file order. With one group they are named n1, n2, ...;
+ * with several, store-1, store-2, ...
  *
- * An entry with 'copies' is built once and copied. The engine and the reports see groups and do not
- * know where they come from. */
+ * An entry with 'copies' is built once and copied. The engine and the reports see the copies as
+ * ordinary groups. */
 #include "sim/input/build.h"
 
 #include "sim/base/base.h"

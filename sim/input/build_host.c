@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Faults of clocks and processors: which clocks jump, and whether a slowdown finds work. */
+ * Reads clock and CPU faults: which clocks jump, and whether a slowdown has any work to slow. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

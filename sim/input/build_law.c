@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Laws of durations: what may be written wherever a time is random, and the law that it means. */
+ * Reads duration distributions, which are accepted wherever a time is random. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

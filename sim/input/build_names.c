@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Names that a scenario asks about and others give: checks of squall, and what models show of
- * themselves. A model that does not say what it shows may show anything. */
+ * Validates the names that a scenario refers to: built-in checks, and the names that models report.
+ * A model that does not declare its names may report any. */
 #include "sim/input/build.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What faults of the network do to packets, in the words of Chaos Mesh and with the meaning that
- * Linux gives them there (tc-netem(8)). */
+ * Reads the packet effects of network faults. Key names follow Chaos Mesh, and their meaning
+ * follows Linux (tc-netem(8)). */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Regions: where nodes and clients stand, and how long messages are on their way between two of
- * them. What is measured belongs to `network.links`; where nothing is, it is twice the time of
- * light in fibre along the great circle. That is 1.8 times in the median of 44 pairs of regions of
- * AWS, and 2.1 times in measurements of the Internet (Bozkurt et al., "Dissecting Latency in the
- * Internet's Fiber Infrastructure", 2018). */
+ * Reads regions: the locations of nodes and clients, and the latency between them. Measured
+ * latencies belong in `network.links`. The default is twice the time of light in fibre along the
+ * great circle. The factor is 1.8 in the median of 44 pairs of AWS regions, and 2.1 in Internet
+ * measurements (Bozkurt et al., "Dissecting Latency in the Internet's Fiber Infrastructure",
+ * 2018). */
 #include "sim/input/build.h"
 
 #include "sim/base/lookalike.h"

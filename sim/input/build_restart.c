@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What starts a process again that has ended by itself (system.host.restart). */
+ * Reads the supervisor policy that restarts a process after it exits (system.host.restart). */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

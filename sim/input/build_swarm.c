@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Swarm testing (Groce et al., ISSTA 2012): each seed has some of the faults and does without the
- * others. The swarm may add faults of its own, whose strength the seed draws as well. */
+ * Swarm testing (Groce et al., ISSTA 2012): each seed enables a subset of the faults. The swarm may
+ * add faults of its own, whose strength is also random per seed. */
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Thresholds: limits of metrics, with what the scenario around them says about their sense. What a
- * metric is and how it can be asked the catalog knows. */
+ * Reads thresholds, and checks that they make sense in their scenario. The catalog defines the
+ * metrics and their syntax. */
 #include "sim/input/build.h"
 
 #include "sim/base/base.h"

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Edit: changes the text of a YAML file where its tree changes, and nowhere else: comments, order,
- * quotes and layout stay. */
+ * Edits the text of a YAML file only where its tree changes. Comments, order, quotes and layout are
+ * preserved. */
 #ifndef SQUALL_INPUT_EDIT_H
 #define SQUALL_INPUT_EDIT_H
 
 #include "sim/input/yaml.h"
 
-/* `from` is the tree of `text` as yaml_parse gives it, `to` a tree made out of it: nodes that have
- * a place are those of `from`, in their order, and nodes without one are new. Appends the text that
- * reads as `to`. False: no edit of single places does that, as when an alias would have to mean two
- * things. */
+/* `from` is the tree of `text` from yaml_parse, and `to` is derived from it: nodes with a position
+ * are those of `from`, in their order, and nodes without one are new. Appends the text that parses
+ * to `to`. Returns false if local edits cannot achieve that, for example if an alias would need two
+ * meanings. */
 bool edit_text(const char *text, const struct yaml_node *from, const struct yaml_node *to,
                struct text *out);
 

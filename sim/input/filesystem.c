@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The table of file systems, with their mount options and the kernel's sysctls as they come. What a
- * source promises is kept and nothing more, also where a kernel happens to do better: a sync on XFS
- * writes more of the log than the names of its file. */
+ * The table of file systems, with default mount options and sysctls. Only the guarantees that a
+ * source states are simulated, even where a kernel happens to do better: a sync on XFS writes more
+ * of the log than the names of its file. */
 #include "sim/input/filesystem.h"
 
 #include "sim/base/base.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A block of a client has a switch, which is off unless somebody writes it. Who writes only other
- * keys of the block expects it to work. Who writes the switch as well, as normalised files do,
- * means what he says. */
+ * Each client policy block has a switch that is off by default. A user who sets only the block's
+ * other keys expects it to work. An explicit switch, as in normalised files, is taken as
+ * intended. */
 #include "sim/input/idle.h"
 
 #include "sim/base/base.h"

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Idle: what somebody wrote and nothing can come of, found without a run: a policy of clients that
- * is not switched on, a stage behind the end, a group that nobody asks. Files of version 1 ran with
- * it, so it is a demand of version 2 (diag_demand). What only a run can show is judged by the
- * outcome. */
+ * Static detection of settings without effect: a client policy that is not enabled, a stage after
+ * the end of the run, a group that is never called. Version 1 files ran with these, so this is a
+ * requirement of version 2 (diag_demand). The outcome evaluates cases that only a run can show. */
 #ifndef SQUALL_INPUT_IDLE_H
 #define SQUALL_INPUT_IDLE_H
 
@@ -13,9 +12,9 @@
 void idle_check_client(struct build *build, struct view client);
 /* Stages of a load that begin after the end of the run. */
 void idle_check_load(struct build *build, struct view view, const struct spec_load *load);
-/* Groups that nobody calls. After the loads. */
+/* Groups that are never called. Call it after the loads are built. */
 void idle_check_groups(struct build *build);
-/* What hosts say of connections that nobody makes. After the faults. */
+/* Host settings for connections that no client makes. Call it after the faults are built. */
 void idle_check_hosts(struct build *build);
 
 #endif

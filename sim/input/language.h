@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The language, for those who describe a part of it. The rows of a branch (its objects, from the
- * innermost outwards, each a list of its keys) stand in one file with the builder that reads them:
- * build_NAME.c; build.c has the root. Here is what they share. The presets of retries have a table
- * of their own (preset.c).
+ * Shared declarations for the files that define the scenario format. Each branch's schema rows (its
+ * objects, innermost first, each a list of keys) are in one file with the builder that reads them,
+ * build_NAME.c. build.c has the root. Retry presets have their own table (preset.c).
  *
- * Sources of the words: k6 (load), Chaos Mesh (faults), gRPC A6 and the AWS SDKs (retries),
- * Maelstrom (names of errors), SimGrid (network, disk), YCSB (workload), Antithesis (checks). */
+ * Sources of the terms: k6 (load), Chaos Mesh (faults), gRPC A6 and the AWS SDKs (retries),
+ * Maelstrom (error names), SimGrid (network, disk), YCSB (workload), Antithesis (checks). */
 #ifndef SQUALL_INPUT_LANGUAGE_H
 #define SQUALL_INPUT_LANGUAGE_H
 
@@ -32,7 +31,7 @@
 extern const char language_statuses[];
 /* Without "ok": the index of a choice is the status minus 1. */
 #define FAILURES (language_statuses + sizeof("|ok|") - 1)
-/* gRPC's statuses, each with what comes nearest. */
+/* gRPC's statuses, each followed by the closest squall status. */
 #define GRPC_STATUSES                                                                              \
     "UNAVAILABLE|temporarily-unavailable|DEADLINE_EXCEEDED|timeout|RESOURCE_EXHAUSTED|overloaded|" \
     "ABORTED|abort|INTERNAL|EIO|UNIMPLEMENTED|not-supported|INVALID_ARGUMENT|malformed-request|"   \

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What an option allows often depends on the scenario: a quorum has at most as many replicas as
- * there are, and a group to call must be one that the clients of its own group go to. The schema
- * cannot say so; this can, once all groups are known.
+ * Checks model options against the scenario. For example, a quorum cannot exceed the replica count,
+ * and a group to call must be a target of the calling group's clients. The schema cannot express
+ * this, so it is checked once all groups are known.
  *
- * All of it is a demand: a file of version 1 that runs today runs on. */
+ * All these checks are demands (diag_demand), so a version 1 file that runs today still runs. */
 #include "sim/input/option.h"
 
 #include "sim/base/base.h"

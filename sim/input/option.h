@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Options of models: how the schema sees them, and whether they fit each other and the system. */
+ * Model options: their schema, and their consistency with each other and with the system. */
 #ifndef SQUALL_INPUT_OPTION_H
 #define SQUALL_INPUT_OPTION_H
 
@@ -8,7 +8,8 @@
 
 /* The key of an option. */
 struct schema_key option_key(const struct sq_option *option);
-/* Its value, from a complete node of a scenario in `folder`; false: that is none. */
+/* Reads an option's value from a complete node of a scenario in `folder`. False if it is
+ * invalid. */
 bool option_read(const struct sq_option *option, const struct yaml_node *node, const char *folder,
                  struct arena *arena, struct sq_value *value);
 /* All options of a model as an object of the schema. */

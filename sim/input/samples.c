@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which column has the times is seen in the first row: the only one with a unit. Each percentile is
- * kept, and some of the tail; between two of them the law is a straight line.
+ * Reads sample files. The time column is the only one with a unit in the first row. Every
+ * percentile and some tail quantiles are kept, and the distribution is linear between them.
  *
- * A comma may stand between columns or in a number. It does the former where the first row has
- * one and no other sign that separates; a row with more of them is then refused, as half of a
- * number would be lost in it. */
+ * A comma may separate columns or be part of a number. It is the separator if the first row has a
+ * comma and no other separator. A row with more commas is then refused, because half of a number
+ * would be lost. */
 #include "sim/input/samples.h"
 
 #include "sim/base/base.h"

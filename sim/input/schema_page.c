@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The schema table as a page, of Markdown or of the manual: a section for each mapping, in the
- * order in which a reader of the language meets them, a row for each key. A mapping that stands in
- * several places is told once. */
+ * Prints the schema as Markdown or as a man page: a section per mapping, in reading order, and a
+ * row per key. A mapping that occurs in several places is described once. */
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Putting a value at a path of a tree, as overrides and sweeps do. The schema says where the path
- * leads; what lies on the way is copied, the rest is shared. */
+ * Sets a value at a path of a tree, for overrides and sweeps. The schema resolves the path. Nodes
+ * along it are copied, and the rest is shared. */
 #include "sim/input/schema.h"
 
 #include "sim/base/base.h"

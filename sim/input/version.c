@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The path of a row is a pattern of steps: a name, "*" for any name of a map, "[]" for any item of
- * a list (and for the one mapping that may stand in its place). Three things follow it: the tree of
- * a file, to change names; the path of an override, which may end before the pattern does (then its
- * value holds the rest) or go on behind it; and the tree beside the schema, to write defaults. All
- * recursion is along a pattern, so it ends with it.
+ * A row's path is a pattern of steps: a name, "*" for any name in a map, or "[]" for any list item
+ * (and for a single mapping in place of the list). Three things are matched against it: a file's
+ * tree, to rename keys; an override's path, which may be shorter than the pattern (its value then
+ * contains the rest) or longer; and the tree together with the schema, to write defaults. All
+ * recursion follows a pattern, so it is bounded by it.
  *
- * Nothing is checked here but the number itself: a node of the wrong shape stays as it is for the
- * schema to complain about, and places stay those of the words that the user wrote. */
+ * Only the version number is validated here. A node of the wrong shape is left for the schema to
+ * report, and positions remain those of the user's text. */
 #include "sim/input/version.h"
 
 #include "sim/base/base.h"

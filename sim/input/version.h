@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Version: the number of the language that a file is written in (`squall: 1`) decides what its
- * words mean. A file is raised to the newest language when it is read, and nobody else knows of
- * older ones.
+ * Scenario format versions. A file's version number (`squall: 1`) determines the meaning of its
+ * keys. A file is upgraded to the newest version when it is read, so no other code knows older
+ * ones.
  *
- * A table says what changed, a row each: a key got another name, or another default. Names are
- * changed in the file as it was read, and in every path that leads there (sweep, zip, overrides,
- * axes of experiments). Old defaults are written in where the whole scenario, with its base and all
- * overrides, has nothing.
+ * A table has one row per change: a renamed key, or a new default. Keys are renamed in the parsed
+ * file and in every path that refers to them (sweep, zip, overrides, axes of experiments). Old
+ * defaults are inserted where the whole scenario, including its base and all overrides, sets
+ * nothing.
  *
- * A file and the one that it extends may be of different versions. What stands in the base has the
- * defaults of the base's version, all else those of the file above it. */
+ * A file and its base may have different versions. Content of the base gets the defaults of the
+ * base's version, and everything else those of the extending file. */
 #ifndef SQUALL_INPUT_VERSION_H
 #define SQUALL_INPUT_VERSION_H
 
@@ -22,11 +22,12 @@
 struct version_change {
     uint32_t since;   /* the version that has the new meaning, 2 or more */
     const char *path; /* of the key as `squall explain` prints it: "load.*.rate", "faults[].at" */
-    const char *renamed; /* what it is called since then; `path` has the old name. Or NULL, and */
+    const char *renamed; /* its new name; `path` has the old one. Or NULL, and */
     const char *was;     /* its default before, */
     const char *is;      /* and since then, as YAML; */
-    const char *beside;  /* only where this key has a single value ("every": no law with a mean), or
-                            one of these ("action=delay|loss"); NULL: everywhere */
+    /* only where this key has a single value ("every": not a distribution with a mean), or one of
+     * these ("action=delay|loss"); NULL: everywhere */
+    const char *beside;
     const char *only_for; /* it matters only to files that have a key of this name; NULL: to all */
 };
 
@@ -42,7 +43,7 @@ struct version version_of(uint32_t number);
 /* Reads the number of a file; 0 when it has none. False after a report. */
 bool version_read(const struct yaml_node *tree, uint32_t *number, struct diag *diag);
 
-/* The file with the names of the newest language. A name that stands there already is reported. */
+/* Renames the file's keys to the newest version. A new name that is already present is reported. */
 const struct yaml_node *version_raise(const struct version *version, const struct yaml_node *tree,
                                       struct arena *arena, struct diag *diag);
 /* The path in the key of a sweep, "PATH" or "WORDS=PATH". */
@@ -62,14 +63,14 @@ const struct yaml_node *version_fill_sweep(const struct version *version,
 /* The same for the base of a file of another version: newer defaults are written in as well. */
 const struct yaml_node *version_fill_base(const struct version *version,
                                           const struct yaml_node *tree, struct arena *arena);
-/* What the file has to say in the newest language to mean the same, over `base` as
- * version_fill_base gives it, or NULL. */
+/* Rewrites the file in the newest version with the same meaning, on top of `base` (from
+ * version_fill_base, or NULL). */
 const struct yaml_node *version_rewrite(const struct version *version, const struct yaml_node *tree,
                                         const struct yaml_node *base, struct arena *arena,
                                         struct diag *diag);
 
 struct schema_key;
-/* Appends a line for each thing about the key that was different in the version. */
+/* Appends a line for each way in which the key differed in that version. */
 void version_explain(const struct version *version, const struct schema_key *key, struct text *out);
 
 #endif
