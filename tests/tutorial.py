@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does the tutorial say what happens? Writes its files, runs its commands in the order of the page, and compares what
-they print, and the diagrams that they write, with what stands there. `…` stands for the rest of a line, or alone for
-any lines.
+"""Tests the tutorial. Writes its files, runs its commands in page order, and compares their output
+and diagrams with the page. `…` matches the rest of a line or, alone, any number of lines.
 
     tutorial.py SQUALL
 """

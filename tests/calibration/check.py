@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Are simulated nodes away for as long after a cut as real ones? For each case of measured.csv the median of some seeds
-of cut.yaml lies between the 5th and the 95th percentile of the times that measure.py found.
+"""Checks that simulated nodes are unavailable after a partition for as long as real ones. For each
+case of measured.csv, the median over several seeds of cut.yaml must lie between the 5th and the
+95th percentile of the times that measure.py found.
 
     check.py SQUALL      The last line is `N passed, N failed`.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Reads what squall wrote of one command with the readers of others, and compares it with the JSON.
+"""Parses one command's output formats with third-party parsers and compares them with its JSON.
 
   formats.py JSON JUNIT [TAP]
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Files of other tools, in the shape of public ones, and what `squall import` has to make of them.
+"""Tests `squall import` on files of other tools, shaped like public ones.
 
 A case is "=== NAME", the file, "--- expect", and lines "PATH: VALUE" about the scenario, "missed: TEXT" about its
-remarks, or "error: TEXT". Every scenario must be sound, and every thing that it misses must be expected."""
+remarks, or "error: TEXT". Every scenario must be valid, and every omission must be expected."""
 
 import os
 import re

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Sends back what it gets, in Maelstrom's protocol (echo). With MUMBLE set, not every time."""
+"""An echo node in Maelstrom's protocol. With MUMBLE set, it does not echo every request."""
 
 import json
 import os

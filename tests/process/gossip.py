@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""A set that grows, in Maelstrom's protocol (broadcast): each node tells all others what it hears, again and again
-until they say that they have it. Lines are read by a thread of asyncio's pool. With FORGET set, it tells only once."""
+"""A grow-only set in Maelstrom's protocol (broadcast). Each node forwards every value to all others
+until they acknowledge it. A thread of asyncio's pool reads the lines. With FORGET set, a value is
+sent only once."""
 
 import asyncio
 import json

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The demo nodes of Maelstrom, as they are, under the workloads that they were written for. Each must keep what it
-promises, and break what it does not: some are naive on purpose, and none has anything on a disk.
+"""Runs Maelstrom's unmodified demo nodes under their workloads. Each must pass the checks that it
+guarantees and violate the others: some are deliberately naive, and none persists anything.
 
     maelstrom.py SQUALL MAELSTROM [PART OF A NAME]...
 

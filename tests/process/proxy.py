@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Registers of Maelstrom (lin-kv) that are kept by its service of that name: each request is handed on, and so is the
-answer. Values are wrapped, so the service has to keep more than numbers."""
+"""A proxy for Maelstrom's register service (lin-kv): it forwards each request and its response.
+Values are wrapped, so the service has to store more than numbers."""
 
 import json
 import sys

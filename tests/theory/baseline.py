@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does `squall compare` call something worse or better no more often than it says, and find a rare defect?
+"""Checks that `squall compare` keeps its stated false alarm rate and detects a rare bug.
 
 False alarms: a store that loses writes now and then against itself, in disjoint pairs of sets of 100 seeds. The second
 set of a pair gets the numbers of the first, so runs are paired by order and differ by chance alone.
-A planted defect, in about 1 % of the seeds, must be found among 1000 seeds.
+A deliberately introduced bug, in about 1% of the seeds, must be found among 1000 seeds.
 
     baseline.py SQUALL [light]      `light`: a twentieth of it. The last line is `N passed, N failed`.
 """
