@@ -28,7 +28,7 @@ struct output {
 struct outputs {
     struct output items[OUTPUTS_MAX + 1]; /* one more for the implicit text output */
     uint32_t count;
-    FILE *text; /* not NULL between outputs_open and outputs_write */
+    FILE *text;         /* not NULL between outputs_open and outputs_write */
     struct guard guard; /* of `text`, when that goes to a file */
 };
 

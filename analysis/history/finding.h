@@ -25,9 +25,9 @@ struct finding {
     uint32_t operations[FINDING_OPERATIONS_MAX]; /* chronicle indices, in report order */
     uint32_t operation_count;
     uint64_t other_order; /* 1 + a delivery order that disagrees; 0: none */
-    uint64_t compared; /* number of comparisons made; 0: the guarantee was not tested */
-    uint64_t spent;    /* steps used of the budget */
-    struct text text;  /* what happened, in a sentence or a few lines */
+    uint64_t compared;    /* number of comparisons made; 0: the guarantee was not tested */
+    uint64_t spent;       /* steps used of the budget */
+    struct text text;     /* what happened, in a sentence or a few lines */
 };
 
 static inline void finding_init(struct finding *finding)

@@ -9,8 +9,7 @@
  *     }
  *     bind_integer(statement, 1, run_id);
  *     bind_text(statement, 2, digest);
- *     return store_finish(results, statement, err);
- *  */
+ *     return store_finish(results, statement, err); */
 #ifndef SQUALL_ANALYSIS_RESULTS_STORE_H
 #define SQUALL_ANALYSIS_RESULTS_STORE_H
 

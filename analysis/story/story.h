@@ -19,14 +19,14 @@
 
 /* Event kinds and their names in the results file. The names keep their meaning. */
 #define STORY_KIND_MAP(X)                                                                          \
-    X(STORY_OPERATION, "operation") /* a client request, until response or timeout */                \
+    X(STORY_OPERATION, "operation") /* a client request, until response or timeout */              \
     X(STORY_MESSAGE, "message")     /* from `who` to `whom` */                                     \
     X(STORY_HANDLING, "handling")   /* a process handles one event */                              \
     X(STORY_DISK, "disk")                                                                          \
     X(STORY_LIFE, "life")                                                                          \
     X(STORY_FAULT, "fault")                                                                        \
-    X(STORY_NOTE, "note")   /* a note from a node */                                            \
-    X(STORY_VALUE, "value") /* a counted quantity changes to `value` */                \
+    X(STORY_NOTE, "note")   /* a note from a node */                                               \
+    X(STORY_VALUE, "value") /* a counted quantity changes to `value` */                            \
     X(STORY_FINDING, "finding")
 
 enum story_kind {
@@ -68,7 +68,7 @@ struct story_lane {
 };
 
 struct story {
-    struct vec lanes;                    /* struct story_lane */
+    struct vec lanes; /* struct story_lane */
     /* struct story_event, in recording order; after story_choose, by start_ns, then start_order */
     struct vec events;
     struct text texts;                   /* one after another, each with its NUL */
