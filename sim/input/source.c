@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * UTF-16 is known by its byte order mark, or by the zero bytes beside the first two characters,
- * which are ASCII in any scenario (YAML 1.2, section 5.2). A legacy code page is refused: nothing
- * in a file tells which one it is.
+ * UTF-16 is detected by its byte order mark, or by the zero bytes next to the first two characters,
+ * which are ASCII in any scenario (YAML 1.2, section 5.2). A legacy code page is refused, because a
+ * file does not identify it.
  *
- * Characters that only look like YAML's own stop the parser later than where they stand, and it
- * does not name them. So the line of an error is looked at again, but only at places where such a
- * character changes the structure: at the beginning of a key or of a value, or as one of the signs.
- * In the middle of a text it does no harm. */
+ * Lookalikes of YAML's syntax characters make the parser fail at a later position, without naming
+ * them. The line of an error is therefore rescanned, but only where such a character changes the
+ * structure: at the start of a key or value, or as a syntax character. Inside a string it is
+ * harmless. */
 #include "sim/input/source.h"
 
 #include "sim/base/base.h"

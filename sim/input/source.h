@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The text of a scenario file as the YAML parser gets it, and what to say when the parser does not
- * get on with it. */
+ * Decodes a scenario file for the YAML parser, and explains parse errors. */
 #ifndef SQUALL_INPUT_SOURCE_H
 #define SQUALL_INPUT_SOURCE_H
 
@@ -19,8 +18,8 @@ struct source {
     size_t size;
 };
 
-/* Makes the bytes of a file, UTF-8 or UTF-16 with or without a byte order mark, UTF-8 without one:
- * its own bytes or a copy in `arena`. False: `diag` says why. */
+/* Converts a file's bytes (UTF-8 or UTF-16, with or without a byte order mark) to UTF-8 without
+ * one, in the original bytes or a copy in `arena`. On failure `diag` has the reason. */
 bool source_decode(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 /* Reads a whole file of at most `limit` bytes, and makes it UTF-8 in the same way. `content` must
  * be empty. False: `diag` says why. */
@@ -30,12 +29,12 @@ void source_encode_like(const char *file, const char *text, struct text *out);
 /* Like source_decode, and adds the text to the diag's sources and checks that it is one. */
 bool source_read(const char *file, struct source *source, struct arena *arena, struct diag *diag);
 
-/* Does a plain key, "text" at `place`, begin with a blank that is none, or hold a colon that is
- * none? Reports it; no key is meant to. */
+/* Reports a plain key at `place` that begins with a lookalike of a space, or contains a lookalike
+ * of a colon. No key is meant to. Returns true if it reported one. */
 bool source_explain_key(struct spec_place place, const char *text, struct diag *diag);
 
-/* libyaml gave up at `place` with `problem`: reports what people put there and YAML does not take,
- * such as a tab or a no-break space. False: nothing of the kind is there. */
+/* Explains libyaml's error `problem` at `place` by a common character that YAML rejects, such as a
+ * tab or a no-break space. Returns false if there is none. */
 bool source_explain(struct spec_place place, const char *problem, struct diag *diag);
 
 #endif

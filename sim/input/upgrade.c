@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * First the text is mended in its own version, one demand at a time, for taking one thing out may
- * show the next. Then names and defaults are raised (version.h). In the end both texts are
- * compiled, and must come to the same. */
+ * The text is first fixed in its own version, one demand at a time, because one removal may reveal
+ * the next. Names and defaults are then upgraded (version.h). Finally both texts are compiled, and
+ * must give the same result. */
 #include "sim/input/upgrade.h"
 
 #include "sim/base/base.h"

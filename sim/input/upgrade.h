@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Upgrade: the text of a scenario in the newest language, meaning the same. */
+ * Rewrites a scenario's text in the newest format version, with the same meaning. */
 #ifndef SQUALL_INPUT_UPGRADE_H
 #define SQUALL_INPUT_UPGRADE_H
 
 #include "sim/input/scenario.h"
 
-/* `text` is that of `file`, a sound scenario. Appends it as the newest language has it; comments,
- * order, quotes and layout stay. What has no effect is taken out. False (ERR_INPUT): `err` says
- * what its author has to decide first, and where. */
+/* `text` is the content of `file`, a valid scenario. Appends it in the newest format, preserving
+ * comments, order, quotes and layout. Settings without effect are removed. On failure (ERR_INPUT),
+ * `err` names the decision that the author must make first, and its location. */
 bool upgrade_text(const char *file, const char *text, const struct catalog *catalog,
                   struct text *out, struct err *err);
 /* A file and the base that it extends. */
