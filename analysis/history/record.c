@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads and updates become steps of one kind each; a read that finds nothing (0) has no result. An
- * answer whose words do not fit the steps leaves their results unknown: the store, not its client,
- * is wrong, and what a judge cannot see it does not count. */
+ * Converts operations to steps. Reads and updates each become one kind of step, and a read that
+ * finds no value (0) has no result. If a response's words do not fit the steps, their results stay
+ * unknown: the store is at fault, not its client, and checkers ignore unknown results. */
 #include "analysis/history/record.h"
 
 #include "sim/base/base.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A run as a chronicle. The index of an operation there is its id in the run. Keys of the first
- * group of nodes are numbers, those of another one "GROUP/7": they are other objects. */
+ * Records a run as a chronicle. An operation's index is its id in the run. Keys of the first node
+ * group are numbers. Those of another group are "GROUP/7", because they are different objects. */
 #ifndef SQUALL_ANALYSIS_RECORD_H
 #define SQUALL_ANALYSIS_RECORD_H
 
