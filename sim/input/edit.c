@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Both trees are walked side by side; what they share is the same node and is skipped. Each
- * difference is a change of a range of bytes: a scalar is written anew in the quotes that it had,
- * an entry goes with the lines that only it is on, and a new one stands behind the last one of its
- * mapping, in the style of that. New text keeps the line endings of the file, and is JSON in a JSON
- * file.
+ * Walks both trees side by side and skips shared nodes. Each difference replaces a byte range. A
+ * scalar is rewritten in its original quotes. A removed entry takes along the lines that only it
+ * occupies. A new entry follows the last one of its mapping, in that entry's style. New text keeps
+ * the line endings of the file, and is JSON in a JSON file.
  *
- * Whether the layout allowed that is not reasoned about: the result is read again and must be the
- * tree that was asked for. */
+ * The layout is not analysed in advance. The result is parsed again and must equal the target
+ * tree. */
 #include "sim/input/edit.h"
 
 #include "sim/base/base.h"
