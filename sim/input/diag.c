@@ -265,7 +265,8 @@ void diag_effect(struct diag *diag, struct spec_place place, uint32_t width, con
     thing->is_advisory = true;
     thing->has_effect |= text == NULL;
     if (!thing->has_effect && thing->demand.text == NULL) {
-        thing->demand = keep(diag, (struct diag_entry){.place = place, .width = width, .text = text});
+        thing->demand =
+            keep(diag, (struct diag_entry){.place = place, .width = width, .text = text});
     }
 }
 

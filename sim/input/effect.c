@@ -266,6 +266,15 @@ static bool has_coin(const struct run_spec *spec)
     return has_any;
 }
 
+static bool has_only_programs(const struct run_spec *spec)
+{
+    bool has_only = true;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_only &= strcmp(spec->groups[i].model_name, "process") == 0;
+    }
+    return has_only;
+}
+
 /* Keys whose effect depends on another part of the scenario. */
 static void apply_context(const struct walk *walk, struct position *at)
 {
@@ -284,6 +293,8 @@ static void apply_context(const struct walk *walk, struct position *at)
     } else if (strcmp(at->path, "disk") == 0 && !walk->has_disk) {
         at->why = ": no model of this scenario uses a disk";
         at->name = at->path;
+    } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
+        at->why = ": only built-in models and plugins are charged for operations";
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
         at->why = ": no fault is drawn by 'swarm'";
     } else if (strcmp(at->path, "system.nodes") == 0 && (walk->campaign & RUNS) == 0 &&
@@ -316,7 +327,10 @@ static void visit_value(struct walk *walk, const char *key, const struct yaml_no
     if (path == NULL || node->place.line == 0) {
         return;
     }
-    const char *name = at->name != NULL ? at->name : (const char *)(uintptr_t)*path;
+    const char *written = (const char *)(uintptr_t)*path;
+    const char *top = arena_strndup(&walk->arena, written, strcspn(written, ".["));
+    /* An inherited value is named by where it is written. */
+    const char *name = at->name == NULL ? written : is_within(at->name, top) ? at->name : top;
     diag_effect(walk->diag, node->place, node->width, key,
                 at->why == NULL || is_unmet(walk->cell->spec, at->path)
                     ? NULL

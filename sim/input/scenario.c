@@ -351,7 +351,8 @@ static void check_discards(const struct yaml_node *tree, const struct yaml_node 
     for (uint32_t index = 0; index < count; index++) {
         const struct scenario_setting *setting = &settings[index];
         struct err err = {0};
-        const struct yaml_node *next = schema_set(setting->path, tree, setting->value, &arena, &err);
+        const struct yaml_node *next =
+            schema_set(setting->path, tree, setting->value, &arena, &err);
         ASSERT(next != NULL);
         discard_check(&(struct discard_step){setting, tree, next, last}, &arena, diag);
         tree = next;
