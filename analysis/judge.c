@@ -235,6 +235,7 @@ static void on_life(void *context, const struct sq_life_event *life)
             check->ops->on_life(check, life);
         }
     }
+    evidence_on_life(&judge->evidence, life);
     measures_on_life(&judge->measures, life);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_LIFE,
                                                         .thing = life,
@@ -851,6 +852,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     add_effects(judge, end->faults, result);
     probes_finish(&judge->probes, result);
     measures_finish(&judge->measures, end->sim_ns, result);
+    evidence_add_metrics(&judge->evidence, result);
 }
 
 void judge_finish(struct judge *judge, const struct judge_end *end, struct run_result *result)

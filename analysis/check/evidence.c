@@ -8,6 +8,7 @@
 #include "analysis/check/evidence.h"
 
 #include "analysis/history/record.h"
+#include "analysis/result.h"
 #include "sim/base/base.h"
 #include "sim/spec/status.h"
 
@@ -27,18 +28,23 @@ void evidence_init(struct evidence *evidence)
 {
     *evidence = (struct evidence){.spec = NULL};
     map_init(&evidence->keys);
+    map_init(&evidence->crashes.updates);
 }
 
 void evidence_release(struct evidence *evidence)
 {
     map_release(&evidence->keys);
+    map_release(&evidence->crashes.updates);
 }
 
 void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint32_t needs)
 {
     map_clear(&evidence->keys);
+    map_clear(&evidence->crashes.updates);
     const struct map keys = evidence->keys;
-    *evidence = (struct evidence){.spec = spec, .needs = needs, .keys = keys};
+    const struct map updates = evidence->crashes.updates;
+    *evidence = (struct evidence){
+        .spec = spec, .needs = needs, .keys = keys, .crashes = {.updates = updates}};
 }
 
 static bool is_final_read(const struct evidence *evidence, const struct sq_operation *operation)
@@ -135,6 +141,57 @@ static void note_keys(struct evidence *evidence, const struct sq_operation *oper
     }
 }
 
+static bool tracks_crashes(const struct evidence *evidence)
+{
+    return (evidence->needs & EVIDENCE_READ_AFTER_CRASH) != 0 && evidence->spec->load_count > 0 &&
+           evidence->spec->fault_count > 0;
+}
+
+void evidence_on_life(struct evidence *evidence, const struct sq_life_event *life)
+{
+    struct evidence_crashes *crashes = &evidence->crashes;
+    if (life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER || life->what == SQ_LIFE_WIPE) {
+        crashes->count++;
+        crashes->last = life->time;
+        crashes->has_update = crashes->updates.count > 0;
+    }
+}
+
+/* A write replaces the data of its key. Other updates add to it, so a later read still depends on
+ * the first of them. A read that began before the crash may have been served before it. */
+static void note_access(struct evidence_crashes *crashes, const struct sq_operation *operation,
+                        uint32_t kind, uint64_t key)
+{
+    const uint64_t *crashes_before = map_find(&crashes->updates, key);
+    const bool stores = (storing_steps >> kind & 1) != 0;
+    if ((!stores || kind == SQ_STEP_COMPARE) && crashes_before != NULL &&
+        *crashes_before < crashes->count && operation->invoked >= crashes->last) {
+        crashes->has_read = true;
+    }
+    if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || (stores && crashes_before == NULL)) {
+        map_put(&crashes->updates, key, crashes->count);
+    }
+}
+
+static void note_accesses(struct evidence_crashes *crashes, const struct sq_operation *operation)
+{
+    if (operation->kind == SQ_KV_READ || operation->kind == SQ_KV_UPDATE) {
+        note_access(crashes, operation,
+                    operation->kind == SQ_KV_READ ? SQ_STEP_READ : SQ_STEP_WRITE, operation->key);
+    }
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        note_access(crashes, operation, operation->steps[i].kind, operation->steps[i].key);
+    }
+}
+
+void evidence_add_metrics(const struct evidence *evidence, struct run_result *result)
+{
+    if (tracks_crashes(evidence) && evidence->crashes.count > 0) {
+        result_add_metric(result, EVIDENCE_METRIC_UPDATE, evidence->crashes.has_update ? 1 : 0);
+        result_add_metric(result, EVIDENCE_METRIC_READ, evidence->crashes.has_read ? 1 : 0);
+    }
+}
+
 void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation)
 {
     const uint32_t needs = evidence->spec->load_count > 0 ? evidence->needs : 0;
@@ -143,6 +200,10 @@ void evidence_on_complete(struct evidence *evidence, const struct sq_operation *
     }
     if ((needs & EVIDENCE_READ_BACK) != 0 && operation->outcome == SQ_OUTCOME_OK) {
         note_keys(evidence, operation);
+    }
+    if (tracks_crashes(evidence) && !evidence->crashes.has_read &&
+        operation->outcome == SQ_OUTCOME_OK) {
+        note_accesses(&evidence->crashes, operation);
     }
 }
 
@@ -218,7 +279,7 @@ static const struct {
 } kinds[] = {
     {EVIDENCE_COMPARISON, "comparison", NULL}, {EVIDENCE_LEADER, "leader", lacks_leader},
     {EVIDENCE_UPDATE, "update", lacks_update}, {EVIDENCE_READ_BACK, "read-back", lacks_read_back},
-    {EVIDENCE_READ, "read", lacks_read},
+    {EVIDENCE_READ, "read", lacks_read}, {EVIDENCE_READ_AFTER_CRASH, "read-after-crash", NULL},
 };
 
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size)

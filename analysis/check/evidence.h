@@ -27,6 +27,10 @@ enum evidence_kind {
     EVIDENCE_READ_BACK = 1 << 3,
     /* A node reported that it became leader. */
     EVIDENCE_LEADER = 1 << 4,
+    /* If nodes crashed, lost power or were wiped, at least one run of the cell then read a key whose
+     * last acknowledged update came before that. It concerns all seeds: each run stores the metrics
+     * below, and analysis/outcome/checks.c enforces it. */
+    EVIDENCE_READ_AFTER_CRASH = 1 << 5,
 };
 
 /* The sets that checks declare. */
@@ -34,7 +38,7 @@ enum {
     EVIDENCE_INTERNAL = EVIDENCE_COMPARISON,
     EVIDENCE_UPDATES = EVIDENCE_COMPARISON | EVIDENCE_UPDATE,
     EVIDENCE_HISTORY = EVIDENCE_UPDATES | EVIDENCE_READ,
-    EVIDENCE_DURABILITY = EVIDENCE_UPDATES | EVIDENCE_READ_BACK,
+    EVIDENCE_DURABILITY = EVIDENCE_UPDATES | EVIDENCE_READ_BACK | EVIDENCE_READ_AFTER_CRASH,
     EVIDENCE_ELECTION = EVIDENCE_COMPARISON | EVIDENCE_LEADER,
     /* Checks that have no row in check.def. */
     EVIDENCE_OF_SQL = EVIDENCE_UPDATES,
@@ -48,6 +52,10 @@ enum {
 /* The start of each message about missing evidence. Results files contain it. */
 #define EVIDENCE_PREFIX "not evaluated: "
 
+/* Metrics of a run with a crash, 0 or 1. Results of earlier builds have neither. */
+#define EVIDENCE_METRIC_UPDATE "evidence.update_before_crash"
+#define EVIDENCE_METRIC_READ   "evidence.read_after_crash"
+
 #define EVIDENCE_STEP_KINDS 32
 
 struct evidence_tally {
@@ -55,6 +63,17 @@ struct evidence_tally {
     uint64_t succeeded;
     enum sq_status failure; /* of the first one that failed; SQ_OK: none did */
 };
+
+/* A crash is any event that can lose data: the death of a process, a power loss or a wipe. */
+struct evidence_crashes {
+    uint64_t count;
+    sq_time last;
+    struct map updates; /* key -> `count` when its oldest data still in place was acknowledged */
+    bool has_update;    /* before a crash */
+    bool has_read;      /* of such an update, after the crash */
+};
+
+struct run_result;
 
 struct evidence {
     const struct run_spec *spec;
@@ -66,6 +85,7 @@ struct evidence {
     uint64_t acknowledged;                            /* keys */
     uint64_t read_back;                               /* keys */
     uint64_t malformed;                               /* successful reads without their results */
+    struct evidence_crashes crashes;
     bool has_final_reads;
     bool has_leader;
 };
@@ -77,6 +97,9 @@ void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint
 void evidence_on_invoke(struct evidence *evidence, const struct sq_operation *operation);
 void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation);
 void evidence_on_leader(struct evidence *evidence);
+void evidence_on_life(struct evidence *evidence, const struct sq_life_event *life);
+/* Stores the evidence that is judged over all runs of a cell. */
+void evidence_add_metrics(const struct evidence *evidence, struct run_result *result);
 /* Does the run lack any of `needs`? If so, `why` receives a message that starts with
  * EVIDENCE_PREFIX. Otherwise `why` is unchanged. */
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size);

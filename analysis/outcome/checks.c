@@ -14,6 +14,7 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/check/names.h"
+#include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
 
 #include <stdlib.h>
@@ -83,6 +84,29 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
     struct check_row *found = find_row(judging, cell, row->values[1].text);
     if (found != NULL) {
         found->is_late = true;
+    }
+}
+
+/* A cell in which no run read data from before a crash: cell, whether any run had such data. Its
+ * durability checks are not evaluated, unless they have something else to report. */
+static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *message =
+        row->values[1].integer != 0
+            ? EVIDENCE_PREFIX "no run read data from before a crash, because each key was "
+                              "overwritten first; use more keys (recordCount), add reads, or "
+                              "inject the fault later"
+            : EVIDENCE_PREFIX "no run had an acknowledged update before a crash; inject the fault "
+                              "later, start the load earlier, or run more seeds";
+    for (uint32_t i = 0; i < judging->rows.count; i++) {
+        struct check_row *check = vec_at(&judging->rows, i);
+        if (check->cell == cell && check->violated + check->known + check->unknown == 0 &&
+            !check->is_idle &&
+            ((checks_evidence(check->name) & EVIDENCE_READ_AFTER_CRASH) != 0 ||
+             strcmp(check->name, FRESHNESS_LOST) == 0)) {
+            check->unknown = check->runs;
+            check->message = message;
+        }
     }
 }
 
@@ -354,6 +378,12 @@ void judge_checks(struct judging *judging)
                 "SELECT r.cell_id, v.invariant FROM violation v CROSS JOIN run r USING(run_id) "
                 "WHERE v.known=0 GROUP BY r.cell_id, v.invariant HAVING min(" JUDGING_IS_LATE ")",
                 take_late);
+    judging_ask(judging,
+                "SELECT r.cell_id, max(u.value) > 0 FROM run r CROSS JOIN metric m ON "
+                "m.run_id=r.run_id AND m.name='" EVIDENCE_METRIC_READ "' CROSS JOIN metric u ON "
+                "u.run_id=r.run_id AND u.name='" EVIDENCE_METRIC_UPDATE "' "
+                "GROUP BY r.cell_id HAVING max(m.value) = 0",
+                take_unread_crash);
     sum_checks(judging);
     judging_ask(judging, "SELECT cell_id, name, hits FROM probe", take_probe);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
