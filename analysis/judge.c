@@ -29,6 +29,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -811,6 +812,20 @@ static void add_effects(struct judge *judge, const struct fault_count *counts,
     }
 }
 
+static void add_power_counts(const struct run_spec *spec, const struct power_count *counts,
+                             struct run_result *result)
+{
+    for (uint32_t i = 0; i < spec->fault_count && counts != NULL; i++) {
+        if (spec->faults[i].action == SPEC_ACTION_POWER_LOSS) {
+            char name[RESULT_NAME_SIZE];
+            (void)snprintf(name, sizeof(name), POWER_METRIC_UNSYNCED "%u", i);
+            result_add_metric(result, name, (double)counts[i].unsynced);
+            (void)snprintf(name, sizeof(name), POWER_METRIC_DISCARDED "%u", i);
+            result_add_metric(result, name, (double)counts[i].discarded);
+        }
+    }
+}
+
 static void decide(const struct judge *judge, const struct judge_end *end,
                    struct run_result *result)
 {
@@ -853,6 +868,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     probes_finish(&judge->probes, result);
     measures_finish(&judge->measures, end->sim_ns, result);
     evidence_add_metrics(&judge->evidence, result);
+    add_power_counts(judge->run.spec, end->powers, result);
 }
 
 void judge_finish(struct judge *judge, const struct judge_end *end, struct run_result *result)

@@ -17,6 +17,7 @@
 #define SQUALL_ANALYSIS_JUDGE_H
 
 #include "analysis/result.h"
+#include "sim/spec/power_count.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
 
@@ -79,6 +80,7 @@ struct judge_end {
     const struct sq_disks *disks; /* as the run has left them; NULL: nobody can look */
     /* What became of each fault of the spec; NULL: nobody has counted. */
     const struct fault_count *faults;
+    const struct power_count *powers; /* in the same order; NULL: not counted */
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
 };
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.

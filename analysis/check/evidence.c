@@ -277,9 +277,12 @@ static const struct {
     const char *name;
     bool (*lacks)(const struct evidence *evidence, char *why, size_t size); /* NULL: not per run */
 } kinds[] = {
-    {EVIDENCE_COMPARISON, "comparison", NULL}, {EVIDENCE_LEADER, "leader", lacks_leader},
-    {EVIDENCE_UPDATE, "update", lacks_update}, {EVIDENCE_READ_BACK, "read-back", lacks_read_back},
-    {EVIDENCE_READ, "read", lacks_read}, {EVIDENCE_READ_AFTER_CRASH, "read-after-crash", NULL},
+    {EVIDENCE_COMPARISON, "comparison", NULL},
+    {EVIDENCE_LEADER, "leader", lacks_leader},
+    {EVIDENCE_UPDATE, "update", lacks_update},
+    {EVIDENCE_READ_BACK, "read-back", lacks_read_back},
+    {EVIDENCE_READ, "read", lacks_read},
+    {EVIDENCE_READ_AFTER_CRASH, "read-after-crash", NULL},
 };
 
 bool evidence_is_missing(const struct evidence *evidence, uint32_t needs, char *why, size_t size)

@@ -91,12 +91,12 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
  * durability checks are not evaluated, unless they have something else to report. */
 static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    const char *message =
-        row->values[1].integer != 0
-            ? EVIDENCE_PREFIX "no run read data from before a crash, because each key was "
+    const char *message = row->values[1].integer != 0 ? EVIDENCE_PREFIX
+                              "no run read data from before a crash, because each key was "
                               "overwritten first; use more keys (recordCount), add reads, or "
                               "inject the fault later"
-            : EVIDENCE_PREFIX "no run had an acknowledged update before a crash; inject the fault "
+                                                      : EVIDENCE_PREFIX
+                              "no run had an acknowledged update before a crash; inject the fault "
                               "later, start the load earlier, or run more seeds";
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         struct check_row *check = vec_at(&judging->rows, i);

@@ -11,11 +11,19 @@
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/power_count.h"
 
 #include <math.h>
 
 #define CHANCE_LEAST 0.01 /* of missing everything by chance; below it something is wrong */
 #define FACTOR_ONE   1000000
+
+/* Injections of a power loss. Results of earlier builds do not have these counts. */
+struct power_total {
+    int64_t counted;
+    int64_t unsynced;
+    int64_t discarded;
+};
 
 /* A fault in all runs of a cell. */
 struct effect {
@@ -25,6 +33,7 @@ struct effect {
     uint64_t passed;
     uint64_t changed;
     enum fault_reach reach;
+    struct power_total power;
 };
 
 /* What it is that passes by, and what to say when nothing did. */
@@ -448,6 +457,16 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
                                      100 * (double)row->changed / (double)row->passed,
                                      count_things(judging, fault, row->passed),
                                      participles[fault->action], asked_text(arena, row));
+    struct power_total *power = &judging->powers[row - judging->outcome->faults];
+    power->counted += effect->power.counted;
+    power->unsynced += effect->power.unsynced;
+    power->discarded += effect->power.discarded;
+    if (power->counted > 0) {
+        row->effect = arena_printf(
+            arena, "%s; unsynced data in %lld of %lld %s, some discarded in %lld", row->effect,
+            (long long)power->unsynced, (long long)power->counted,
+            power->counted == 1 ? "injection" : "injections", (long long)power->discarded);
+    }
 }
 
 /* cell, name, time of all strikes, action */
@@ -477,7 +496,17 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         .status = EXIT_HELD,
         .line = effect->fault->place.line,
     };
-    if (effect->changed > 0) {
+    if (effect->power.unsynced > 0 && effect->power.discarded == 0) {
+        judging_take_effect(judging, claim.topic, claim.name);
+        claim.observed = arena_printf(
+            arena,
+            "kept all unsynced data in %lld %s, by chance, so fsync was not tested; run "
+            "more seeds%s",
+            (long long)effect->power.unsynced,
+            effect->power.unsynced == 1 ? "injection" : "injections",
+            effect->fault->when.kind == SPEC_EVENT_IO ? "" : ", or use 'crashAt: every-io'");
+        claim.is_open = true;
+    } else if (effect->changed > 0) {
         judging_take_effect(judging, claim.topic, claim.name);
         claim.observed = arena_printf(arena, "changed %s in %lld of %lld %s",
                                       count_things(judging, effect->fault, effect->changed),
@@ -515,6 +544,7 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
         .passed = (uint64_t)values[4].integer,
         .changed = (uint64_t)values[5].integer,
         .reach = (enum fault_reach)values[6].integer,
+        .power = {values[8].integer, values[9].integer, values[10].integer},
     };
     claim_effect(judging, cell, &effect);
     add_effect(judging, &effect, values[7].integer);
@@ -534,10 +564,17 @@ void judge_faults(struct judging *judging)
 {
     judging->outcome->faults = arena_alloc_array(
         &judging->outcome->arena, count_faults(judging->asked), sizeof(*judging->outcome->faults));
+    judging->powers = arena_alloc_array(&judging->outcome->arena, count_faults(judging->asked),
+                                        sizeof(*judging->powers));
     judging_ask(judging,
                 "SELECT r.cell_id, e.ord, count(*), sum(e.changed>0), sum(e.passed), "
-                "sum(e.changed), max(e.reach), sum(e.began) FROM fault_effect e CROSS JOIN run "
-                "r USING(run_id) GROUP BY r.cell_id, e.ord ORDER BY r.cell_id, e.ord",
+                "sum(e.changed), max(e.reach), sum(e.began), "
+                "sum(iif(d.value IS NULL, 0, e.began)), CAST(total(u.value) AS INTEGER), "
+                "CAST(total(d.value) AS INTEGER) FROM fault_effect e CROSS JOIN run r "
+                "USING(run_id) LEFT JOIN metric u ON u.run_id=e.run_id AND "
+                "u.name='" POWER_METRIC_UNSYNCED "'||e.ord LEFT JOIN metric d ON "
+                "d.run_id=e.run_id AND d.name='" POWER_METRIC_DISCARDED "'||e.ord "
+                "GROUP BY r.cell_id, e.ord ORDER BY r.cell_id, e.ord",
                 take_effect);
     judging_ask(judging,
                 "SELECT r.cell_id, f.name, sum(f.end_ns - f.start_ns) / 1e9, f.action FROM "

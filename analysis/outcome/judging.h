@@ -67,6 +67,7 @@ struct judging {
     struct expectation *expectations; /* of each cell */
     struct cell_sums *sums;           /* of each cell */
     struct gate_outcome *gates;       /* of each cell with four arms */
+    struct power_total *powers;       /* of each row of outcome->faults */
     struct map effective;             /* faults, loads and groups that had an effect in some cell */
     struct outcome_claim *endings;    /* of each cell: message and command of the shortest run that
                                          has no verdict */

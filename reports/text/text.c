@@ -574,7 +574,9 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     }
     if (claim->message[0] != '\0') {
         fprintf(page->out, "   %s", claim->message);
-    } else if (cell != NULL && cell->label[0] != '\0') {
+    }
+    /* The message of a comparison between two cells begins with the label. */
+    if (cell != NULL && strncmp(claim->message, cell->label, strlen(cell->label)) != 0) {
         fprintf(page->out, "   %s", cell->label);
     }
     fputc('\n', page->out);

@@ -27,11 +27,13 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     if (claim->line > 0) {
         text_printf(&text, "   line %u", claim->line);
     }
-    if (cell_count < outcome->cell_count) {
+    /* The text has the counts of one cell, so a sweep always names that cell. */
+    if (outcome->cell_count > 1) {
         text_printf(&text, "   %s", label);
     }
-    if (cell_count < outcome->cell_count && cell_count > 1) {
-        text_printf(&text, " and %llu more", (unsigned long long)cell_count - 1);
+    if (cell_count > 1) {
+        text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
+                    cell_count == 2 ? "cell" : "cells");
     }
     const char *const lines[] = {claim->observed, claim->status == EXIT_HELD ? "" : claim->message,
                                  claim->replay};

@@ -260,6 +260,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
         .limit = limit_of(world->end),
         .disks = &world->disks,
         .faults = fault_counts(world->faults),
+        .powers = fault_power_counts(world->faults),
         .again = &again,
     };
     judge_finish(runner->judge, &end, result);

@@ -601,6 +601,7 @@ struct fault_set *fault_new(struct world *world)
     }
     set->processes = arena_alloc_array(&world->arena, capacity, sizeof(*set->processes));
     set->counts = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->counts));
+    set->powers = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->powers));
     set->told = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->told));
     set->last = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->last));
     set->spared = fault_spared(world);

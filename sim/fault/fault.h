@@ -10,6 +10,7 @@
 
 struct fault_set;
 struct node;
+struct power_count;
 struct text;
 
 /* Allocates in the world's arena. */
@@ -18,6 +19,8 @@ struct fault_set *fault_new(struct world *world);
 void fault_start(struct fault_set *set);
 /* What became of each fault of the scenario up to now, in its order; good until the next call. */
 const struct fault_count *fault_counts(struct fault_set *set);
+/* What each fault did to unsynced data, in the same order. */
+const struct power_count *fault_power_counts(const struct fault_set *set);
 /* What a node does, for faults that wait for it. Asked only for what world->awaited has. */
 struct fault_event {
     enum spec_event_kind kind;

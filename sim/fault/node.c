@@ -232,6 +232,22 @@ void strike_power_loss(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
     power_off(node, false, process->fault->survival, process->state);
+    /* An injection counts once, however many disks it affects. */
+    const uint64_t injection = process->count->began + 1;
+    struct power_count *count = &process->set->powers[process->index];
+    if (disk_had_unsynced(node->disk) && process->counted.unsynced != injection) {
+        process->counted.unsynced = injection;
+        count->unsynced++;
+    }
+    if (disk_has_discarded(node->disk) && process->counted.discarded != injection) {
+        process->counted.discarded = injection;
+        count->discarded++;
+    }
+}
+
+const struct power_count *fault_power_counts(const struct fault_set *set)
+{
+    return set->powers;
 }
 
 void strike_wipe(struct fault_process *process, struct node *node)

@@ -8,6 +8,7 @@
 
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
+#include "sim/spec/power_count.h"
 
 struct fault_link;
 struct fault_disk;
@@ -15,6 +16,8 @@ struct fault_disk;
 struct fault_process {
     struct fault_set *set;
     const struct spec_fault *fault;
+    /* POWER_LOSS: the last injection (count->began + 1) that each count of the set includes. */
+    struct power_count counted;
     struct fault_count *count; /* counters of the fault, shared by its processes */
     uint32_t index;
     sq_node only; /* mode each: its node; SQ_NODE_NONE: all candidates */
@@ -55,6 +58,7 @@ struct fault_set {
     struct node_set spared; /* nodes exempt from randomly enabled faults */
     size_t target_bytes;
     struct fault_count *counts; /* indexed by fault of the scenario */
+    struct power_count *powers; /* by fault of the scenario */
     struct fault_count *told;   /* buffer that fault_counts returns */
     struct node_set *last; /* for each fault of the scenario, the nodes that it last affected */
     struct fault_link *free_links;

@@ -753,6 +753,16 @@ void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival su
     disk->free_at_ns = 0;
 }
 
+bool disk_had_unsynced(const struct disk *disk)
+{
+    return disk->power.had_unsynced;
+}
+
+bool disk_has_discarded(const struct disk *disk)
+{
+    return disk->power.has_discarded;
+}
+
 void disk_wipe(struct disk *disk)
 {
     ASSERT(disk != NULL);

@@ -119,6 +119,9 @@ void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival su
                         uint64_t state);
 /* How many states there are to choose from (disk_power.c says which), at least 1. */
 uint64_t disk_states(struct disk *disk, int64_t now_ns);
+/* Of the last power loss: was anything unsynced, and was some of it discarded? */
+bool disk_had_unsynced(const struct disk *disk);
+bool disk_has_discarded(const struct disk *disk);
 void disk_wipe(struct disk *disk);
 
 void disk_filter_add(struct disk *disk, struct disk_filter *filter);

@@ -216,6 +216,26 @@ static void decide(struct loss *loss, const struct disk_undo *undo)
     }
 }
 
+/* After `decide`: is a part of the operation missing from the medium? A later write to the same
+ * sector may have carried it there. */
+static bool is_discarded(const struct loss *loss, const struct disk_undo *undo)
+{
+    if (undo->kind == DISK_UNDO_TRUNCATE) {
+        return undo->fate == DISK_FATE_LOST;
+    }
+    for (uint64_t offset = undo->offset - undo->offset % loss->sector_bytes;
+         offset < undo->offset + undo->length && offset < loss->cut; offset += loss->sector_bytes) {
+        const uint64_t *found = map_find(&loss->power->by_page, offset / DISK_PAGE_BYTES);
+        const struct disk_patch *patch =
+            found == NULL ? NULL : vec_at(&loss->power->patches, (uint32_t)*found);
+        if (patch == NULL ||
+            (patch->decided >> (offset % DISK_PAGE_BYTES / loss->sector_bytes) & 1) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void lay_patches(const struct loss *loss)
 {
     struct disk_power *power = loss->power;
@@ -240,6 +260,7 @@ static void lose_some(struct loss *loss, struct rng *rng)
     ASSERT(size <= DISK_FILE_BYTES_MAX);
     for (struct disk_undo *undo; (undo = disk_inode_last(inode)) != NULL;) {
         decide(loss, undo);
+        loss->power->has_discarded = loss->power->has_discarded || is_discarded(loss, undo);
         disk_inode_undo_last(loss->inodes, inode);
     }
     disk_inode_lay_stale(loss->inodes, inode);
@@ -267,6 +288,7 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
             lose_some(&loss, rng);
         }
         while (inode->undo_count > 0) {
+            power->has_discarded = true;
             disk_inode_undo_last(inodes, inode);
         }
         disk_inode_lay_stale(inodes, inode);
@@ -279,7 +301,7 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
  * names */
 
 /* A subset in which every name has seen a prefix of its changes. */
-static void lose_some_changes(const struct disk_power *power, struct disk_directory *directory,
+static void lose_some_changes(struct disk_power *power, struct disk_directory *directory,
                               struct rng *rng)
 {
     uint32_t pending = disk_directory_pending(directory);
@@ -293,6 +315,7 @@ static void lose_some_changes(const struct disk_power *power, struct disk_direct
             disk_directory_apply(directory, change);
             continue;
         }
+        power->has_discarded = true;
         change->name->is_marked = true;
         if (change->to != NULL) {
             change->to->is_marked = true;
@@ -410,6 +433,8 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
     struct numbering numbering = {.wanted = power->state - 2};
     power->choice = NULL;
     power->operation = 0;
+    power->had_unsynced = count_operations(inodes) > 0 || disk_directory_pending(directory) > 0;
+    power->has_discarded = false;
     if (survival == SPEC_SURVIVAL_CHOSEN && power->state < 2) {
         survival = power->state == 0 ? SPEC_SURVIVAL_NOTHING : SPEC_SURVIVAL_EVERYTHING;
     } else if (survival == SPEC_SURVIVAL_CHOSEN) {
@@ -429,6 +454,8 @@ void disk_power_lose(struct disk_power *power, struct disk_inode_table *inodes,
     lose_contents(power, inodes, spec, survival, rng);
     if (survival == SPEC_SURVIVAL_SUBSET && !is_journalled) {
         lose_some_changes(power, directory, rng);
+    } else if (disk_directory_pending(directory) > 0) {
+        power->has_discarded = true;
     }
     disk_directory_revert(directory);
     power->choice = NULL;

@@ -16,6 +16,8 @@ struct disk_power {
     uint64_t state;     /* SPEC_SURVIVAL_CHOSEN: below disk_power_states */
     const struct disk_choice *choice; /* what that means; NULL: chance decides */
     uint64_t operation;               /* the next to be decided */
+    bool had_unsynced;                /* at the last power loss */
+    bool has_discarded;               /* some of that */
 };
 
 void disk_power_init(struct disk_power *power);

@@ -6,7 +6,7 @@
 unread='[0-9]+ of [0-9]+ acknowledged keys could not be read back'
 
 # Every line of the list names the evidence of its check.
-expect 0 '^no-lost-acked-write .*\[evidence: comparison, update, read-back\]$' \
+expect 0 '^no-lost-acked-write .*\[evidence: comparison, update, read-back, read-after-crash\]$' \
     '^leader-stays .*\[evidence: comparison, leader\]$' -- squall list checks
 expect 1 -- sh -c 'squall list checks | grep -v "\[evidence: [a-z]"'
 

@@ -1,0 +1,94 @@
+#!/bin/sh
+# A crash tests durability only if older data is read after it, and fsync only if it discards data.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# ---------------------------------------------------------------------------------------------- reads after a crash
+scenario rewritten.yaml <<'END'
+time: {warmup: 0s, limit: 3s}
+system: {model: sqlite-single, nodes: 1}
+load: {shop: {rate: 40/s, workload: {recordCount: 3, updateProportion: 100%, requestDistribution: uniform}}}
+faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 200ms}]
+checks: [{always: {invariant: no-lost-acked-write}}]
+seeds: 1..2
+END
+overwritten='no run read data from before a crash, because each key was overwritten first; use more keys'
+expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 2 of 2 runs$' "$overwritten" -- squall run rewritten.yaml
+expect 3 "$overwritten" -- squall gate rewritten
+expect 0 ': pass$' -- squall replay rewritten --seed 1
+for format in json junit tap markdown; do
+    expect 3 "$overwritten" -- squall run rewritten.yaml --format "$format"
+done
+for action in kill power-loss; do
+    sed "s/wipe/$action/; s/no-lost-acked-write/linearizable/" rewritten.yaml >action.yaml
+    expect 3 "$overwritten" -- squall run action.yaml --out "out/$action"
+done
+sed 's/^checks: .*/thresholds: {"counter{name:client.lost-writes}": ["count < 1"]}/' rewritten.yaml >counted.yaml
+expect 3 "$overwritten" -- squall run counted.yaml --out out/counted
+
+# A pause loses no data.
+sed 's/wipe/pause/' rewritten.yaml >paused.yaml
+expect 0 '✓ always +no-lost-acked-write ' -- squall run paused.yaml --out out/paused
+
+# With more keys, the wipe is found and the kill is survived.
+sed 's/recordCount: 3/recordCount: 500/' rewritten.yaml >keys.yaml
+expect 1 'no-lost-acked-write' -- squall run keys.yaml --out out/keys
+sed 's/wipe/kill/' keys.yaml >killed.yaml
+expect 0 '✓ always +no-lost-acked-write ' -- squall run killed.yaml --out out/killed
+
+# Each configuration needs its own evidence.
+sed 's/rate: 40\/s/&, startTime: 1500ms/; s/^seeds: .*/&\nsweep: {faults.outage.at: [1s, 2500ms]}/' killed.yaml >early.yaml
+expect 3 'not evaluated in 2 of 4 runs$' 'no run had an acknowledged update before a crash; inject the fault later' \
+    -- squall run early.yaml --out out/early
+
+# One run with the evidence is enough, and results without the metrics keep their verdict.
+edit()
+{
+    python3 -c 'import sqlite3, sys
+sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$1/results.sqlite" "$2"
+}
+edit out/kill "UPDATE metric SET value=1 WHERE name GLOB 'evidence.*' AND run_id=(SELECT min(run_id) FROM run)"
+expect 0 -- squall gate out/kill
+edit out/power-loss "DELETE FROM metric WHERE name GLOB 'evidence.*' OR name GLOB 'power_loss.*'"
+expect 0 -- squall gate out/power-loss
+
+# ---------------------------------------------------------------------------------------------- unsynced data
+# Without fsync, a run fails exactly if its power loss discarded data.
+scenario unsynced.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system: {model: sqlite-single, nodes: 1, options: {synchronous: "off"}}
+load: {shop: {rate: 40/s}}
+faults: [{name: outage, kind: NodeChaos, action: power-loss, at: 800ms, duration: 100ms}]
+checks: [{always: {invariant: no-lost-acked-write}}]
+seeds: 1..12
+END
+expect 1 'unsynced data in 12 of 12 injections, some discarded in ([1-9]|1[01])$' -- squall run unsynced.yaml --out out/all
+kept="FROM run JOIN metric USING(run_id) WHERE name='power_loss.discarded.0' AND value=0"
+expect 0 '^0$' -- rows out/all/results.sqlite "SELECT count(*) $kept AND verdict<>'pass'"
+seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
+expect 0 'unsynced data in 1 of 1 injection, some discarded in 0$' \
+    'outage \.+ kept all unsynced data in 1 injection, by chance, so fsync was not tested; run more seeds' \
+    -- squall run unsynced.yaml --seed "$seed" --out out/kept
+
+# An injection counts once, however many disks it affects.
+sed 's/nodes: 1/nodes: 3/; s/model: sqlite-single/model: raft-sqlite/; s/, options: .*/}/; s/limit: 1s/limit: 4s/
+    s/at: 800ms/mode: all, at: 3s/; s/1\.\.12/1/' unsynced.yaml >three.yaml
+expect 0 '3 processes without power; unsynced data in [01] of 1 injection,' -- squall run three.yaml --out out/three
+
+# ---------------------------------------------------------------------------------------------- cells of a sweep
+scenario silent.yaml <<'END'
+time: {warmup: 1s, limit: 2s}
+system: {model: sqlite-single, nodes: 1}
+load: {shop: {rate: 40/s}}
+faults: [{name: outage, kind: NodeChaos, action: kill, at: 500ms, duration: forever}]
+thresholds: {latency: ["p(99) < 50ms"]}
+sweep: {faults.outage.at: [500ms, 1900ms]}
+seeds: 1
+END
+expect 3 '\? latency .* at=500ms$' -- squall run silent.yaml
+
+sed 's/^thresholds: .*/sweep: {load.shop.rate: [20\/s, 40\/s]}/; /^sweep: {faults/d
+    s/^faults: \[\(.*\)at: 500ms.*/faults: [\1at: 9s, duration: 1s}]/' silent.yaml >late.yaml
+expect 3 'rate=20/s \(also in 1 other cell\)$' -- squall run late.yaml --out out/late
+
+finish
