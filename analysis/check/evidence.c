@@ -163,9 +163,10 @@ static void note_access(struct evidence_crashes *crashes, const struct sq_operat
                         uint32_t kind, uint64_t key)
 {
     const uint64_t *crashes_before = map_find(&crashes->updates, key);
-    const bool stores = (storing_steps >> kind & 1) != 0;
-    if ((!stores || kind == SQ_STEP_COMPARE) && crashes_before != NULL &&
-        *crashes_before < crashes->count && operation->invoked >= crashes->last) {
+    const bool stores = (storing_steps >> kind & 1) != 0 || kind == SQ_STEP_ID;
+    const bool reads = !stores || kind == SQ_STEP_COMPARE || kind == SQ_STEP_ID;
+    if (reads && crashes_before != NULL && *crashes_before < crashes->count &&
+        operation->invoked >= crashes->last) {
         crashes->has_read = true;
     }
     if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || (stores && crashes_before == NULL)) {

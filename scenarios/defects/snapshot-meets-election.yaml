@@ -14,7 +14,7 @@ system:
   nodes: 3
   options: {snapshotThreshold: 64, snapshotTrailing: 16}
 load:
-  steady: {rate: 100/s, workload: {updateProportion: 100%, recordCount: 100}}
+  steady: {rate: 100/s, workload: {updateProportion: 100%, recordCount: 1000}}
 faults:
   - {name: away, kind: NodeChaos, action: kill, selector: {role: follower}, at: 4s, duration: 6s}
   - {name: slow-disk, kind: IOChaos, action: latency, selector: {as: away}, path: raft.tmp, methods: [fsync], delay: {latency: 2s}, at: 10s, duration: 10s}

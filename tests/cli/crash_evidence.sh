@@ -36,6 +36,12 @@ expect 1 'no-lost-acked-write' -- squall run keys.yaml --out out/keys
 sed 's/wipe/kill/' keys.yaml >killed.yaml
 expect 0 '✓ always +no-lost-acked-write ' -- squall run killed.yaml --out out/killed
 
+# Updates that add to a key do not overwrite it.
+for type in append set counter queue log unique-ids; do
+    sed "s/wipe/kill/; s/recordCount: 3/&, type: $type/; s/no-lost-acked-write/linearizable/" rewritten.yaml >typed.yaml
+    expect 0 '✓ always +linearizable ' -- squall run typed.yaml --seed 1 --out "out/$type"
+done
+
 # Each configuration needs its own evidence.
 sed 's/rate: 40\/s/&, startTime: 1500ms/; s/^seeds: .*/&\nsweep: {faults.outage.at: [1s, 2500ms]}/' killed.yaml >early.yaml
 expect 3 'not evaluated in 2 of 4 runs$' 'no run had an acknowledged update before a crash; inject the fault later' \
@@ -87,8 +93,14 @@ seeds: 1
 END
 expect 3 '\? latency .* at=500ms$' -- squall run silent.yaml
 
-sed 's/^thresholds: .*/sweep: {load.shop.rate: [20\/s, 40\/s]}/; /^sweep: {faults/d
-    s/^faults: \[\(.*\)at: 500ms.*/faults: [\1at: 9s, duration: 1s}]/' silent.yaml >late.yaml
-expect 3 'rate=20/s \(also in 1 other cell\)$' -- squall run late.yaml --out out/late
+# The counts of an unmet request are those of the cell that the entry names.
+scenario late.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system: {model: server, nodes: 1}
+load: {web: {startRate: 20/s, stages: [{target: 20/s, duration: 2s}, {target: 50/s, duration: 1s}]}}
+sweep: {system.nodes: [1, 2]}
+seeds: 1
+END
+expect 3 'nodes=1 \(also in 1 other cell\)$' -- squall run late.yaml --out out/late
 
 finish
