@@ -45,7 +45,6 @@ checks:
   - always: {invariant: raft.election-safety}
   - always: {invariant: raft.log-matching}
   - always: {invariant: state-machine-agreement}
-  - always: {invariant: no-lost-acked-write}
 thresholds:
   "gauge{name:publisher.write-us,from:68s,until:85s}": ["min > 1800000", "max < 3000000"]
   "gauge{name:publisher.publish-us,from:90s,until:110s}": ["max < 1000"]

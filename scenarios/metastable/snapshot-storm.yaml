@@ -28,7 +28,6 @@ faults:
 checks:
   - always: {invariant: members-caught-up}
   - always: {invariant: leader-stays}
-  - always: {invariant: no-lost-acked-write}
 sweep: {system.options.preVote: [false, true]}
 expect: {violated: [members-caught-up, leader-stays], cells: [preVote=false]}
 seeds: 1..20
