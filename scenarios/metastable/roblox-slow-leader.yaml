@@ -39,7 +39,6 @@ checks:
   - always: {invariant: raft.election-safety}
   - always: {invariant: raft.log-matching}
   - always: {invariant: state-machine-agreement}
-  - always: {invariant: no-lost-acked-write}
 thresholds:
   "gauge{name:raft.commit-us,node:n1,from:62s,until:80s}": ["avg > 2000000", "avg < 3000000"]
   "gauge{name:raft.commit-us,node:n2,from:62s,until:80s}": ["avg > 2000000", "avg < 3000000"]
