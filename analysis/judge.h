@@ -17,7 +17,7 @@
 #define SQUALL_ANALYSIS_JUDGE_H
 
 #include "analysis/result.h"
-#include "sim/spec/power_count.h"
+#include "sim/spec/fault_power.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
 

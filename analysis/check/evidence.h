@@ -27,9 +27,9 @@ enum evidence_kind {
     EVIDENCE_READ_BACK = 1 << 3,
     /* A node reported that it became leader. */
     EVIDENCE_LEADER = 1 << 4,
-    /* If nodes crashed, lost power or were wiped, at least one run of the cell then read a key whose
-     * last acknowledged update came before that. It concerns all seeds: each run stores the metrics
-     * below, and analysis/outcome/checks.c enforces it. */
+    /* If nodes crashed, lost power or were wiped, at least one run of the cell then read a key
+     * whose last acknowledged update came before that. It concerns all seeds: each run stores the
+     * metrics below, and analysis/outcome/checks.c enforces it. */
     EVIDENCE_READ_AFTER_CRASH = 1 << 5,
 };
 

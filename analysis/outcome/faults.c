@@ -11,7 +11,7 @@
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
-#include "sim/spec/power_count.h"
+#include "sim/spec/fault_power.h"
 
 #include <math.h>
 

@@ -8,7 +8,7 @@
 
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
-#include "sim/spec/power_count.h"
+#include "sim/spec/fault_power.h"
 
 struct fault_link;
 struct fault_disk;

@@ -2,8 +2,8 @@
  *
  * What the injections of a `power-loss` fault did to unsynced data in one run. No digest covers
  * these counts. */
-#ifndef SQUALL_SIM_POWER_COUNT_H
-#define SQUALL_SIM_POWER_COUNT_H
+#ifndef SQUALL_SIM_FAULT_POWER_H
+#define SQUALL_SIM_FAULT_POWER_H
 
 #include <stdint.h>
 
