@@ -58,6 +58,8 @@ PERMITTED = [
          ISOLATION, 'register rw-register', 'writes-twice'),
     Rule('Session guarantees ask whether an element is visible, not how often.',
          SESSIONS, 'append log list-append', 'writes-twice'),
+    Rule('A poll shows a part of a log, and a dropped record leaves no gap. The log check follows each offset.',
+         'causal-islands', 'log', 'drops-writes'),
     Rule('These guarantees start from what a client has read, and no client reads a dropped write.',
          'monotonic-reads writes-follow-reads', breakages='drops-writes'),
     Rule('These guarantees order the writes that one read sees. An old or empty state keeps that order.',

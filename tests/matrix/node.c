@@ -13,9 +13,11 @@
 #include <stdlib.h>
 #include <time.h>
 
-#define ROWS_MAX  256
-#define LIST_MAX  256
-#define WORDS_MAX (BREAKAGE_STEPS_MAX * (LIST_MAX + 2))
+#define ROWS_MAX         256
+#define LIST_MAX         256
+#define WORDS_MAX        (BREAKAGE_STEPS_MAX * (LIST_MAX + 2))
+#define SECOND           INT64_C(1000000000)
+#define SLOW_ERRORS_FROM (3 * SECOND) /* after the load has ended */
 
 /* A register or a counter is a list of at most one value. */
 struct row {
@@ -243,11 +245,15 @@ static void serve(struct node *node, const char *line)
     struct transaction request = {.count = 0};
     struct breakage_plan plan = {.action = ACTION_RESPOND, .status = SQ_OK};
     if (!json_is(type, "init")) {
-        struct timespec now;
-        clock_gettime(CLOCK_REALTIME, &now);
+        struct timespec clock;
+        clock_gettime(CLOCK_REALTIME, &clock);
+        const sq_time now = clock.tv_sec * SECOND + clock.tv_nsec - SQ_EPOCH;
         request = parse(node, body);
-        plan = breakage_plan(&node->breakage, now.tv_sec * 1000000000 + now.tv_nsec - SQ_EPOCH,
-                             &request);
+        plan = breakage_plan(&node->breakage, now, &request);
+        /* The final reads retry for a minute. Slow errors make that cheaper to simulate. */
+        if (plan.action == ACTION_RESPOND && now > SLOW_ERRORS_FROM) {
+            nanosleep(&(struct timespec){.tv_nsec = SECOND / 4}, NULL);
+        }
     }
     if (plan.action == ACTION_IGNORE) {
         return;
