@@ -682,6 +682,11 @@ static void write_scalar(const char *text, struct text *out)
         } else if (byte == 0xc2 && (unsigned char)at[1] == 0x85) {
             text_add(out, "\\N"); /* next line: would be folded */
             at++;
+        } else if (byte == 0xc2 && (unsigned char)at[1] >= 0x80 && (unsigned char)at[1] <= 0x9f) {
+            text_printf(out, "\\x%02x", (unsigned char)*++at); /* YAML forbids raw C1 controls */
+        } else if (strncmp(at, "\xef\xbf\xbe", 3) == 0 || strncmp(at, "\xef\xbf\xbf", 3) == 0) {
+            text_add(out, (unsigned char)at[2] == 0xbe ? "\\ufffe" : "\\uffff");
+            at += 2;
         } else if (byte == 0xe2 && (unsigned char)at[1] == 0x80 &&
                    ((unsigned char)at[2] == 0xa8 || (unsigned char)at[2] == 0xa9)) {
             text_add(out, (unsigned char)at[2] == 0xa8 ? "\\L" : "\\P");

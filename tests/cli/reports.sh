@@ -68,6 +68,7 @@ sweep: {faults.io.path: ["\x1b[31mRED\x1b[0m", "\x9b31m"]}
 seeds: 1..2
 END
 squall run steer.yaml >steer.log 2>&1
+expect 0 'steer.yaml: sound' -- squall check steer.yaml --set 'description="\x80 \x9f \ufffe \uffff"'
 holds 'a label is shown as text' grep -Fq '\x1b[31mRED' steer.log
 holds 'and no control character comes through' [ "$(tr -d '\11\12\40-\176\200-\377' <steer.log | wc -c)" -eq 0 ]
 
