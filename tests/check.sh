@@ -109,6 +109,7 @@ main_second()
 extra_first()
 {
     counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
+    counted 'no check passes a broken store' $make_quiet WERROR=1 matrix
     counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
     counted 'golden digests in the other builds' tests/golden/golden.sh check \
         build/clang/release/squall build/plain/squall build/debug/squall
@@ -117,6 +118,7 @@ extra_first()
 extra_second()
 {
     counted 'every cell of the shipped sweeps replays' tests/replays.py $squall
+    counted 'every key takes effect or is reported' tests/keys/keys.py $squall
     counted 'installed, packed and removed' tests/package.sh $squall
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
     counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light
