@@ -277,6 +277,7 @@ static void on_fault(void *context, const struct sq_fault_event *fault)
     struct judge *judge = context;
     bool is_new = fault->id == judge->measures.run.metrics.fault_total;
     metrics_on_fault(&judge->measures.run.metrics, fault);
+    evidence_on_fault(&judge->evidence, fault);
     measures_on_fault(&judge->measures, fault);
     plugins_tell(&judge->plugins,
                  (struct plugin_event){.kind = PLUGIN_FAULT,

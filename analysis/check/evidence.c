@@ -43,8 +43,10 @@ void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint
     map_clear(&evidence->crashes.updates);
     const struct map keys = evidence->keys;
     const struct map updates = evidence->crashes.updates;
-    *evidence = (struct evidence){
-        .spec = spec, .needs = needs, .keys = keys, .crashes = {.updates = updates}};
+    *evidence = (struct evidence){.spec = spec,
+                                  .needs = needs,
+                                  .keys = keys,
+                                  .crashes = {.updates = updates, .fault_start = -1}};
 }
 
 static bool is_final_read(const struct evidence *evidence, const struct sq_operation *operation)
@@ -147,6 +149,19 @@ static bool tracks_crashes(const struct evidence *evidence)
            evidence->spec->fault_count > 0;
 }
 
+/* A fault is announced just before it is injected. Swarm faults differ from seed to seed. */
+void evidence_on_fault(struct evidence *evidence, const struct sq_fault_event *fault)
+{
+    const struct run_spec *spec = evidence->spec;
+    if (fault->end == INT64_MAX) {
+        const bool is_tracked = spec->fault_count > 1 && fault->fault < spec->fault_count &&
+                                fault->fault < EVIDENCE_FAULTS &&
+                                !spec->faults[fault->fault].is_swarm;
+        evidence->crashes.fault = fault->fault;
+        evidence->crashes.fault_start = is_tracked ? fault->start : -1;
+    }
+}
+
 void evidence_on_life(struct evidence *evidence, const struct sq_life_event *life)
 {
     struct evidence_crashes *crashes = &evidence->crashes;
@@ -154,6 +169,10 @@ void evidence_on_life(struct evidence *evidence, const struct sq_life_event *lif
         crashes->count++;
         crashes->last = life->time;
         crashes->has_update = crashes->updates.count > 0;
+        if (crashes->has_update && life->time == crashes->fault_start) {
+            crashes->crashed_faults |= UINT64_C(1) << crashes->fault;
+            crashes->counts[crashes->fault] = crashes->count;
+        }
     }
 }
 
@@ -168,6 +187,11 @@ static void note_access(struct evidence_crashes *crashes, const struct sq_operat
     if (reads && crashes_before != NULL && *crashes_before < crashes->count &&
         operation->invoked >= crashes->last) {
         crashes->has_read = true;
+        for (uint64_t unread = crashes->crashed_faults & ~crashes->read_faults; unread != 0;
+             unread &= unread - 1) {
+            const int fault = __builtin_ctzll(unread);
+            crashes->read_faults |= (uint64_t)(*crashes_before < crashes->counts[fault]) << fault;
+        }
     }
     if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || (stores && crashes_before == NULL)) {
         map_put(&crashes->updates, key, crashes->count);
@@ -191,6 +215,14 @@ void evidence_add_metrics(const struct evidence *evidence, struct run_result *re
         result_add_metric(result, EVIDENCE_METRIC_UPDATE, evidence->crashes.has_update ? 1 : 0);
         result_add_metric(result, EVIDENCE_METRIC_READ, evidence->crashes.has_read ? 1 : 0);
     }
+    for (uint32_t i = 0; i < EVIDENCE_FAULTS; i++) {
+        if ((evidence->crashes.crashed_faults >> i & 1) != 0) {
+            char name[RESULT_METRIC_SIZE];
+            (void)snprintf(name, sizeof(name), EVIDENCE_METRIC_FAULT "%s",
+                           evidence->spec->faults[i].name);
+            result_add_metric(result, name, (double)(evidence->crashes.read_faults >> i & 1));
+        }
+    }
 }
 
 void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation)
@@ -202,8 +234,8 @@ void evidence_on_complete(struct evidence *evidence, const struct sq_operation *
     if ((needs & EVIDENCE_READ_BACK) != 0 && operation->outcome == SQ_OUTCOME_OK) {
         note_keys(evidence, operation);
     }
-    if (tracks_crashes(evidence) && !evidence->crashes.has_read &&
-        operation->outcome == SQ_OUTCOME_OK) {
+    const bool is_settled = evidence->crashes.has_read && evidence->spec->fault_count == 1;
+    if (tracks_crashes(evidence) && !is_settled && operation->outcome == SQ_OUTCOME_OK) {
         note_accesses(&evidence->crashes, operation);
     }
 }

@@ -28,8 +28,9 @@ enum evidence_kind {
     /* A node reported that it became leader. */
     EVIDENCE_LEADER = 1 << 4,
     /* If nodes crashed, lost power or were wiped, at least one run of the cell then read a key
-     * whose last acknowledged update came before that. It concerns all seeds: each run stores the
-     * metrics below, and analysis/outcome/checks.c enforces it. */
+     * whose last acknowledged update came before that. The same holds for each single fault that
+     * crashed a node after an update. It concerns all seeds: each run stores the metrics below, and
+     * analysis/outcome/checks.c enforces it. */
     EVIDENCE_READ_AFTER_CRASH = 1 << 5,
 };
 
@@ -55,8 +56,11 @@ enum {
 /* Metrics of a run with a crash, 0 or 1. Results of earlier builds have neither. */
 #define EVIDENCE_METRIC_UPDATE "evidence.update_before_crash"
 #define EVIDENCE_METRIC_READ   "evidence.read_after_crash"
+/* Followed by the name of a fault, in scenarios with several faults. */
+#define EVIDENCE_METRIC_FAULT "evidence.read_after_fault."
 
 #define EVIDENCE_STEP_KINDS 32
+#define EVIDENCE_FAULTS     64 /* later faults of a scenario are covered only together */
 
 struct evidence_tally {
     uint64_t attempted;
@@ -71,6 +75,12 @@ struct evidence_crashes {
     struct map updates; /* key -> `count` when its oldest data still in place was acknowledged */
     bool has_update;    /* before a crash */
     bool has_read;      /* of such an update, after the crash */
+    uint32_t fault;     /* index of the fault that began last */
+    sq_time fault_start;
+    /* Bits by index of the fault: it crashed a node after an update; such an update was read. */
+    uint64_t crashed_faults;
+    uint64_t read_faults;
+    uint64_t counts[EVIDENCE_FAULTS]; /* `count` after the fault's latest crash */
 };
 
 struct run_result;
@@ -97,6 +107,7 @@ void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint
 void evidence_on_invoke(struct evidence *evidence, const struct sq_operation *operation);
 void evidence_on_complete(struct evidence *evidence, const struct sq_operation *operation);
 void evidence_on_leader(struct evidence *evidence);
+void evidence_on_fault(struct evidence *evidence, const struct sq_fault_event *fault);
 void evidence_on_life(struct evidence *evidence, const struct sq_life_event *life);
 /* Stores the evidence that is judged over all runs of a cell. */
 void evidence_add_metrics(const struct evidence *evidence, struct run_result *result);

@@ -87,17 +87,9 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
     }
 }
 
-/* A cell in which no run read data from before a crash: cell, whether any run had such data. Its
- * durability checks are not evaluated, unless they have something else to report. */
-static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
+/* Marks the durability checks of a cell as not evaluated, unless they report something else. */
+static void doubt_durability(struct judging *judging, uint32_t cell, const char *message)
 {
-    const char *message = row->values[1].integer != 0 ? EVIDENCE_PREFIX
-                              "no run read data from before a crash, because each key was "
-                              "overwritten first; use more keys (recordCount), add reads, or "
-                              "inject the fault later"
-                                                      : EVIDENCE_PREFIX
-                              "no run had an acknowledged update before a crash; inject the fault "
-                              "later, start the load earlier, or run more seeds";
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         struct check_row *check = vec_at(&judging->rows, i);
         if (check->cell == cell && check->violated + check->known + check->unknown == 0 &&
@@ -108,6 +100,29 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
             check->message = message;
         }
     }
+}
+
+/* A cell in which no run read data from before a crash: cell, whether any run had such data. */
+static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    static const char overwritten[] = EVIDENCE_PREFIX
+        "no run read data from before a crash, because each key was overwritten first; use more "
+        "keys (recordCount), add reads, or inject the fault later";
+    static const char too_early[] = EVIDENCE_PREFIX
+        "no run had an acknowledged update before a crash; inject the fault later, start the load "
+        "earlier, or run more seeds";
+    doubt_durability(judging, cell, row->values[1].integer != 0 ? overwritten : too_early);
+}
+
+/* A fault after which no run of a cell read older data: cell, name of its metric. */
+static void take_unread_fault(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const char *message = arena_printf(
+        &judging->outcome->arena,
+        "%sno run read data from before the fault '%s', because each key was overwritten first; "
+        "use more keys (recordCount) or add reads",
+        EVIDENCE_PREFIX, row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
+    doubt_durability(judging, cell, message);
 }
 
 /* Results of earlier releases count all invariants of models in one row, `model.always`. Returns
@@ -384,6 +399,11 @@ void judge_checks(struct judging *judging)
                 "u.run_id=r.run_id AND u.name='" EVIDENCE_METRIC_UPDATE "' "
                 "GROUP BY r.cell_id HAVING max(m.value) = 0",
                 take_unread_crash);
+    judging_ask(judging,
+                "SELECT r.cell_id, m.name FROM run r CROSS JOIN metric m ON m.run_id=r.run_id AND "
+                "m.name GLOB '" EVIDENCE_METRIC_FAULT "*' GROUP BY r.cell_id, m.name "
+                "HAVING max(m.value) = 0",
+                take_unread_fault);
     sum_checks(judging);
     judging_ask(judging, "SELECT cell_id, name, hits FROM probe", take_probe);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {

@@ -26,6 +26,12 @@ done
 sed 's/^checks: .*/thresholds: {"counter{name:client.lost-writes}": ["count < 1"]}/' rewritten.yaml >counted.yaml
 expect 3 "$overwritten" -- squall run counted.yaml --out out/counted
 
+# A later crash, after which older data is read, does not cover the wipe.
+sed 's/^faults: \[/&{name: late, kind: NodeChaos, action: kill, at: 2990ms, duration: 5ms}, /' rewritten.yaml >two.yaml
+expect 3 "no run read data from before the fault 'outage'" -- squall run two.yaml --out out/two
+sed 's/wipe/kill/; s/recordCount: 3/recordCount: 500/' two.yaml >both.yaml
+expect 0 '✓ always +no-lost-acked-write ' -- squall run both.yaml --out out/both
+
 # A pause loses no data.
 sed 's/wipe/pause/' rewritten.yaml >paused.yaml
 expect 0 '✓ always +no-lost-acked-write ' -- squall run paused.yaml --out out/paused
