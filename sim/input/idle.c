@@ -240,8 +240,8 @@ static void check_host(struct build *build, struct view host, bool is_needed)
 static void check_memory(struct build *build, struct view host, bool is_counted)
 {
     /* The usual values stand in every normalised text. */
-    const bool is_limit =
-        is_written(host, "memory") && view_number(host, "memory", 0) != INT64_C(4) << 30;
+    const bool is_limit = is_written(host, "memory") && view_number(host, "memory", 0) != INT64_C(4)
+                                                                                              << 30;
     const bool is_failure =
         is_written(host, "outOfMemory") && view_number(host, "outOfMemory", 0) != 0;
     if (!is_limit && !is_failure) {
@@ -298,5 +298,37 @@ void idle_check_groups(struct build *build)
                          entry->name);
         }
         diag_end(build->diag, outer);
+    }
+}
+
+static bool has_transactions(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        if (load->workload == SPEC_WORKLOAD_BANK || load->workload == SPEC_WORKLOAD_LIST_APPEND ||
+            load->workload == SPEC_WORKLOAD_RW_REGISTER || load->scan_proportion > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void idle_check_isolation(struct build *build)
+{
+    static const char *const levels[] = {"strict-serializable", "serializable",
+                                         "snapshot-isolation",  "repeatable-read",
+                                         "read-committed",      "read-uncommitted"};
+    const struct run_spec *spec = build->spec;
+    for (uint32_t i = 0; build->diag->count == 0 && i < spec->check_count; i++) {
+        for (uint32_t level = 0; level < ARRAY_COUNT(levels); level++) {
+            if (strcmp(spec->checks[i].name, levels[level]) == 0) {
+                diag_effect(
+                    build->diag, spec->checks[i].place, 1, levels[level],
+                    has_transactions(spec)
+                        ? NULL
+                        : "no load has multi-key transactions, so this check cannot find isolation "
+                          "anomalies; set 'workload.type' to list-append, rw-register or bank");
+            }
+        }
     }
 }
