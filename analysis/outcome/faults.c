@@ -377,6 +377,8 @@ static const char *reason(struct judging *judging, const struct effect *effect)
         return missing(judging, &fault->target);
     case FAULT_NO_LINK:
         return fault->has_target ? "no link between its two sides" : "no link between nodes";
+    case FAULT_UNUSED_NODES:
+        return "its nodes served no request and exchanged no message; select other nodes";
     case FAULT_BEGAN:
     case FAULT_FOUND_FILE:
         return effect->passed == 0 ? lonely(judging, effect) : powerless(fault);

@@ -244,6 +244,16 @@ static struct link *link_used(const struct net *net, endpoint from, endpoint to)
     return page != NULL ? page->links[to % PAGE_LINKS] : NULL;
 }
 
+bool net_is_used(const struct net *net, endpoint at)
+{
+    for (endpoint other = 0; other < net->endpoint_count; other++) {
+        if (link_used(net, at, other) != NULL || link_used(net, other, at) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void renew_link(struct link *link, uint64_t chance)
 {
     if (link->draws != NULL) {

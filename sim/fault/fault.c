@@ -254,6 +254,7 @@ static const struct {
 static void strike_all(struct fault_process *process)
 {
     struct world *world = process->set->world;
+    node_set_join(&process->set->ever_struck[process->index], &process->struck);
     for (sq_node i = 0; i < world->node_count; i++) {
         if (node_set_has(&process->struck, i)) {
             actions[process->fault->action].strike(process, &world->nodes[i]);
@@ -602,6 +603,8 @@ struct fault_set *fault_new(struct world *world)
     set->processes = arena_alloc_array(&world->arena, capacity, sizeof(*set->processes));
     set->counts = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->counts));
     set->powers = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->powers));
+    set->ever_struck =
+        arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->ever_struck));
     set->told = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->told));
     set->last = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->last));
     set->spared = fault_spared(world);
@@ -629,6 +632,18 @@ void fault_start(struct fault_set *set)
     }
 }
 
+/* A crash or pause of nodes that take no part in serving the load tests nothing. */
+static bool has_only_unused_nodes(const struct fault_set *set, uint32_t index)
+{
+    const struct world *world = set->world;
+    bool is_unused = world->spec->faults[index].kind == SPEC_NODE_CHAOS && world->load_count > 0 &&
+                     set->counts[index].changed > 0;
+    for (sq_node i = 0; is_unused && i < world->node_count; i++) {
+        is_unused = !node_set_has(&set->ever_struck[index], i) || !net_is_used(world->net, i);
+    }
+    return is_unused;
+}
+
 const struct fault_count *fault_counts(struct fault_set *set)
 {
     const uint32_t fault_count = set->world->spec->fault_count;
@@ -637,6 +652,12 @@ const struct fault_count *fault_counts(struct fault_set *set)
         const struct fault_process *process = &set->processes[i];
         if (process->is_active) {
             fault_read_meter(process, &set->told[process->index]);
+        }
+    }
+    for (uint32_t i = 0; i < fault_count; i++) {
+        if (has_only_unused_nodes(set, i)) {
+            set->told[i].changed = 0;
+            set->told[i].reach = FAULT_UNUSED_NODES;
         }
     }
     return set->told;

@@ -130,7 +130,8 @@ enum fault_reach {
     FAULT_NO_TARGET,   /* no node was on the other side */
     FAULT_NO_LINK,     /* no link joined the two sides */
     FAULT_BEGAN,
-    FAULT_FOUND_FILE, /* IOChaos: a matching file existed or was requested */
+    FAULT_FOUND_FILE,   /* IOChaos: a matching file existed or was requested */
+    FAULT_UNUSED_NODES, /* NodeChaos: its nodes neither sent nor received anything in the run */
     FAULT_REACH_COUNT
 };
 

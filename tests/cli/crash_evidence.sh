@@ -109,4 +109,22 @@ seeds: 1
 END
 expect 3 'nodes=1 \(also in 1 other cell\)$' -- squall run late.yaml --out out/late
 
+# ---------------------------------------------------------------------------------------------- nodes and checks without work
+scenario spare.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: sqlite-single, nodes: 2}
+load: {shop: {rate: 40/s, workload: {recordCount: 200}}}
+client: {route: first}
+faults: [{name: outage, kind: NodeChaos, action: power-loss, selector: {node: n2}, at: 1s, duration: 200ms}]
+checks: [{always: {invariant: no-lost-acked-write}}]
+seeds: 1..2
+END
+for action in kill pause power-loss wipe; do
+    expect 3 'its nodes served no request' -- squall run spare.yaml --set faults.outage.action=$action --out "out/spare-$action"
+done
+expect 0 '!served no request' -- squall run spare.yaml --set faults.outage.selector.node=n1
+sed 's/invariant: no-lost-acked-write/consistency: serializable/' spare.yaml >isolation.yaml
+expect 0 'warning: no load has multi-key transactions' -- squall check isolation.yaml
+expect 0 '!warning' -- squall check isolation.yaml --set load.shop.workload.type=list-append
+
 finish
