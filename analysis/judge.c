@@ -22,6 +22,7 @@
 #include "analysis/check/check_plugin.h"
 #include "analysis/check/known.h"
 #include "analysis/check/probes.h"
+#include "analysis/fault_effects.h"
 #include "analysis/history/record.h"
 #include "analysis/measure/comeback.h"
 #include "analysis/measure/freshness.h"
@@ -799,34 +800,6 @@ static void finish_checks(struct judge *judge, const struct judge_end *end,
     }
 }
 
-static void add_effects(struct judge *judge, const struct fault_count *counts,
-                        struct run_result *result)
-{
-    const struct run_spec *spec = judge->run.spec;
-    for (uint32_t i = 0; i < spec->fault_count && i < RESULT_EFFECTS_MAX && counts != NULL; i++) {
-        struct result_effect *effect = vec_push(&result->effects);
-        effect->count = counts[i];
-        result_copy_text(effect->name, sizeof(effect->name), spec->faults[i].name);
-        if (counts[i].changed > 0) {
-            probes_hit(&judge->probes, "fault.struck");
-        }
-    }
-}
-
-static void add_power_counts(const struct run_spec *spec, const struct power_count *counts,
-                             struct run_result *result)
-{
-    for (uint32_t i = 0; i < spec->fault_count && counts != NULL; i++) {
-        if (spec->faults[i].action == SPEC_ACTION_POWER_LOSS) {
-            char name[RESULT_NAME_SIZE];
-            (void)snprintf(name, sizeof(name), POWER_METRIC_UNSYNCED "%u", i);
-            result_add_metric(result, name, (double)counts[i].unsynced);
-            (void)snprintf(name, sizeof(name), POWER_METRIC_DISCARDED "%u", i);
-            result_add_metric(result, name, (double)counts[i].discarded);
-        }
-    }
-}
-
 static void decide(const struct judge *judge, const struct judge_end *end,
                    struct run_result *result)
 {
@@ -865,11 +838,13 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
         vec_append(&result->violations, vec_at(&judge->violations, i));
     }
     result_mark_violated(result);
-    add_effects(judge, end->faults, result);
+    for (uint32_t i = fault_effects_add(judge->run.spec, end->faults, result); i > 0; i--) {
+        probes_hit(&judge->probes, "fault.struck");
+    }
     probes_finish(&judge->probes, result);
     measures_finish(&judge->measures, end->sim_ns, result);
     evidence_add_metrics(&judge->evidence, result);
-    add_power_counts(judge->run.spec, end->powers, result);
+    fault_effects_add_power(judge->run.spec, end->powers, result);
 }
 
 void judge_finish(struct judge *judge, const struct judge_end *end, struct run_result *result)
