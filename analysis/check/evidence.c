@@ -166,6 +166,10 @@ void evidence_on_life(struct evidence *evidence, const struct sq_life_event *lif
 {
     struct evidence_crashes *crashes = &evidence->crashes;
     if (life->what == SQ_LIFE_CRASH || life->what == SQ_LIFE_POWER || life->what == SQ_LIFE_WIPE) {
+        crashes->has_any = true;
+        if (life->is_isolated && !node_set_has(&crashes->servers, life->node)) {
+            return;
+        }
         crashes->count++;
         crashes->last = life->time;
         crashes->has_update = crashes->updates.count > 0;
@@ -200,6 +204,9 @@ static void note_access(struct evidence_crashes *crashes, const struct sq_operat
 
 static void note_accesses(struct evidence_crashes *crashes, const struct sq_operation *operation)
 {
+    if (operation->replied_by != SQ_NODE_NONE) {
+        node_set_add(&crashes->servers, operation->replied_by);
+    }
     if (operation->kind == SQ_KV_READ || operation->kind == SQ_KV_UPDATE) {
         note_access(crashes, operation,
                     operation->kind == SQ_KV_READ ? SQ_STEP_READ : SQ_STEP_WRITE, operation->key);
@@ -211,7 +218,7 @@ static void note_accesses(struct evidence_crashes *crashes, const struct sq_oper
 
 void evidence_add_metrics(const struct evidence *evidence, struct run_result *result)
 {
-    if (tracks_crashes(evidence) && evidence->crashes.count > 0) {
+    if (tracks_crashes(evidence) && evidence->crashes.has_any) {
         result_add_metric(result, EVIDENCE_METRIC_UPDATE, evidence->crashes.has_update ? 1 : 0);
         result_add_metric(result, EVIDENCE_METRIC_READ, evidence->crashes.has_read ? 1 : 0);
     }

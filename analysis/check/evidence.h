@@ -70,7 +70,9 @@ struct evidence_tally {
 
 /* A crash is any event that can lose data: the death of a process, a power loss or a wipe. */
 struct evidence_crashes {
-    uint64_t count;
+    bool has_any;
+    struct node_set servers; /* nodes that have served an operation */
+    uint64_t count;          /* of nodes that may hold data: servers, and nodes with peers */
     sq_time last;
     struct map updates; /* key -> `count` when its oldest data still in place was acknowledged */
     bool has_update;    /* before a crash */

@@ -109,8 +109,8 @@ static void take_unread_crash(struct judging *judging, uint32_t cell, const stru
         "no run read data from before a crash, because each key was overwritten first; use more "
         "keys (recordCount), add reads, or inject the fault later";
     static const char too_early[] = EVIDENCE_PREFIX
-        "no run had an acknowledged update before a crash; inject the fault later, start the load "
-        "earlier, or run more seeds";
+        "no run had an acknowledged update on a node before it crashed; inject the fault later, "
+        "select a node that holds data, start the load earlier, or run more seeds";
     doubt_durability(judging, cell, row->values[1].integer != 0 ? overwritten : too_early);
 }
 

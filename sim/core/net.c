@@ -244,14 +244,26 @@ static struct link *link_used(const struct net *net, endpoint from, endpoint to)
     return page != NULL ? page->links[to % PAGE_LINKS] : NULL;
 }
 
-bool net_is_used(const struct net *net, endpoint at)
+static bool has_link(const struct net *net, endpoint at, bool with_nodes_only)
 {
-    for (endpoint other = 0; other < net->endpoint_count; other++) {
-        if (link_used(net, at, other) != NULL || link_used(net, other, at) != NULL) {
+    const uint32_t count = with_nodes_only ? net->spec->node_count : net->endpoint_count;
+    for (endpoint other = 0; other < count; other++) {
+        if (other != at &&
+            (link_used(net, at, other) != NULL || link_used(net, other, at) != NULL)) {
             return true;
         }
     }
     return false;
+}
+
+bool net_is_used(const struct net *net, endpoint at)
+{
+    return has_link(net, at, false);
+}
+
+bool net_has_peer(const struct net *net, endpoint at)
+{
+    return has_link(net, at, true);
 }
 
 static void renew_link(struct link *link, uint64_t chance)

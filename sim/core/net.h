@@ -169,6 +169,8 @@ void net_cover_remove(struct net *net, struct net_cover *cover);
 void net_filter_remove(struct net *net, struct net_way way, struct net_filter *filter);
 /* Does a link from or to this endpoint exist? Links are made when they are first used. */
 bool net_is_used(const struct net *net, endpoint at);
+/* The same, for links with other nodes only. */
+bool net_has_peer(const struct net *net, endpoint at);
 /* The link is made now, with its filters, if nothing has used it yet. */
 void net_make_link(struct net *net, struct net_way way);
 

@@ -5,6 +5,8 @@
  * the run. */
 #include "sim/core/world.h"
 
+#include "sim/core/net.h"
+
 void world_spin(struct world *world, const struct sq_env *node)
 {
     if (world->is_spinning) {
@@ -26,8 +28,14 @@ void world_life(struct world *world, const struct sq_env *node, enum sq_life wha
 {
     world_trace(world, TRACE_LIFE, node->self, what, node->incarnation);
     if (world->observer->on_life != NULL) {
-        struct sq_life_event life = {world_now(world), world_event(world), node->self,
-                                     node->incarnation, what};
+        const bool is_loss = what == SQ_LIFE_CRASH || what == SQ_LIFE_POWER || what == SQ_LIFE_WIPE;
+        struct sq_life_event life = {.time = world_now(world),
+                                     .event = world_event(world),
+                                     .node = node->self,
+                                     .incarnation = node->incarnation,
+                                     .what = what,
+                                     .is_isolated =
+                                         is_loss && !net_has_peer(world->net, node->self)};
         world->observer->on_life(world->observer->context, &life);
     }
 }

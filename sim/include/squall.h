@@ -34,7 +34,7 @@ extern "C" {
 /* Raised with whatever is added below: a plug-in runs in the squall that it was built with the
  * header of and in later ones, and an older one, which lacks what the plug-in may use, refuses it.
  *     16: sq_observer.on_held and .on_role; calls of sq_trace_ops.always that hold are counted;
- *         sq_trace_ops.note, .input and .host_error
+ *         sq_trace_ops.note, .input and .host_error; sq_life_event.is_isolated
  *     15: sq_fiber_ops.rest
  *     14: SQ_OPTION_LIST, SQ_OPTION_MAP; sq_model.end, .broken, .refuse and .code,
  *         sq_fiber_ops.fail

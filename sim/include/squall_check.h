@@ -114,6 +114,7 @@ struct sq_life_event {
     sq_node node;
     uint32_t incarnation;
     enum sq_life what;
+    bool is_isolated; /* at a crash, power loss or wipe: it never exchanged a message with a node */
 };
 
 /* A fault as it really happened. Called at its start (end == INT64_MAX) and again at its end. */

@@ -50,7 +50,7 @@ done
 
 # Each configuration needs its own evidence.
 sed 's/rate: 40\/s/&, startTime: 1500ms/; s/^seeds: .*/&\nsweep: {faults.outage.at: [1s, 2500ms]}/' killed.yaml >early.yaml
-expect 3 'not evaluated in 2 of 4 runs$' 'no run had an acknowledged update before a crash; inject the fault later' \
+expect 3 'not evaluated in 2 of 4 runs$' 'no run had an acknowledged update on a node before it crashed; inject the fault later' \
     -- squall run early.yaml --out out/early
 
 # One run with the evidence is enough, and results without the metrics keep their verdict.
@@ -123,6 +123,8 @@ for action in kill pause power-loss wipe; do
     expect 3 'its nodes served no request' -- squall run spare.yaml --set faults.outage.action=$action --out "out/spare-$action"
 done
 expect 0 '!served no request' -- squall run spare.yaml --set faults.outage.selector.node=n1
+# n2 redirects its clients to n1, so it is used but holds no data.
+expect 3 'select a node that holds data' -- squall run spare.yaml --set client.route=random --out out/redirected
 sed 's/invariant: no-lost-acked-write/consistency: serializable/' spare.yaml >isolation.yaml
 expect 0 'warning: no load has multi-key transactions' -- squall check isolation.yaml
 expect 0 '!warning' -- squall check isolation.yaml --set load.shop.workload.type=list-append
