@@ -308,7 +308,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_faults(&build);
     idle_check_hosts(&build);
     build_checks(&build);
-    idle_check_isolation(&build);
+    idle_check_consistency(&build);
     build_judging(&build);
     build_baseline(&build);
     build_accept(&build);

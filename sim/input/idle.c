@@ -313,13 +313,31 @@ static bool has_transactions(const struct run_spec *spec)
     return false;
 }
 
-void idle_check_isolation(struct build *build)
+static bool has_reads(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        if (load->workload != SPEC_WORKLOAD_REGISTER ||
+            load->update_proportion + load->insert_proportion < RNG_ALWAYS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void idle_check_consistency(struct build *build)
 {
     static const char *const levels[] = {"strict-serializable", "serializable",
                                          "snapshot-isolation",  "repeatable-read",
                                          "read-committed",      "read-uncommitted"};
     const struct run_spec *spec = build->spec;
     for (uint32_t i = 0; build->diag->count == 0 && i < spec->check_count; i++) {
+        if (strcmp(spec->checks[i].name, "linearizable") == 0 && spec->load_count > 0) {
+            diag_effect(build->diag, spec->checks[i].place, 1, "linearizable",
+                        has_reads(spec) ? NULL
+                                        : "no load reads, so this check sees only the final reads "
+                                          "and cannot find a stale read; add reads to a load");
+        }
         for (uint32_t level = 0; level < ARRAY_COUNT(levels); level++) {
             if (strcmp(spec->checks[i].name, levels[level]) == 0) {
                 diag_effect(

@@ -16,7 +16,7 @@ void idle_check_load(struct build *build, struct view view, const struct spec_lo
 void idle_check_groups(struct build *build);
 /* Host settings for connections that no client makes. Call it after the faults are built. */
 void idle_check_hosts(struct build *build);
-/* Isolation levels without transactions to check. Call it after the checks are built. */
-void idle_check_isolation(struct build *build);
+/* Consistency checks that the workload cannot test. Call it after the checks are built. */
+void idle_check_consistency(struct build *build);
 
 #endif
