@@ -14,6 +14,7 @@
  * update before it counts as one comparison. */
 #include "analysis/check/check.h"
 
+#include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
 #include "analysis/result.h"
 #include "sim/base/base.h"
@@ -28,6 +29,7 @@ struct lost_write {
      * returns what other loads wrote to that store. The value 0 marks a key that is added to. */
     struct map written;
     bool is_begun;
+    const struct spec_load *unseen; /* a load whose acknowledged updates are not register writes */
 };
 
 static void release(struct check *check)
@@ -48,6 +50,7 @@ static void begin(struct check *check)
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
+    state->unseen = NULL;
     map_clear(&state->written);
 }
 
@@ -82,6 +85,13 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     struct freshness_verdict verdict =
         freshness_on_complete(&state->freshness, history, operation->id);
     check->comparisons += verdict.is_judged;
+    if (operation->step_count > 0 && operation->outcome == SQ_OUTCOME_OK) {
+        const struct run_spec *spec = check->run->spec;
+        const struct spec_load *load = &spec->loads[operation->load % spec->load_count];
+        const bool is_unseen =
+            load->workload != SPEC_WORKLOAD_REGISTER && load->update_proportion > 0;
+        state->unseen = is_unseen ? load : state->unseen;
+    }
     if (!verdict.is_judged || (!verdict.is_stale && !is_unwritten(state, operation))) {
         return;
     }
@@ -108,10 +118,30 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                   verdict.is_stale ? "the older " : "", mine->value, remark);
 }
 
+/* Only register writes are followed. Other workloads need a durability check of their own. */
+static void finish(struct check *check)
+{
+    const struct lost_write *state = check->state;
+    const struct run_spec *spec = check->run->spec;
+    bool is_covered = state->unseen == NULL || check->comparisons == 0;
+    for (uint32_t i = 0; i < spec->check_count && !is_covered; i++) {
+        is_covered = &spec->checks[i] != check->asked &&
+                     (checks_evidence(spec->checks[i].name) & EVIDENCE_READ_BACK) != 0;
+    }
+    if (!is_covered) {
+        check_doubt(check,
+                    EVIDENCE_PREFIX
+                    "this check follows only register writes, and the load '%s' has "
+                    "another workload; add a check for it, such as linearizable",
+                    state->unseen->name);
+    }
+}
+
 const struct check_ops check_no_lost_acked_write = {
     .state_size = sizeof(struct lost_write),
     .release = release,
     .begin = begin,
     .on_invoke = on_invoke,
     .on_complete = on_complete,
+    .finish = finish,
 };

@@ -128,5 +128,20 @@ expect 3 'select a node that holds data' -- squall run spare.yaml --set client.r
 sed 's/invariant: no-lost-acked-write/consistency: serializable/' spare.yaml >isolation.yaml
 expect 0 'warning: no load has multi-key transactions' -- squall check isolation.yaml
 expect 0 '!warning' -- squall check isolation.yaml --set load.shop.workload.type=list-append
+sed 's/no-lost-acked-write/linearizable/' rewritten.yaml >unread.yaml
+expect 0 'warning: no load reads' -- squall check unread.yaml
+expect 0 '!warning' -- squall check unread.yaml --set load.shop.workload.updateProportion=50%
+
+scenario unseen.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: sqlite-single, nodes: 1}
+load:
+  plain: {rate: 40/s, workload: {recordCount: 20}}
+  adds: {rate: 40/s, workload: {type: counter}}
+checks: [{always: {invariant: no-lost-acked-write}}]
+seeds: 1..2
+END
+expect 3 "follows only register writes, and the load 'adds'" -- squall run unseen.yaml
+expect 0 -- squall run unseen.yaml --set 'checks=[{always: no-lost-acked-write}, {always: counter}]' --out out/seen
 
 finish
