@@ -307,6 +307,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     idle_check_groups(&build);
     build_faults(&build);
     idle_check_hosts(&build);
+    idle_check_lost_fsync(&build);
     build_checks(&build);
     idle_check_consistency(&build);
     build_judging(&build);

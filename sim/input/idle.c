@@ -350,3 +350,21 @@ void idle_check_consistency(struct build *build)
         }
     }
 }
+
+void idle_check_lost_fsync(struct build *build)
+{
+    const struct run_spec *spec = build->spec;
+    bool has_power_loss = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_power_loss = has_power_loss || spec->faults[i].action == SPEC_ACTION_POWER_LOSS;
+    }
+    for (uint32_t i = 0; build->diag->count == 0 && i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->action == SPEC_ACTION_LOST_FSYNC && !fault->is_swarm) {
+            diag_effect(build->diag, fault->place, 1, "lostFsync",
+                        has_power_loss ? NULL
+                                       : "'lostFsync' cannot lose data without a 'power-loss' "
+                                         "fault; a killed process keeps the page cache");
+        }
+    }
+}

@@ -18,5 +18,7 @@ void idle_check_groups(struct build *build);
 void idle_check_hosts(struct build *build);
 /* Consistency checks that the workload cannot test. Call it after the checks are built. */
 void idle_check_consistency(struct build *build);
+/* A `lostFsync` fault without a power loss. Call it after the faults are built. */
+void idle_check_lost_fsync(struct build *build);
 
 #endif

@@ -131,6 +131,9 @@ expect 0 '!warning' -- squall check isolation.yaml --set load.shop.workload.type
 sed 's/no-lost-acked-write/linearizable/' rewritten.yaml >unread.yaml
 expect 0 'warning: no load reads' -- squall check unread.yaml
 expect 0 '!warning' -- squall check unread.yaml --set load.shop.workload.updateProportion=50%
+sed 's/^faults: \[/&{name: liar, kind: IOChaos, action: lostFsync, at: 100ms, duration: 1s}, /' killed.yaml >liar.yaml
+expect 0 "warning: 'lostFsync' cannot lose data" -- squall check liar.yaml
+expect 0 '!warning' -- squall check liar.yaml --set faults.outage.action=power-loss
 
 scenario unseen.yaml <<'END'
 time: {warmup: 0s, limit: 2s}
