@@ -41,7 +41,7 @@ void client_view_read(struct client_view *view, const struct run_spec *spec,
         const struct sq_operation *one = &operations[i];
         if (one->load < spec->load_count && sq_is_answered(one) &&
             one->intended >= spec->warmup_ns) {
-            cut_off_on_answer(&cut_off, one->load, one->completed - one->intended);
+            cut_off_on_answer(&cut_off, one->load, one->intended, one->completed);
         }
     }
     cut_off_end(&cut_off, sim_ns, &all);

@@ -295,7 +295,8 @@ static void complete_ok(struct metrics *metrics, const struct sq_operation *oper
     intended->answered++;
     if (is_counted(metrics, operation)) {
         metrics->ok++;
-        cut_off_on_answer(&metrics->cut_off, operation->load, latency);
+        cut_off_on_answer(&metrics->cut_off, operation->load, operation->intended,
+                          operation->completed);
     }
 }
 

@@ -286,7 +286,7 @@ static const char *describe_cut_off(struct outcome *outcome)
     int64_t all = 0;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        if (cell->cut_off > cell->offered) {
+        if (cell->cut_off > cell->offered / 20) {
             cut_off += cell->cut_off;
             all += cell->cut_off + cell->offered;
         }

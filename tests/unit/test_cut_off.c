@@ -23,7 +23,7 @@ static void begin(void)
 static void answer(uint32_t load, uint32_t count, int64_t latency_ns)
 {
     for (uint32_t i = 0; i < count; i++) {
-        cut_off_on_answer(&cut_off, load, latency_ns);
+        cut_off_on_answer(&cut_off, load, END - latency_ns, END);
     }
 }
 
@@ -67,6 +67,23 @@ TEST(cut_off, the_slowest_answers_count_from_one_percent_on)
         answer(0, slow, 10 * NS_PER_S);
         finish();
         CHECK_EQUAL(cut_off_has(&cut_off, 0, END - 5 * NS_PER_S), slow == 3);
+        cut_off_release(&cut_off);
+    }
+}
+
+/* Half of the responses took 4 s. They excuse a wait of 2 s only while responses still arrive. */
+TEST(cut_off, an_earlier_stall_does_not_excuse_silence_at_the_end)
+{
+    for (int64_t silence_s = 0; silence_s <= 3; silence_s += 3) {
+        const int64_t last_ns = END - silence_s * NS_PER_S;
+        begin();
+        for (uint32_t i = 0; i < 5000; i++) {
+            cut_off_on_answer(&cut_off, 0, 0, 4 * NS_PER_S);
+            cut_off_on_answer(&cut_off, 0, last_ns - NS_PER_MS, last_ns);
+        }
+        finish();
+        CHECK(cut_off_has(&cut_off, 0, END - NS_PER_MS));
+        CHECK_EQUAL(cut_off_has(&cut_off, 0, END - 2 * NS_PER_S), silence_s == 0);
         cut_off_release(&cut_off);
     }
 }

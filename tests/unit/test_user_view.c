@@ -48,7 +48,7 @@ static void ask(struct asked asked)
         operation.outcome = asked.outcome;
         user_view_on_complete(&view, &operation);
         if (asked.outcome == SQ_OUTCOME_OK && asked.load < spec.load_count) {
-            cut_off_on_answer(&cut_off, asked.load, operation.completed - operation.intended);
+            cut_off_on_answer(&cut_off, asked.load, operation.intended, operation.completed);
         }
     }
 }
