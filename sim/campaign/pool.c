@@ -82,7 +82,17 @@ static bool hire(struct pool *pool, struct worker *worker, struct err *err)
     fflush(stdout);
     fflush(stderr);
     const pid_t parent = getpid();
+    /* A SIGTERM for the new worker must not reach the handler that it inherits. */
+    sigset_t term;
+    sigset_t mask;
+    sigemptyset(&term);
+    sigaddset(&term, SIGTERM);
+    sigprocmask(SIG_BLOCK, &term, &mask);
     pid_t pid = fork();
+    if (pid == 0) {
+        signal(SIGTERM, SIG_DFL);
+    }
+    sigprocmask(SIG_SETMASK, &mask, NULL);
     if (pid < 0) {
         close(pair[0]);
         close(pair[1]);

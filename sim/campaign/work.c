@@ -335,7 +335,6 @@ static void follow(pid_t parent)
     twin_follow(parent);
     signal(SIGINT, SIG_IGN); /* the parent decides */
     signal(SIGHUP, SIG_IGN);
-    signal(SIGTERM, SIG_DFL);
     signal(SIGPROF, SIG_DFL);
 }
 
