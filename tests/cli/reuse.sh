@@ -103,9 +103,9 @@ expect 0 'report/index.html' -- squall report known
 expect 0 '!done before' -- squall run known.yaml
 expect 0 '^6$' -- sql 'SELECT count(*) FROM v_cell'
 rm -r out/known
-squall run known.yaml --seed 1..5 --set "$fleet" >"$log" 2>&1
+squall run known.yaml --seed 1..5 --set "$fleet" --set 'checks=[]' >"$log" 2>&1
 aged
-expect 0 '5 of the runs were done before' -- squall run known.yaml --set "$fleet"
+expect 0 '5 of the runs were done before' -- squall run known.yaml --set "$fleet" --set 'checks=[]'
 # A rebuilt plug-in, or a library that it brings with it, is other code.
 sed 's/known/built/; s/sqlite-single/.\/built.so/' known.yaml >built.yaml
 sed 's/= operation.value;/= kept(operation.value);/; s/^#define KEYS.*/&\nuint64_t kept(uint64_t value);/' \
