@@ -4,7 +4,7 @@
 #   check.sh SUITE...
 #     quick   unit tests, golden digests, layers and sizes
 #     main    those, and every feature through the command line, with one release build
-#     extra   other compilers, sanitizers, lints, statistical tests, packaging, job schedulers
+#     extra   other compilers, sanitizers, lints, planted bugs, generated and statistical tests, packaging, job schedulers
 set -u
 cd "$(dirname "$0")/.."
 make_quiet='make --no-print-directory'
@@ -95,7 +95,6 @@ quick_tests()
 main_first()
 {
     quick_tests
-    counted 'planted bugs are found' tests/bugs/bugs.sh $squall
     counted 'scenarios meet their expectations' tests/scenarios.sh $squall
 }
 
@@ -109,6 +108,7 @@ main_second()
 extra_first()
 {
     counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
+    counted 'planted bugs are found' tests/bugs/bugs.sh $squall
     counted 'no check passes a broken store' $make_quiet WERROR=1 matrix
     counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
     counted 'golden digests in the other builds' tests/golden/golden.sh check \
@@ -136,11 +136,11 @@ for suite in "$@"; do
         quick_tests
         ;;
     main)
-        build_release planted build/release/unit
+        build_release build/release/unit
         in_parallel main_first main_second
         ;;
     extra)
-        build_release build/release/bench
+        build_release planted build/release/bench
         step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 all build/debug/unit build/debug/fuzz
         step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 build/clang/release/squall
         step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 build/plain/squall
