@@ -217,7 +217,7 @@ struct outcome {
     const char *gone;        /* "2 processes have ended by themselves, ..."; "": none */
     const char *conflicts;   /* "36 when replicas merged, 54 for 1000 operations"; "": none */
     const char *dropped;     /* number of operations that clients had no capacity for; "": none */
-    const char *cut_off;     /* if the end of runs cut off over 5% of operations: how many; else "" */
+    const char *cut_off;     /* how many operations the end of runs cut off, if over 5%; else "" */
     /* the possible and observed numbers of distinct runs, as sentences without the last full stop;
      * "": nothing to report */
     const char *explored;

@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
 
 #include <inttypes.h>
 #include <string.h>
