@@ -28,24 +28,29 @@ void evidence_init(struct evidence *evidence)
 {
     *evidence = (struct evidence){.spec = NULL};
     map_init(&evidence->keys);
+    map_init(&evidence->updated);
     map_init(&evidence->crashes.updates);
 }
 
 void evidence_release(struct evidence *evidence)
 {
     map_release(&evidence->keys);
+    map_release(&evidence->updated);
     map_release(&evidence->crashes.updates);
 }
 
 void evidence_begin(struct evidence *evidence, const struct run_spec *spec, uint32_t needs)
 {
     map_clear(&evidence->keys);
+    map_clear(&evidence->updated);
     map_clear(&evidence->crashes.updates);
     const struct map keys = evidence->keys;
+    const struct map updated = evidence->updated;
     const struct map updates = evidence->crashes.updates;
     *evidence = (struct evidence){.spec = spec,
                                   .needs = needs,
                                   .keys = keys,
+                                  .updated = updated,
                                   .crashes = {.updates = updates, .fault_start = -1}};
 }
 
@@ -180,15 +185,46 @@ void evidence_on_life(struct evidence *evidence, const struct sq_life_event *lif
     }
 }
 
+static bool is_storing(uint32_t kind)
+{
+    return (storing_steps >> kind & 1) != 0 || kind == SQ_STEP_ID;
+}
+
+static bool is_reading(uint32_t kind)
+{
+    return !is_storing(kind) || kind == SQ_STEP_COMPARE || kind == SQ_STEP_ID;
+}
+
+/* A scan covers many keys, so any earlier update counts. */
+static void note_update_access(struct evidence *evidence, const struct sq_operation *operation,
+                               uint32_t kind, uint64_t key)
+{
+    (void)operation;
+    if (is_reading(kind) && (kind == SQ_STEP_SCAN ? evidence->updated.count > 0
+                                                  : map_find(&evidence->updated, key) != NULL)) {
+        evidence->has_read_update = true;
+    } else if (is_storing(kind)) {
+        map_put(&evidence->updated, key, 1);
+    }
+}
+
+static bool lacks_read_update(const struct evidence *evidence)
+{
+    return (evidence->needs & EVIDENCE_READ_AFTER_UPDATE) != 0 && evidence->spec->load_count > 0 &&
+           !evidence->has_read_update;
+}
+
 /* A write replaces the data of its key. Other updates add to it, so a later read still depends on
  * the first of them. A read that began before the crash may have been served before it. */
-static void note_access(struct evidence_crashes *crashes, const struct sq_operation *operation,
-                        uint32_t kind, uint64_t key)
+static void note_crash_access(struct evidence *evidence, const struct sq_operation *operation,
+                              uint32_t kind, uint64_t key)
 {
+    struct evidence_crashes *crashes = &evidence->crashes;
+    if (operation->replied_by != SQ_NODE_NONE) {
+        node_set_add(&crashes->servers, operation->replied_by);
+    }
     const uint64_t *crashes_before = map_find(&crashes->updates, key);
-    const bool stores = (storing_steps >> kind & 1) != 0 || kind == SQ_STEP_ID;
-    const bool reads = !stores || kind == SQ_STEP_COMPARE || kind == SQ_STEP_ID;
-    if (reads && crashes_before != NULL && *crashes_before < crashes->count &&
+    if (is_reading(kind) && crashes_before != NULL && *crashes_before < crashes->count &&
         operation->invoked >= crashes->last) {
         crashes->has_read = true;
         for (uint64_t unread = crashes->crashed_faults & ~crashes->read_faults; unread != 0;
@@ -197,27 +233,31 @@ static void note_access(struct evidence_crashes *crashes, const struct sq_operat
             crashes->read_faults |= (uint64_t)(*crashes_before < crashes->counts[fault]) << fault;
         }
     }
-    if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || (stores && crashes_before == NULL)) {
+    if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE ||
+        (is_storing(kind) && crashes_before == NULL)) {
         map_put(&crashes->updates, key, crashes->count);
     }
 }
 
-static void note_accesses(struct evidence_crashes *crashes, const struct sq_operation *operation)
+static void each_access(struct evidence *evidence, const struct sq_operation *operation,
+                        void (*note)(struct evidence *evidence,
+                                     const struct sq_operation *operation, uint32_t kind,
+                                     uint64_t key))
 {
-    if (operation->replied_by != SQ_NODE_NONE) {
-        node_set_add(&crashes->servers, operation->replied_by);
-    }
     if (operation->kind == SQ_KV_READ || operation->kind == SQ_KV_UPDATE) {
-        note_access(crashes, operation,
-                    operation->kind == SQ_KV_READ ? SQ_STEP_READ : SQ_STEP_WRITE, operation->key);
+        note(evidence, operation, operation->kind == SQ_KV_READ ? SQ_STEP_READ : SQ_STEP_WRITE,
+             operation->key);
     }
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        note_access(crashes, operation, operation->steps[i].kind, operation->steps[i].key);
+        note(evidence, operation, operation->steps[i].kind, operation->steps[i].key);
     }
 }
 
 void evidence_add_metrics(const struct evidence *evidence, struct run_result *result)
 {
+    if (lacks_read_update(evidence)) {
+        result_add_metric(result, EVIDENCE_METRIC_UNREAD, 1);
+    }
     if (tracks_crashes(evidence) && evidence->crashes.has_any) {
         result_add_metric(result, EVIDENCE_METRIC_UPDATE, evidence->crashes.has_update ? 1 : 0);
         result_add_metric(result, EVIDENCE_METRIC_READ, evidence->crashes.has_read ? 1 : 0);
@@ -243,7 +283,10 @@ void evidence_on_complete(struct evidence *evidence, const struct sq_operation *
     }
     const bool is_settled = evidence->crashes.has_read && evidence->spec->fault_count == 1;
     if (tracks_crashes(evidence) && !is_settled && operation->outcome == SQ_OUTCOME_OK) {
-        note_accesses(&evidence->crashes, operation);
+        each_access(evidence, operation, note_crash_access);
+    }
+    if (lacks_read_update(evidence) && operation->outcome == SQ_OUTCOME_OK) {
+        each_access(evidence, operation, note_update_access);
     }
 }
 
@@ -322,6 +365,7 @@ static const struct {
     {EVIDENCE_UPDATE, "update", lacks_update},
     {EVIDENCE_READ_BACK, "read-back", lacks_read_back},
     {EVIDENCE_READ, "read", lacks_read},
+    {EVIDENCE_READ_AFTER_UPDATE, "read-after-update", NULL},
     {EVIDENCE_READ_AFTER_CRASH, "read-after-crash", NULL},
 };
 

@@ -32,13 +32,17 @@ enum evidence_kind {
      * crashed a node after an update. It concerns all seeds: each run stores the metrics below, and
      * analysis/outcome/checks.c enforces it. */
     EVIDENCE_READ_AFTER_CRASH = 1 << 5,
+    /* At least one run of the cell read a key that had an acknowledged update. Enforced likewise.
+     */
+    EVIDENCE_READ_AFTER_UPDATE = 1 << 6,
 };
 
 /* The sets that checks declare. */
 enum {
     EVIDENCE_INTERNAL = EVIDENCE_COMPARISON,
     EVIDENCE_UPDATES = EVIDENCE_COMPARISON | EVIDENCE_UPDATE,
-    EVIDENCE_HISTORY = EVIDENCE_UPDATES | EVIDENCE_READ,
+    EVIDENCE_HISTORY = EVIDENCE_UPDATES | EVIDENCE_READ | EVIDENCE_READ_AFTER_UPDATE,
+    EVIDENCE_IDS = EVIDENCE_UPDATES | EVIDENCE_READ_AFTER_CRASH,
     EVIDENCE_DURABILITY = EVIDENCE_UPDATES | EVIDENCE_READ_BACK | EVIDENCE_READ_AFTER_CRASH,
     EVIDENCE_ELECTION = EVIDENCE_COMPARISON | EVIDENCE_LEADER,
     /* Checks that have no row in check.def. */
@@ -58,6 +62,8 @@ enum {
 #define EVIDENCE_METRIC_READ   "evidence.read_after_crash"
 /* Followed by the name of a fault, in scenarios with several faults. */
 #define EVIDENCE_METRIC_FAULT "evidence.read_after_fault."
+/* Present only in runs that lack EVIDENCE_READ_AFTER_UPDATE. */
+#define EVIDENCE_METRIC_UNREAD "evidence.no_read_after_update"
 
 #define EVIDENCE_STEP_KINDS 32
 #define EVIDENCE_FAULTS     64 /* later faults of a scenario are covered only together */
@@ -98,6 +104,8 @@ struct evidence {
     uint64_t read_back;                               /* keys */
     uint64_t malformed;                               /* successful reads without their results */
     struct evidence_crashes crashes;
+    struct map updated; /* keys with an acknowledged update, until one is read */
+    bool has_read_update;
     bool has_final_reads;
     bool has_leader;
 };

@@ -87,42 +87,58 @@ static void take_late(struct judging *judging, uint32_t cell, const struct resul
     }
 }
 
-/* Marks the durability checks of a cell as not evaluated, unless they report something else. */
-static void doubt_durability(struct judging *judging, uint32_t cell, const char *message)
+/* Marks the checks of a cell that need `kind` as not evaluated, unless they report something else.
+ */
+static void doubt_checks(struct judging *judging, uint32_t cell, const char *message,
+                         enum evidence_kind kind)
 {
     for (uint32_t i = 0; i < judging->rows.count; i++) {
         struct check_row *check = vec_at(&judging->rows, i);
+        const uint32_t needs = strcmp(check->name, FRESHNESS_LOST) == 0
+                                   ? EVIDENCE_DURABILITY
+                                   : checks_evidence(check->name);
         if (check->cell == cell && check->violated + check->known + check->unknown == 0 &&
-            !check->is_idle &&
-            ((checks_evidence(check->name) & EVIDENCE_READ_AFTER_CRASH) != 0 ||
-             strcmp(check->name, FRESHNESS_LOST) == 0)) {
+            !check->is_idle && (needs & kind) != 0) {
             check->unknown = check->runs;
             check->message = message;
         }
     }
 }
 
+/* A cell in which no run read a key that had been updated. */
+static void take_unread_update(struct judging *judging, uint32_t cell,
+                               const struct results_row *row)
+{
+    static const char message[] = EVIDENCE_PREFIX
+        "no run read a key that had been updated; use fewer keys (recordCount), or add updates";
+    (void)row;
+    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_UPDATE);
+}
+
 /* A cell in which no run read data from before a crash: cell, whether any run had such data. */
 static void take_unread_crash(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    static const char overwritten[] = EVIDENCE_PREFIX
-        "no run read data from before a crash, because each key was overwritten first; use more "
-        "keys (recordCount), add reads, or inject the fault later";
+    static const char overwritten[] =
+        EVIDENCE_PREFIX "no run read data from before a crash, because no read followed it or each "
+                        "key was overwritten first; use more "
+                        "keys (recordCount), add reads, or move the fault";
     static const char too_early[] = EVIDENCE_PREFIX
         "no run had an acknowledged update on a node before it crashed; inject the fault later, "
         "select a node that holds data, start the load earlier, or run more seeds";
-    doubt_durability(judging, cell, row->values[1].integer != 0 ? overwritten : too_early);
+    doubt_checks(judging, cell, row->values[1].integer != 0 ? overwritten : too_early,
+                 EVIDENCE_READ_AFTER_CRASH);
 }
 
 /* A fault after which no run of a cell read older data: cell, name of its metric. */
 static void take_unread_fault(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    const char *message = arena_printf(
-        &judging->outcome->arena,
-        "%sno run read data from before the fault '%s', because each key was overwritten first; "
-        "use more keys (recordCount) or add reads",
-        EVIDENCE_PREFIX, row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
-    doubt_durability(judging, cell, message);
+    const char *message =
+        arena_printf(&judging->outcome->arena,
+                     "%sno run read data from before the fault '%s', because no read followed it "
+                     "or each key was overwritten first; "
+                     "use more keys (recordCount) or add reads",
+                     EVIDENCE_PREFIX, row->values[1].text + strlen(EVIDENCE_METRIC_FAULT));
+    doubt_checks(judging, cell, message, EVIDENCE_READ_AFTER_CRASH);
 }
 
 /* Results of earlier releases count all invariants of models in one row, `model.always`. Returns
@@ -404,6 +420,11 @@ void judge_checks(struct judging *judging)
                 "m.name GLOB '" EVIDENCE_METRIC_FAULT "*' GROUP BY r.cell_id, m.name "
                 "HAVING max(m.value) = 0",
                 take_unread_fault);
+    judging_ask(judging,
+                "SELECT r.cell_id FROM run r LEFT JOIN metric m ON m.run_id=r.run_id AND "
+                "m.name='" EVIDENCE_METRIC_UNREAD "' GROUP BY r.cell_id "
+                "HAVING count(m.value) = count(*)",
+                take_unread_update);
     sum_checks(judging);
     judging_ask(judging, "SELECT cell_id, name, hits FROM probe", take_probe);
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {

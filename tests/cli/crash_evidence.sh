@@ -12,7 +12,7 @@ faults: [{name: outage, kind: NodeChaos, action: wipe, at: 1s, duration: 200ms}]
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..2
 END
-overwritten='no run read data from before a crash, because each key was overwritten first; use more keys'
+overwritten='no run read data from before a crash, because no read followed it or each key was overwritten first; use more keys'
 expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 2 of 2 runs$' "$overwritten" -- squall run rewritten.yaml
 expect 3 "$overwritten" -- squall gate rewritten
 expect 0 ': pass$' -- squall replay rewritten --seed 1
@@ -146,5 +146,21 @@ seeds: 1..2
 END
 expect 3 "follows only register writes, and the load 'adds'" -- squall run unseen.yaml
 expect 0 -- squall run unseen.yaml --set 'checks=[{always: no-lost-acked-write}, {always: counter}]' --out out/seen
+
+scenario sparse.yaml <<'END'
+time: {warmup: 0s, limit: 2s}
+system: {model: sqlite-single, nodes: 1}
+load: {shop: {rate: 40/s, workload: {recordCount: 16000000, requestDistribution: uniform}}}
+checks: [{always: {consistency: read-your-writes}}]
+seeds: 1..2
+END
+expect 3 'no run read a key that had been updated' -- squall run sparse.yaml
+expect 0 -- squall run sparse.yaml --set load.shop.workload.recordCount=5 --out out/dense
+
+# No ID is generated after the restart.
+sed 's/recordCount: 3/type: unique-ids/; s/rate: 40.s/&, duration: 900ms/; s/wipe/kill/; s/no-lost-acked-write/unique-ids/' \
+    rewritten.yaml >ids.yaml
+expect 3 'no read followed it' -- squall run ids.yaml --out out/ids
+expect 0 -- squall run ids.yaml --set load.shop.duration=3s --out out/more-ids
 
 finish
