@@ -64,7 +64,8 @@ DEFINES_BUILD := -DSQUALL_COMMIT='"$(GIT_COMMIT)"' -DSQUALL_FLAGS='"$(MODE_$(MOD
 ENGINE_SOURCES := $(sort $(filter-out sim/cli/%,$(wildcard sim/*.c sim/*/*.c analysis/*.c analysis/*/*.c \
   reports/*.c reports/*/*.c)))
 CLI_SOURCES := $(sort $(wildcard sim/cli/*.c))
-MODEL_SOURCES := $(sort $(filter-out models/example/% models/raft/%,$(wildcard models/*.c models/*/*.c)) \
+MODEL_SOURCES := $(sort $(filter-out models/example/% models/raft/%,$(wildcard models/*.c models/*/*.c \
+  models/process/protocol/*.c)) \
   $(if $(HAVE_RAFT),$(filter-out $(if $(HAVE_DQLITE),,models/raft/raft_dqlite.c),$(wildcard models/raft/*.c))))
 UNIT_SOURCES := $(sort $(wildcard tests/unit/*.c))
 BENCH_SOURCES := $(sort $(wildcard tests/bench/*.c))

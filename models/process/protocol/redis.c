@@ -5,7 +5,7 @@
  * `k7`, its list `l7`; what must happen together is a script in Lua, which Redis runs as one
  * command. With the option `wait` each write is followed by WAIT, and one that too few replicas
  * have by then is answered as unknown: it is there, and may be lost. */
-#include "process.h"
+#include "../process.h"
 
 #include <inttypes.h>
 #include <stdio.h>

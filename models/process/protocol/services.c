@@ -9,7 +9,7 @@
  * the texts are kept here by their hashes. They are the same in every run, so none learns from
  * another. */
 #include "json.h"
-#include "process.h"
+#include "../process.h"
 
 #include <inttypes.h>
 #include <stdio.h>

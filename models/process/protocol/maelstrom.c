@@ -10,7 +10,7 @@
  * had. A node may hand a request on, and another one answers the client, as a leader does: that
  * answer takes the way back through the node that was asked. */
 #include "json.h"
-#include "process.h"
+#include "../process.h"
 
 #include <inttypes.h>
 #include <stdio.h>
