@@ -6,7 +6,7 @@
 #ifndef SQUALL_MODELS_PROCESS_PROCESS_H
 #define SQUALL_MODELS_PROCESS_PROCESS_H
 
-#include "page.h"
+#include "shm.h"
 #include "squall.h"
 
 #include <sys/types.h>

@@ -4,7 +4,7 @@
  * would read, and each change is also asked of squall first, which lets it take its time, or fail.
  * So after a power loss squall can put into the folder what was left. Files elsewhere can be read
  * and not written. */
-#include "node.h"
+#include "preload.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * of its socket. The descriptor is that of a local socket of the system that is connected to
  * nothing, so numbers, copies and flags are the kernel's. Addresses are those of the nodes of the
  * simulation; any other is refused, and squall names it. */
-#include "node.h"
+#include "preload.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

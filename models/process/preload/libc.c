@@ -3,7 +3,7 @@
  * Functions of the C library by name. Those that programs call most are here because a trap costs
  * more than the call; clocks because the C library reads them without asking the kernel; the
  * rest because it would read files of the machine, or run another program. */
-#include "node.h"
+#include "preload.h"
 
 #include <dlfcn.h>
 #include <link.h>

@@ -3,7 +3,7 @@
  * Threads and processes of a node: how they begin, end, wait for and signal each other. A process
  * that is forked is one more with threads of its own; it has the parent's sockets. Another program
  * cannot be run, as the trap of the kernel would be there before this library. */
-#include "node.h"
+#include "preload.h"
 
 #include <dlfcn.h>
 #include <pthread.h>

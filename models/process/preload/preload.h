@@ -9,7 +9,7 @@
 #ifndef SQUALL_PRELOAD_NODE_H
 #define SQUALL_PRELOAD_NODE_H
 
-#include "../page.h"
+#include "../shm.h"
 
 #include <errno.h>
 #include <signal.h>

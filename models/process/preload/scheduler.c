@@ -3,7 +3,7 @@
  * Whose turn it is (page.h), and what threads wait for: each other (futex), a time, descriptors,
  * the disk. The locks, conditions, semaphores and joins of the C library are futexes underneath, so
  * they are states of this scheduler without being known here. */
-#include "node.h"
+#include "preload.h"
 
 #include <linux/futex.h>
 #include <signal.h>

@@ -3,7 +3,7 @@
  * Times and signals that a program reads from a descriptor (timerfd, signalfd), and signals that it
  * waits for without a handler (sigwait). Whoever waits for descriptors is woken at the next time
  * that one of them tells, and looks again. */
-#include "node.h"
+#include "preload.h"
 
 #include <signal.h>
 #include <sys/poll.h>

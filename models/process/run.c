@@ -446,7 +446,7 @@ const char *program_call_name(uint32_t number)
 {
     static const char *const names[] = {
 #define CALL(name, answer) [SYS_##name] = #name,
-#include "preload/calls.def"
+#include "preload/syscalls.def"
 #undef CALL
     };
     return number < sizeof(names) / sizeof(names[0]) && names[number] != NULL ? names[number] : "?";

@@ -3,7 +3,7 @@
  * Clocks, sleeps, chance, and what a program can ask of its machine. Time stands still while
  * threads run; who asks for it very often and does nothing else waits for it to pass, so then it
  * does, a little with each question. */
-#include "node.h"
+#include "preload.h"
 
 #include <sched.h>
 #include <sys/resource.h>

@@ -3,7 +3,7 @@
  * Descriptors, and waiting for several of them: epoll, poll, select. Sockets of the simulation are
  * looked at in its memory; pipes and the like between threads of the node are the system's, which
  * is asked without waiting. Whoever finds nothing waits until there is news, and looks again. */
-#include "node.h"
+#include "preload.h"
 
 #include <fcntl.h>
 #include <sys/epoll.h>

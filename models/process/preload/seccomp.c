@@ -3,7 +3,7 @@
  * The kernel hands back each call of calls.def (seccomp), whoever makes it: the C library
  * itself, or code that does without one. It does not when the instruction is in real_call. The
  * filter holds for the whole life of the program, so there is no way around it. */
-#include "node.h"
+#include "preload.h"
 
 #include <fcntl.h>
 #include <link.h>
@@ -32,12 +32,12 @@
 call call_sigaction, call_sigprocmask;
 
 #define CALL(name, answer) call answer;
-#include "calls.def"
+#include "syscalls.def"
 #undef CALL
 
 call *const calls[] = {
 #define CALL(name, answer) [SYS_##name] = (answer),
-#include "calls.def"
+#include "syscalls.def"
 #undef CALL
 };
 const uint32_t call_count = sizeof(calls) / sizeof(calls[0]);
