@@ -55,11 +55,11 @@ static void remove_tree(const char *folder)
 /* Removes the directories of dead processes, and those of `own` unless it is 0. */
 static void clean(long own)
 {
-    DIR *folder = opendir(find_temporary_directory());
+    DIR *folder = opendir(temporary_directory());
     const struct dirent *entry = folder == NULL ? NULL : readdir(folder);
     while (entry != NULL) {
         static const char stem[] = "squall."; /* then ten digits of its process, and five more */
-        char path[PATH_SIZE + PAGE_NAME];
+        char path[PATH_SIZE + SHM_NAME];
         const char *name = entry->d_name;
         const size_t start = strlen(stem);
         const bool is_ours = strncmp(name, stem, start) == 0 &&
@@ -68,7 +68,7 @@ static void clean(long own)
                              name[start + 16 + strspn(name + start + 16, "_")] == '\0';
         const long owner = is_ours ? strtol(name + start, NULL, 10) : 0;
         if (owner > 0 && (owner == own || (kill((pid_t)owner, 0) != 0 && errno == ESRCH))) {
-            snprintf(path, sizeof(path), "%s/%s", find_temporary_directory(), name);
+            snprintf(path, sizeof(path), "%s/%s", temporary_directory(), name);
             remove_tree(path);
         }
         entry = readdir(folder);
@@ -90,9 +90,9 @@ void disk_clean_own(void)
 
 static _Noreturn void fail_directory(struct process *process, int error)
 {
-    char what[PAGE_NAME];
+    char what[SHM_NAME];
     snprintf(what, sizeof(what), "cannot write its directory in '%.120s' (set TMPDIR to change it)",
-             find_temporary_directory());
+             temporary_directory());
     note_host_error(process, what, strerror(error));
 }
 
@@ -102,7 +102,7 @@ static void make_folder(struct process *process)
 {
     char parent[PATH_MAX];
     char path[PATH_MAX + PATH_LENGTH];
-    if (realpath(find_temporary_directory(), parent) == NULL) {
+    if (realpath(temporary_directory(), parent) == NULL) {
         fail_directory(process, errno);
     }
     int length = snprintf(path, sizeof(path), "%s/squall.%010ld.%05u",
@@ -111,7 +111,7 @@ static void make_folder(struct process *process)
         path[length++] = '_';
     }
     path[length] = '\0';
-    if (length >= PAGE_NAME) {
+    if (length >= SHM_NAME) {
         fail_directory(process, ENAMETOOLONG);
     }
     memcpy(process->folder, path, (size_t)length + 1);
@@ -151,7 +151,7 @@ static void make_parents(struct process *process, char *path, size_t from)
 static void copy_out(struct process *process, const char *name, int target)
 {
     struct sq_env *env = process->env;
-    static char chunk[PAGE_CHUNK];
+    static char chunk[SHM_CHUNK];
     sq_file file = 0;
     size_t got = 1;
     enum sq_status status = env->disk->open(env, name, 0, &file);
@@ -183,7 +183,7 @@ static void date(const struct process *process, const char *path)
 
 static bool restore_file(struct process *process, const char *name)
 {
-    char path[PATH_SIZE + PAGE_NAME];
+    char path[PATH_SIZE + SHM_NAME];
     const size_t length = strlen(process->folder);
     snprintf(path, sizeof(path), "%s/%s", process->folder, name);
     if (strstr(path + length, "/../") != NULL) { /* a stored scenario is not validated again */
@@ -231,7 +231,7 @@ bool disk_restore(struct process *process)
     make_folder(process);
     bool is_fine = true;
     for (uint32_t i = 0; is_fine && env->disk->list(env, i) != NULL; i++) {
-        char own[PAGE_NAME];
+        char own[SHM_NAME];
         snprintf(own, sizeof(own), "%s", env->disk->list(env, i));
         is_fine = restore_file(process, own);
     }
@@ -243,7 +243,7 @@ bool disk_restore(struct process *process)
     return is_fine;
 }
 
-static int32_t write_chunk(struct sq_env *env, sq_file file, const struct page_disk *disk)
+static int32_t write_chunk(struct sq_env *env, sq_file file, const struct shm_disk *disk)
 {
     size_t wrote = 0;
     const enum sq_status status =
@@ -251,7 +251,7 @@ static int32_t write_chunk(struct sq_env *env, sq_file file, const struct page_d
     return status == SQ_OK ? (int32_t)wrote : error_of(status);
 }
 
-static int32_t read_chunk(struct sq_env *env, sq_file file, struct page_disk *disk)
+static int32_t read_chunk(struct sq_env *env, sq_file file, struct shm_disk *disk)
 {
     size_t got = 0;
     const enum sq_status status =
@@ -260,7 +260,7 @@ static int32_t read_chunk(struct sq_env *env, sq_file file, struct page_disk *di
 }
 
 /* What needs the file open. */
-static int32_t use(struct sq_env *env, struct page_disk *disk)
+static int32_t use(struct sq_env *env, struct shm_disk *disk)
 {
     const bool is_open = disk->request == DISK_OPEN;
     const uint32_t flags =
@@ -284,9 +284,9 @@ static int32_t use(struct sq_env *env, struct page_disk *disk)
     return result;
 }
 
-static int32_t serve(struct sq_env *env, struct page_disk *disk)
+static int32_t serve(struct sq_env *env, struct shm_disk *disk)
 {
-    switch ((enum page_request)disk->request) {
+    switch ((enum shm_disk_request)disk->request) {
     case DISK_NONE:
         return 0;
     case DISK_OPEN:
@@ -307,21 +307,21 @@ static int32_t serve(struct sq_env *env, struct page_disk *disk)
 
 static void answer(struct sq_env *env, void *argument)
 {
-    struct page_thread *thread = argument;
-    thread->asks = 0;
-    program_run(process_of(env));
+    struct shm_thread *thread = argument;
+    thread->awaits_disk = 0;
+    run_until_idle(process_of(env));
 }
 
 static void ask(struct sq_env *env, void *argument)
 {
-    struct page_thread *thread = argument;
-    struct page *page = process_of(env)->page;
-    struct page_disk *disk = &page->disk[thread - page->thread];
+    struct shm_thread *thread = argument;
+    struct shm *shm = process_of(env)->shm;
+    struct shm_disk *disk = &shm->disk[thread - shm->thread];
     disk->result = serve(env, disk);
     env->fiber->post(env, answer, thread);
 }
 
 void disk_record(struct process *process, uint32_t thread)
 {
-    process->env->fiber->spawn(process->env, ask, &process->page->thread[thread]);
+    process->env->fiber->spawn(process->env, ask, &process->shm->thread[thread]);
 }

@@ -133,7 +133,7 @@ static uint64_t hash_bytes(const char *data, size_t size, uint64_t hash)
     return hash;
 }
 
-uint64_t hash_with_libraries(const char *path, uint64_t hash)
+uint64_t elf_deps_hash(const char *path, uint64_t hash)
 {
     static struct libraries libraries;
     libraries.count = 0;

@@ -40,7 +40,7 @@ static bool find_file(const char *name, char path[PATH_SIZE])
     return is_found && stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
-const char *find_temporary_directory(void)
+const char *temporary_directory(void)
 {
     const char *directory = getenv("TMPDIR");
     return directory != NULL && directory[0] != '\0' ? directory : "/tmp";
@@ -117,7 +117,7 @@ static const char *split_line(char *line, char **argument)
     return line;
 }
 
-static void add_front(struct program *program, const char *word)
+static void add_front(struct executable *program, const char *word)
 {
     for (uint32_t i = program->word_count; i > 0; i--) {
         memcpy(program->words[i], program->words[i - 1], PATH_SIZE);
@@ -126,7 +126,7 @@ static void add_front(struct program *program, const char *word)
     program->word_count++;
 }
 
-const char *find_program(const char *name, struct program *program)
+const char *executable_find(const char *name, struct executable *program)
 {
     static char reason[PATH_SIZE + 256];
     char wanted[PATH_SIZE];
@@ -166,25 +166,25 @@ const char *find_program(const char *name, struct program *program)
 /* ----------------------------------------------------------------------------------------- hashes
  */
 
-uint64_t hash_command(const struct sq_value *command)
+uint64_t executable_hash(const struct sq_value *command)
 {
-    static struct program program;
+    static struct executable program;
     const char *word = command->text;
     uint64_t hash = 0;
-    if (command->number == 0 || find_program(word, &program) != NULL) {
+    if (command->number == 0 || executable_find(word, &program) != NULL) {
         return hash;
     }
-    hash = hash_with_libraries(program.path, hash);
-    if (find_library() != NULL) {
-        hash = hash_with_libraries(find_library(), hash);
+    hash = elf_deps_hash(program.path, hash);
+    if (launch_library() != NULL) {
+        hash = elf_deps_hash(launch_library(), hash);
     }
     for (uint32_t i = 0; i + 1 < program.word_count; i++) {
         const char *script = program.words[i + 1];
-        hash = script[0] == '/' ? hash_with_libraries(script, hash) : hash;
+        hash = script[0] == '/' ? elf_deps_hash(script, hash) : hash;
     }
     for (int64_t i = 1; i < command->number; i++) {
         word += strlen(word) + 1;
-        hash = word[0] == '/' ? hash_with_libraries(word, hash) : hash;
+        hash = word[0] == '/' ? elf_deps_hash(word, hash) : hash;
     }
     return hash;
 }

@@ -24,14 +24,14 @@ static const struct {
     [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
 };
 
-void note_refusal(struct process *process, const struct page_record *record, const char *data)
+void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
     struct sq_env *env = process->env;
     const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
-    const char *call = program_call_name(record->socket);
-    char argument[PAGE_NAME];
-    char subject[PAGE_NAME + 64];
-    char text[PAGE_NAME + 96];
+    const char *call = run_syscall_name(record->socket);
+    char argument[SHM_NAME];
+    char subject[SHM_NAME + 64];
+    char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
     if (reason == REFUSAL_UNSUPPORTED) {
         const bool has_detail = argument[0] != '\0';
@@ -79,7 +79,7 @@ void note_command(struct process *process, const char *program, char *const *wor
     }
 }
 
-void note_input(struct process *process, const struct page_record *record, const char *path)
+void note_input(struct process *process, const struct shm_record *record, const char *path)
 {
     enum sq_input kind = record->word != 0 ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
     if (kind == SQ_INPUT_LISTING && strcmp(path, process->script_directory) == 0) {
@@ -93,7 +93,7 @@ void note_host_error(struct process *process, const char *what, const char *why)
 {
     char text[512];
     (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
-    program_end(process);
+    launch_stop(process);
     disk_clean_own();
     process->env->trace->host_error(process->env, text);
     abort();

@@ -73,7 +73,7 @@ static enum sq_status boot(struct sq_env *env)
     memset(process, 0, sizeof(*process));
     process->env = env;
     env->state = process;
-    if (!disk_restore(process) || !program_start(process)) {
+    if (!disk_restore(process) || !launch_start(process)) {
         return SQ_E_IO;
     }
     if (speaks(process, PROTOCOL_MAELSTROM)) {
@@ -81,13 +81,13 @@ static enum sq_status boot(struct sq_env *env)
     }
     /* The program has started. program.c reports any later failure under the same name. */
     env->trace->always(env, true, "process.runs", NULL);
-    program_run(process);
+    run_until_idle(process);
     return SQ_OK;
 }
 
 static void end(struct sq_env *env)
 {
-    program_end(process_of(env));
+    launch_stop(process_of(env));
 }
 
 static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
@@ -97,13 +97,13 @@ static void deliver(struct sq_env *env, sq_node from, const void *data, size_t s
     } else {
         stream_deliver(process_of(env), from, data, size);
     }
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
 {
     stream_broken(process_of(env), peer, how);
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 static void request(struct sq_env *env, const struct sq_request *request)
@@ -115,37 +115,37 @@ static void request(struct sq_env *env, const struct sq_request *request)
     } else {
         env->call->reply(env, request->reply_to, SQ_E_NOT_SUPPORTED, SQ_NODE_NONE, NULL, 0);
     }
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 static void timer(struct sq_env *env, uint64_t tag)
 {
     if (tag == TIMER_SERVICES) {
-        service_await(env);
+        maelstrom_services_await(env);
         return;
     }
     process_of(env)->timer = 0;
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 static void on_signal(struct sq_env *env, const char *name, int64_t value)
 {
     (void)name;
     redis_tell(process_of(env), value);
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 static const char *refuse(const struct sq_value *values)
 {
-    static struct program program;
+    static struct executable program;
     return values[OPTION_COMMAND].number == 0
                ? "command: there is none: write 'command: [redis-server]'"
-               : find_program(values[OPTION_COMMAND].text, &program);
+               : executable_find(values[OPTION_COMMAND].text, &program);
 }
 
 static uint64_t code(const struct sq_value *values)
 {
-    return hash_command(&values[OPTION_COMMAND]);
+    return executable_hash(&values[OPTION_COMMAND]);
 }
 
 const struct sq_model model_process = {

@@ -52,10 +52,10 @@ struct stream {
 
 struct process {
     struct sq_env *env;
-    struct page *page;
+    struct shm *shm;
     pid_t pid; /* 0: there is none */
-    char folder[PAGE_NAME];
-    struct stream streams[PAGE_SOCKETS];
+    char folder[SHM_NAME];
+    struct stream streams[SHM_SOCKETS];
     uint64_t streams_made;
     sq_timer timer;
     sq_time timer_at;
@@ -67,7 +67,7 @@ struct process {
     char last_line[256]; /* the latest one that was not empty */
     bool is_running;
     char script_directory[PATH_SIZE]; /* of a Python script, until it is first listed; else "" */
-    char end[96]; /* how it ended; "": it runs */
+    char end[96];                     /* how it ended; "": it runs */
 };
 
 static inline bool speaks(const struct process *process, enum process_protocol protocol)
@@ -84,22 +84,22 @@ static inline struct process *process_of(const struct sq_env *env)
  */
 
 /* The library that is loaded into programs; NULL: it is not there. */
-const char *find_library(void);
+const char *launch_library(void);
 /* Starts the program. False: why is in the trace. */
-bool program_start(struct process *process);
+bool launch_start(struct process *process);
 /* Lets it run until it is quiet, and does what it wants of the world. May end the process. */
-void program_run(struct process *process);
-void program_end(struct process *process);
+void run_until_idle(struct process *process);
+void launch_stop(struct process *process);
 
 /* The name of a system call that the library answers. */
-const char *program_call_name(uint32_t number);
+const char *run_syscall_name(uint32_t number);
 
 /* --------------------------------------------------------------------------------------- notes.c
  */
 
 /* Handle a RECORD_REFUSED and a RECORD_INPUT. */
-void note_refusal(struct process *process, const struct page_record *record, const char *data);
-void note_input(struct process *process, const struct page_record *record, const char *path);
+void note_refusal(struct process *process, const struct shm_record *record, const char *data);
+void note_input(struct process *process, const struct shm_record *record, const char *path);
 /* Prepares note_input for the words of a command line, which end with NULL. */
 void note_command(struct process *process, const char *program, char *const *words);
 /* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
@@ -109,23 +109,23 @@ _Noreturn void note_host_error(struct process *process, const char *what, const 
  */
 
 /* A program as it will be run: the file, and before it the interpreters that it names. */
-struct program {
+struct executable {
     char path[PATH_SIZE]; /* of what the kernel runs */
     char words[4][PATH_SIZE];
     uint32_t word_count; /* what stands before the arguments, with the program itself */
 };
 
 /* NULL: it can be run; else why not. The text is good until the next call. */
-const char *find_program(const char *name, struct program *program);
+const char *executable_find(const char *name, struct executable *program);
 /* TMPDIR, or /tmp. */
-const char *find_temporary_directory(void);
+const char *temporary_directory(void);
 /* Of the program, its interpreter, their libraries, and files that the command names. */
-uint64_t hash_command(const struct sq_value *command);
+uint64_t executable_hash(const struct sq_value *command);
 
 /* --------------------------------------------------------------------------------- libraries.c */
 
 /* Continues the hash with the file and, if it is a program, the libraries that it begins with. */
-uint64_t hash_with_libraries(const char *path, uint64_t hash);
+uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
 /* -------------------------------------------------------------------------------------- stream.c
  */
@@ -135,7 +135,7 @@ uint32_t stream_open(struct process *process, uint32_t port, uint32_t address, v
 /* The client has hung up. */
 void stream_close(struct process *process, uint32_t socket);
 /* What the program did with a socket. */
-void stream_record(struct process *process, const struct page_record *record, const void *data);
+void stream_record(struct process *process, const struct shm_record *record, const void *data);
 void stream_deliver(struct process *process, sq_node from, const void *data, size_t size);
 void stream_broken(struct process *process, sq_node peer, enum sq_status how);
 void stream_describe(const void *data, size_t size, char *text, size_t room);
@@ -181,7 +181,7 @@ void maelstrom_receive(struct process *process, const void *data, size_t size);
 
 /* Compares the bodies of a Maelstrom request and of a reply that is no error. Returns NULL if they
  * match, else the difference. The text is valid until the next call. */
-const char *reply_mismatch(const char *request, const char *reply);
+const char *maelstrom_reply_mismatch(const char *request, const char *reply);
 
 /* ------------------------------------------------------------------------------------ services.c
  */
@@ -189,8 +189,8 @@ const char *reply_mismatch(const char *request, const char *reply);
 #define TIMER_SERVICES 1 /* tag of a timer; that of the program has 0 */
 
 /* Greets the node (maelstrom_greet) as soon as they answer. */
-void service_await(struct sq_env *env);
+void maelstrom_services_await(struct sq_env *env);
 /* A message to one of Maelstrom's services; false: it is to nobody that is there. */
-bool service_request(struct process *process, const char *line);
+bool maelstrom_services_request(struct process *process, const char *line);
 
 #endif

@@ -39,7 +39,7 @@
  */
 
 /* Beside squall, or where `make install` puts it. */
-const char *find_library(void)
+const char *launch_library(void)
 {
     static char path[PATH_SIZE + 64];
     static const char *const places[] = {"", "../lib/squall/"};
@@ -92,7 +92,8 @@ static const char *after(const char *text)
     return text + strlen(text) + 1;
 }
 
-static void add_words(struct process *process, struct start *start, const struct program *program)
+static void add_words(struct process *process, struct start *start,
+                      const struct executable *program)
 {
     const struct sq_value *values = process->env->options;
     const char *word = values[OPTION_COMMAND].text;
@@ -127,7 +128,7 @@ static void add_variables(struct process *process, struct start *start, const ch
     add_variable(process, start, "LANG", "C.UTF-8");
     add_variable(process, start, "TZ", "UTC");
     add_variable(process, start, "LD_PRELOAD", library);
-    add_variable(process, start, PAGE_FILE, number);
+    add_variable(process, start, SHM_FILE, number);
     for (int64_t i = 0; i < values[OPTION_ENVIRONMENT].number; i += 2) {
         add_variable(process, start, name, after(name));
         name = after(after(name));
@@ -135,13 +136,13 @@ static void add_variables(struct process *process, struct start *start, const ch
     const size_t rest = start->size % ENVIRONMENT_SIZE;
     memset(fill, 'x', ENVIRONMENT_SIZE - rest);
     fill[ENVIRONMENT_SIZE - 1 - rest] = '\0';
-    add_variable(process, start, PAGE_PAD, fill);
+    add_variable(process, start, SHM_PAD, fill);
 }
 
 /* A turn takes three times as long when another processor has to be woken for it: squall and its
  * programs, of which one runs at a time, stay on one. Workers, which are made one after the other,
  * have different ones. */
-static void stay_on_processor(void)
+static void pin_to_cpu(void)
 {
     cpu_set_t allowed;
     cpu_set_t one;
@@ -160,7 +161,7 @@ static void stay_on_processor(void)
 
 /* A program that gets the turn runs at once instead of when squall waits for it, which saves both
  * of them a sleep. Systems that do not know this take no notice. */
-static void hurry(void)
+static void shorten_time_slice(void)
 {
     struct { /* sched_attr(2); its header and that of the C library exclude each other */
         uint32_t size;
@@ -182,19 +183,19 @@ static void hurry(void)
 /* What a new process needs to know. */
 struct launch {
     const struct process *process;
-    const struct program *program;
+    const struct executable *program;
     const struct start *start;
     int memory;
 };
 
 /* In the new process, which has the memory of squall, and stops it, until it is another program. */
-static int become(void *argument)
+static int exec_child(void *argument)
 {
     const struct launch *launch = argument;
     const struct process *process = launch->process;
     const struct rlimit files = {DESCRIPTORS, DESCRIPTORS};
     const struct rlimit none = {0, 0};
-    const pid_t squall = process->page->squall_pid;
+    const pid_t squall = process->shm->squall_pid;
     int ends[2];
     sigset_t nothing;
     sigemptyset(&nothing);
@@ -207,7 +208,7 @@ static int become(void *argument)
         _exit(126);
     }
     personality(ADDR_NO_RANDOMIZE);
-    hurry();
+    shorten_time_slice();
     setrlimit(RLIMIT_NOFILE, &files);
     setrlimit(RLIMIT_CORE, &none);
     sigprocmask(SIG_SETMASK, &nothing, NULL);
@@ -216,7 +217,7 @@ static int become(void *argument)
     for (int i = 0; i < DESCRIPTOR; i++) {
         dup2(nowhere, i);
     }
-    if (process->page->has_console != 0 && pipe(ends) == 0) { /* some programs look */
+    if (process->shm->has_console != 0 && pipe(ends) == 0) { /* some programs look */
         dup2(ends[0], 0);
         dup2(ends[1], 1);
     }
@@ -226,30 +227,30 @@ static int become(void *argument)
     _exit(127);
 }
 
-static void fill_page(struct process *process, struct page *page)
+static void fill_shm(struct process *process, struct shm *shm)
 {
     const struct sq_env *env = process->env;
-    char *at = page->names;
-    page->version = PAGE_VERSION;
-    page->squall_pid = (int32_t)syscall(SYS_getpid);
-    page->process_first = PROCESS_FIRST;
-    page->chance = env->rand->u64(process->env);
-    page->entropy = env->rand->u64(process->env);
-    page->address = PAGE_NODES + env->self;
-    page->first = PAGE_NODES + env->group_first;
-    page->threads = 1;
-    page->processes = 1;
-    page->thread[0] = (struct page_thread){
-        .state = THREAD_READY, .process = 1, .until_ns = PAGE_NEVER, .has_seen = UINT64_MAX};
+    char *at = shm->names;
+    shm->version = SHM_VERSION;
+    shm->squall_pid = (int32_t)syscall(SYS_getpid);
+    shm->process_first = PROCESS_FIRST;
+    shm->sched_rng = env->rand->u64(process->env);
+    shm->entropy = env->rand->u64(process->env);
+    shm->address = SHM_NODES + env->self;
+    shm->first = SHM_NODES + env->group_first;
+    shm->threads = 1;
+    shm->processes = 1;
+    shm->thread[0] = (struct shm_thread){
+        .state = THREAD_READY, .process = 1, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
     if (speaks(process, PROTOCOL_MAELSTROM)) {
-        page->has_console = 1;
-        page->socket[0] = (struct page_socket){
-            .state = SOCKET_OPEN, .references = 2, .is_blocking = 1, .window = PAGE_RING};
+        shm->has_console = 1;
+        shm->socket[0] = (struct shm_socket){
+            .state = SOCKET_OPEN, .references = 2, .is_blocking = 1, .window = SHM_RING};
         process->streams[0].kind = STREAM_CONSOLE;
     }
-    snprintf(page->folder, sizeof(page->folder), "%s", process->folder);
+    snprintf(shm->folder, sizeof(shm->folder), "%s", process->folder);
     for (uint32_t i = 0; i < env->group_size; i++) {
-        const size_t room = sizeof(page->names) - (size_t)(at - page->names);
+        const size_t room = sizeof(shm->names) - (size_t)(at - shm->names);
         size_t stem = strlen(env->name);
         while (stem > 0 && strchr("0123456789", env->name[stem - 1]) != NULL) {
             stem--;
@@ -259,39 +260,39 @@ static void fill_page(struct process *process, struct page *page)
             break;
         }
         at += length + 1;
-        page->nodes++;
+        shm->nodes++;
     }
 }
 
-bool program_start(struct process *process)
+bool launch_start(struct process *process)
 {
     struct sq_env *env = process->env;
-    static struct program program; /* for a moment */
+    static struct executable program; /* for a moment */
     struct start start = {.size = 0};
-    const char *library = find_library();
-    const char *wrong = library == NULL ? "squall-node.so is not beside squall"
-                                        : find_program(env->options[OPTION_COMMAND].text, &program);
+    const char *library = launch_library();
+    const char *wrong = library == NULL
+                            ? "squall-node.so is not beside squall"
+                            : executable_find(env->options[OPTION_COMMAND].text, &program);
     if (wrong != NULL) {
         note_host_error(process, "cannot start the program", wrong);
     }
     const int memory = memfd_create("squall-node", 0);
-    struct page *page =
-        memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*page)) != 0
-            ? MAP_FAILED
-            : mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
-    if (page == MAP_FAILED) {
+    struct shm *shm = memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*shm)) != 0
+                          ? MAP_FAILED
+                          : mmap(NULL, sizeof(*shm), PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
+    if (shm == MAP_FAILED) {
         note_host_error(process, "cannot map the memory that it shares with squall",
                         strerror(errno));
     }
-    process->page = page;
-    fill_page(process, page);
+    process->shm = shm;
+    fill_shm(process, shm);
     add_words(process, &start, &program);
     add_variables(process, &start, library);
     note_command(process, program.path, start.words);
-    stay_on_processor();
+    pin_to_cpu();
     struct launch launch = {process, &program, &start, memory};
     char *stack = env->mem->alloc(env, STACK_SIZE);
-    process->pid = clone(become, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
+    process->pid = clone(exec_child, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
     if (process->pid < 0) {
         note_host_error(process, "cannot start the program", strerror(errno));
     }
@@ -300,7 +301,7 @@ bool program_start(struct process *process)
     return true;
 }
 
-void program_end(struct process *process)
+void launch_stop(struct process *process)
 {
     if (process->pid > 0) {
         kill(-process->pid, SIGKILL);
@@ -309,9 +310,9 @@ void program_end(struct process *process)
         }
         process->pid = 0;
     }
-    if (process->page != NULL) {
-        munmap(process->page, sizeof(*process->page));
-        process->page = NULL;
+    if (process->shm != NULL) {
+        munmap(process->shm, sizeof(*process->shm));
+        process->shm = NULL;
     }
     disk_release(process);
 }
@@ -322,14 +323,14 @@ void program_end(struct process *process)
 /* Does not return if the host has failed the program: what it did since then is no finding. */
 static void check_host(struct process *process)
 {
-    const struct page *page = process->page;
+    const struct shm *shm = process->shm;
     char text[64];
-    if (page->host_errno != 0) {
+    if (shm->host_errno != 0) {
         note_host_error(process, "the host failed a system call of the program",
-                        strerror(page->host_errno));
+                        strerror(shm->host_errno));
     }
-    if (page->host_signal != 0) {
-        snprintf(text, sizeof(text), "SIG%s from outside", sigabbrev_np(page->host_signal));
+    if (shm->host_signal != 0) {
+        snprintf(text, sizeof(text), "SIG%s from outside", sigabbrev_np(shm->host_signal));
         note_host_error(process, "the program was killed", text);
     }
 }
@@ -342,10 +343,10 @@ static bool has_died(struct process *process)
         info.si_pid == 0) {
         return false;
     }
-    if (info.si_code != CLD_EXITED && page_is_host_signal(process->page, info.si_status)) {
-        process->page->host_signal = info.si_status;
+    if (info.si_code != CLD_EXITED && shm_is_host_signal(process->shm, info.si_status)) {
+        process->shm->host_signal = info.si_status;
     }
-    if (info.si_code == CLD_EXITED && info.si_status >= 125 && process->page->has_begun == 0) {
+    if (info.si_code == CLD_EXITED && info.si_status >= 125 && process->shm->has_begun == 0) {
         note_host_error(process, "cannot start the program",
                         "a shared library is missing, memory is short, or seccomp is unavailable");
     }
@@ -369,14 +370,14 @@ static bool is_gone(int32_t tid)
 }
 
 /* A forked process was ended by a signal while it had the turn: its parent hears of it. */
-static bool has_lost_child(struct page *page)
+static bool has_lost_child(struct shm *shm)
 {
-    for (uint32_t i = 0; i < page->threads; i++) {
-        const struct page_thread thread = page->thread[i];
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        const struct shm_thread thread = shm->thread[i];
         if (thread.state != THREAD_FREE && thread.parent != 0 && thread.tid != 0 &&
             is_gone(thread.tid)) {
-            page_bury(page, thread.process);
-            page_tell_parent(page, thread.parent);
+            shm_reap(shm, thread.process);
+            shm_notify_parent(shm, thread.parent);
             return true;
         }
     }
@@ -384,32 +385,32 @@ static bool has_lost_child(struct page *page)
 }
 
 /* It may wait for another thread without a call, which needs the turn for that (turn_look). */
-static void look_at_thread(const struct process *process)
+static void sample_thread(const struct process *process)
 {
-    const uint32_t running = process->page->running;
-    if (running != 0 && process->page->threads > 1 &&
-        process->page->thread[running - 1].process == 1) {
-        syscall(SYS_tgkill, process->pid, process->page->thread[running - 1].tid, PAGE_LOOK);
+    const uint32_t running = process->shm->running;
+    if (running != 0 && process->shm->threads > 1 &&
+        process->shm->thread[running - 1].process == 1) {
+        syscall(SYS_tgkill, process->pid, process->shm->thread[running - 1].tid, SHM_SAMPLE_SIGNAL);
     }
 }
 
 /* Gives a thread the turn and waits until squall has it again. False: it never will. */
 static bool give_turn(struct process *process, uint32_t thread)
 {
-    struct page *page = process->page;
+    struct shm *shm = process->shm;
     struct timespec patience = {0, PATIENCE_MS * 1000000L};
-    if (page_give(&page->thread[thread].turn)) {
-        syscall(SYS_futex, &page->thread[thread].turn, FUTEX_WAKE, 1, NULL, NULL, 0);
+    if (shm_give(&shm->thread[thread].turn)) {
+        syscall(SYS_futex, &shm->thread[thread].turn, FUTEX_WAKE, 1, NULL, NULL, 0);
     }
-    for (uint32_t turns = 0; !page_take(&page->squall);) {
-        if (syscall(SYS_futex, &page->squall, FUTEX_WAIT, TURN_AWAITED, &patience, NULL, 0) == 0 ||
+    for (uint32_t turns = 0; !shm_take(&shm->squall);) {
+        if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &patience, NULL, 0) == 0 ||
             errno != ETIMEDOUT) {
             continue;
         }
         if (has_died(process)) {
             return false;
         }
-        if (has_lost_child(page)) {
+        if (has_lost_child(shm)) {
             return true;
         }
         if (++turns == PATIENCE_TURNS) {
@@ -418,13 +419,13 @@ static bool give_turn(struct process *process, uint32_t thread)
             return false;
         }
         patience.tv_nsec = (turns < 1000 ? 1 : PATIENCE_MS) * 1000000L;
-        look_at_thread(process);
+        sample_thread(process);
     }
     return true;
 }
 
 /* A line of what it prints, or a part of one. */
-static void say(struct process *process, const char *data, size_t size)
+static void log_output(struct process *process, const char *data, size_t size)
 {
     const struct sq_env *env = process->env;
     for (size_t i = 0; i < size; i++) {
@@ -442,10 +443,10 @@ static void say(struct process *process, const char *data, size_t size)
     }
 }
 
-const char *program_call_name(uint32_t number)
+const char *run_syscall_name(uint32_t number)
 {
     static const char *const names[] = {
-#define CALL(name, answer) [SYS_##name] = #name,
+#define CALL(name, handler) [SYS_##name] = #name,
 #include "preload/syscalls.def"
 #undef CALL
     };
@@ -453,30 +454,30 @@ const char *program_call_name(uint32_t number)
 }
 
 /* As strace(1) would have it. */
-static void tell_call(struct process *process, uint32_t number, const void *data)
+static void trace_call(struct process *process, uint32_t number, const void *data)
 {
-    struct page_call told;
+    struct shm_call traced;
     char text[320];
-    memcpy(&told, data, sizeof(told));
-    for (uint32_t i = 0; i < told.size; i++) {
-        if (told.text[i] < ' ' || told.text[i] > '~') {
-            told.text[i] = '.';
+    memcpy(&traced, data, sizeof(traced));
+    for (uint32_t i = 0; i < traced.size; i++) {
+        if (traced.text[i] < ' ' || traced.text[i] > '~') {
+            traced.text[i] = '.';
         }
     }
     snprintf(text, sizeof(text), "%s(%" PRId64 ", 0x%" PRIx64 ", %" PRId64 ") = %" PRId64 "%s%.*s",
-             program_call_name(number), told.word[0], told.word[1], told.word[2], told.result,
-             told.size > 0 ? "  " : "", (int)told.size, told.text);
+             run_syscall_name(number), traced.arg[0], traced.arg[1], traced.arg[2], traced.result,
+             traced.size > 0 ? "  " : "", (int)traced.size, traced.text);
     process->env->trace->detail(process->env, text);
 }
 
-static void read_record(struct process *process, const struct page_record *record, const void *data)
+static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
-    switch ((enum page_record_kind)record->kind) {
+    switch ((enum shm_record_kind)record->kind) {
     case RECORD_DISK:
         disk_record(process, record->socket);
         return;
     case RECORD_LOG:
-        say(process, data, record->size);
+        log_output(process, data, record->size);
         return;
     case RECORD_REFUSED:
         note_refusal(process, record, data);
@@ -485,7 +486,7 @@ static void read_record(struct process *process, const struct page_record *recor
         note_input(process, record, data);
         return;
     case RECORD_CALL:
-        tell_call(process, record->socket, data);
+        trace_call(process, record->socket, data);
         return;
     case RECORD_EXIT:
         snprintf(process->end, sizeof(process->end), "ended with status %u", record->word);
@@ -503,38 +504,38 @@ static void read_record(struct process *process, const struct page_record *recor
 
 static void read_outbox(struct process *process)
 {
-    struct page *page = process->page;
-    for (uint32_t at = 0; at + sizeof(struct page_record) <= page->outbox_size;) {
-        struct page_record record;
-        memcpy(&record, page->outbox + at, sizeof(record));
-        read_record(process, &record, page->outbox + at + sizeof(record));
+    struct shm *shm = process->shm;
+    for (uint32_t at = 0; at + sizeof(struct shm_record) <= shm->outbox_size;) {
+        struct shm_record record;
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        read_record(process, &record, shm->outbox + at + sizeof(record));
         at += (uint32_t)sizeof(record) + ((record.size + 7) & ~7U);
     }
-    page->outbox_size = 0;
+    shm->outbox_size = 0;
 }
 
 static void set_clock(struct process *process)
 {
     const struct sq_env *env = process->env;
-    struct page *page = process->page;
+    struct shm *shm = process->shm;
     const sq_time now = env->clock->monotonic(process->env);
-    if (now > page->now_ns) {
-        page->now_ns = now;
-        page->reads = 0;
-        page->polls = 0;
+    if (now > shm->now_ns) {
+        shm->now_ns = now;
+        shm->reads = 0;
+        shm->polls = 0;
     }
-    page->date_ns = env->clock->realtime(process->env) - now;
+    shm->date_ns = env->clock->realtime(process->env) - now;
 }
 
 static void set_timer(struct process *process)
 {
     struct sq_env *env = process->env;
-    const sq_time next = page_next_time(process->page);
+    const sq_time next = shm_next_time(process->shm);
     if (process->timer != 0 && next != process->timer_at) {
         env->clock->cancel(env, process->timer);
         process->timer = 0;
     }
-    if (process->timer == 0 && next != PAGE_NEVER) {
+    if (process->timer == 0 && next != SHM_NEVER) {
         const sq_time now = env->clock->monotonic(env);
         process->timer = env->clock->start(env, next > now ? next - now : 0, 0);
         process->timer_at = next;
@@ -542,7 +543,7 @@ static void set_timer(struct process *process)
 }
 
 /* No server ends by itself. */
-static void leave(struct process *process)
+static void report_exit(struct process *process)
 {
     char text[512];
     snprintf(text, sizeof(text), "%s %s; the last line that it printed: %s", process->env->name,
@@ -551,35 +552,34 @@ static void leave(struct process *process)
 }
 
 /* The next thread: who waits for the outbox to be read goes on. */
-static uint32_t pick(struct page *page)
+static uint32_t pick(struct shm *shm)
 {
-    const uint32_t reporting = page->reporting;
-    page->reporting = 0;
-    return reporting != 0 ? reporting - 1 : page_pick(page);
+    const uint32_t reporting = shm->reporting;
+    shm->reporting = 0;
+    return reporting != 0 ? reporting - 1 : shm_pick(shm);
 }
 
-void program_run(struct process *process)
+void run_until_idle(struct process *process)
 {
     struct sq_env *env = process->env;
-    struct page *page = process->page;
-    const uint64_t calls = page->calls;
+    struct shm *shm = process->shm;
+    const uint64_t calls = shm->calls;
     if (process->is_running) { /* an answer that came at once: whoever runs it sees the news */
         return;
     }
     process->is_running = true;
     set_clock(process);
-    page->is_listing = env->trace->detail(env, NULL) ? 1 : 0;
-    for (uint32_t next = pick(page); next != PAGE_THREADS; next = pick(page)) {
+    shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
+    for (uint32_t next = pick(shm); next != SHM_THREADS; next = pick(shm)) {
         const bool is_alive = give_turn(process, next);
         check_host(process);
         read_outbox(process);
         if (!is_alive || process->end[0] != '\0') {
-            leave(process);
+            report_exit(process);
         }
     }
-    if (page->calls != calls) { /* the digest of the run covers them */
-        env->trace->see(env, SQ_SEE_COUNTER, page->calls - calls, page->history, 0,
-                        "process.calls");
+    if (shm->calls != calls) { /* the digest of the run covers them */
+        env->trace->see(env, SQ_SEE_COUNTER, shm->calls - calls, shm->history, 0, "process.calls");
     }
     set_timer(process);
     process->is_running = false;

@@ -10,45 +10,45 @@
  *
  * What the programs want of the world stands in the outbox, in order, and squall reads it when it
  * has the turn. */
-#ifndef SQUALL_MODELS_PROCESS_PAGE_H
-#define SQUALL_MODELS_PROCESS_PAGE_H
+#ifndef SQUALL_MODELS_PROCESS_SHM_H
+#define SQUALL_MODELS_PROCESS_SHM_H
 
 #include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
-#define PAGE_VERSION 3
-#define PAGE_FILE    "SQUALL_NODE" /* the variable that names the descriptor of the memory */
-#define PAGE_PAD     "SQUALL_PAD"  /* fills the environment up, so that stacks begin alike */
-#define PAGE_THREADS 256
-#define PAGE_SOCKETS 1024
-#define PAGE_RING    (1U << 18) /* bytes that wait in a socket */
-#define PAGE_OUTBOX  (1U << 20)
-#define PAGE_NAME    256
-#define PAGE_CHUNK   (1U << 16)          /* bytes of one request to the disk */
-#define PAGE_NODES   0x0a000001          /* 10.0.0.1 is the first node */
-#define PAGE_CLIENTS 0x0a800001          /* 10.128.0.1 the first client */
-#define PAGE_CHILD   (UINT64_C(1) << 16) /* SIGCHLD among the signals of a thread */
-#define PAGE_LOOK    16 /* SIGSTKFLT, which nobody sends: squall looks at the thread */
-#define PAGE_NEVER   INT64_MAX
+#define SHM_VERSION       3
+#define SHM_FILE          "SQUALL_NODE" /* the variable that names the descriptor of the memory */
+#define SHM_PAD           "SQUALL_PAD"  /* fills the environment up, so that stacks begin alike */
+#define SHM_THREADS       256
+#define SHM_SOCKETS       1024
+#define SHM_RING          (1U << 18) /* bytes that wait in a socket */
+#define SHM_OUTBOX        (1U << 20)
+#define SHM_NAME          256
+#define SHM_CHUNK         (1U << 16)          /* bytes of one request to the disk */
+#define SHM_NODES         0x0a000001          /* 10.0.0.1 is the first node */
+#define SHM_CLIENTS       0x0a800001          /* 10.128.0.1 the first client */
+#define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD among the signals of a thread */
+#define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, which nobody sends: squall looks at the thread */
+#define SHM_NEVER         INT64_MAX
 
 /* Whose turn it is: TURN_HERE in one of these; a futex. */
-typedef uint32_t page_turn;
+typedef uint32_t shm_turn;
 
-enum page_turn_state {
+enum shm_turn_state {
     TURN_AWAY,
     TURN_HERE,
     TURN_AWAITED, /* whose it is sleeps until it comes */
 };
 
-enum page_thread_state {
+enum shm_thread_state {
     THREAD_FREE,
     THREAD_READY, /* it can run */
-    THREAD_WAITS,
+    THREAD_BLOCKED,
 };
 
-enum page_request {
+enum shm_disk_request {
     DISK_NONE,
     DISK_OPEN,  /* word: flags as of open(2) */
     DISK_WRITE, /* at `offset` */
@@ -61,19 +61,19 @@ enum page_request {
 };
 
 /* What a thread asks the disk of the node. */
-struct page_disk {
+struct shm_disk {
     uint32_t request; /* enum page_request */
     int32_t result;   /* bytes or 0; -errno */
     uint64_t offset;
     uint32_t word;
     uint32_t size;
-    char name[PAGE_NAME];
-    char other[PAGE_NAME];
-    uint8_t data[PAGE_CHUNK];
+    char name[SHM_NAME];
+    char other[SHM_NAME];
+    uint8_t data[SHM_CHUNK];
 };
 
-struct page_thread {
-    page_turn turn;
+struct shm_thread {
+    shm_turn turn;
     uint32_t state;   /* enum page_thread_state */
     uint32_t process; /* its number among those of the node, from 1 */
     uint32_t parent;  /* the process that has forked that one; 0: squall */
@@ -85,21 +85,21 @@ struct page_thread {
     uint64_t has_seen; /* page->news when it last looked at its descriptors; UINT64_MAX: it has none
                         */
     uint64_t signals;  /* bit i: signal i + 1 is to be delivered */
-    uint32_t asks;     /* the disk: no answer yet */
-    int32_t joins;     /* the tid of the thread whose end it waits for; 0: of none */
-    uint64_t queued;   /* when it began to wait for the futex: the first is woken first */
+    uint32_t awaits_disk; /* the disk: no answer yet */
+    int32_t joins;        /* the tid of the thread whose end it waits for; 0: of none */
+    uint64_t queued;      /* when it began to wait for the futex: the first is woken first */
 };
 
-enum page_socket_state {
+enum shm_socket_state {
     SOCKET_FREE,
     SOCKET_NEW,
-    SOCKET_LISTENS,
-    SOCKET_CONNECTS,
+    SOCKET_LISTENING,
+    SOCKET_CONNECTING,
     SOCKET_OPEN,
     SOCKET_CLOSED,
 };
 
-struct page_socket {
+struct shm_socket {
     uint32_t state; /* enum page_socket_state */
     uint32_t references;
     int32_t error;
@@ -120,7 +120,7 @@ struct page_socket {
     uint32_t waiting;
 };
 
-enum page_record_kind {
+enum shm_record_kind {
     RECORD_CONNECT, /* address, port */
     RECORD_LISTEN,  /* port */
     RECORD_SEND,    /* data */
@@ -136,7 +136,7 @@ enum page_record_kind {
 };
 
 /* Why a call was refused. */
-enum page_refusal {
+enum shm_refusal {
     REFUSAL_CONNECT, /* to an address outside the group */
     REFUSAL_LOOKUP,  /* of a name outside the group */
     REFUSAL_RESOLVE, /* by gethostbyname, which knows no node */
@@ -150,7 +150,7 @@ enum page_refusal {
     REFUSAL_COUNT,
 };
 
-struct page_record {
+struct shm_record {
     uint32_t kind;   /* enum page_record_kind */
     uint32_t socket; /* or thread */
     uint32_t size;   /* of the data behind it, which end at a multiple of 8 */
@@ -160,24 +160,24 @@ struct page_record {
 };
 
 /* A call of the system that was answered, for whoever wants to see them all. */
-struct page_call {
-    int64_t word[3];
+struct shm_call {
+    int64_t arg[3];
     int64_t result;
     uint32_t size;
     char text[100]; /* the beginning of what it read or wrote, or the name of its file */
 };
 
-struct page {
+struct shm {
     uint32_t version;
-    page_turn squall;
+    shm_turn squall;
     int32_t squall_pid;
-    int32_t process_first; /* what getpid() says in the first program */
-    int64_t now_ns;        /* of the node's monotonic clock */
-    int64_t date_ns;       /* added to that: ns since 1970 */
-    uint64_t chance;       /* decides who is next */
-    uint64_t entropy;      /* what programs get when they ask for random numbers */
-    uint64_t news;         /* how often something happened to a descriptor */
-    uint64_t system_news;  /* the same for descriptors of the system, such as pipes */
+    int32_t process_first;  /* what getpid() says in the first program */
+    int64_t now_ns;         /* of the node's monotonic clock */
+    int64_t date_ns;        /* added to that: ns since 1970 */
+    uint64_t sched_rng;     /* decides who is next */
+    uint64_t entropy;       /* what programs get when they ask for random numbers */
+    uint64_t events;        /* how often something happened to a descriptor */
+    uint64_t kernel_events; /* the same for descriptors of the system, such as pipes */
     uint64_t queued;
     uint64_t calls; /* that were answered */
     uint64_t
@@ -193,7 +193,7 @@ struct page {
     uint32_t address; /* of the node */
     uint32_t first;   /* that of the first node of its group */
     uint32_t nodes;
-    uint32_t is_listing;  /* squall wants to hear of each call */
+    uint32_t is_tracing;  /* squall wants to hear of each call */
     uint32_t reporting;   /* the thread that goes on when squall has read the outbox, + 1 */
     uint32_t has_console; /* the first socket is standard input and output */
     uint32_t call;        /* the number of the system call that was trapped last */
@@ -201,23 +201,23 @@ struct page {
     int32_t host_errno;   /* the host failed a call for lack of a resource; 0: it has not */
     int32_t host_signal;  /* a signal from outside ended a child of the program; 0: none */
     uint64_t raised;      /* bit i: a program of this node has sent signal i + 1 */
-    char folder[PAGE_NAME];
+    char folder[SHM_NAME];
     char names[4096]; /* of all nodes, each with its NUL, in the order of their addresses */
-    struct page_thread thread[PAGE_THREADS];
-    struct page_socket socket[PAGE_SOCKETS];
-    uint8_t outbox[PAGE_OUTBOX];
-    struct page_disk disk[PAGE_THREADS];
-    uint8_t ring[PAGE_SOCKETS][PAGE_RING];
+    struct shm_thread thread[SHM_THREADS];
+    struct shm_socket socket[SHM_SOCKETS];
+    uint8_t outbox[SHM_OUTBOX];
+    struct shm_disk disk[SHM_THREADS];
+    uint8_t ring[SHM_SOCKETS][SHM_RING];
 };
 
 /* True: the one who gets the turn sleeps, and has to be woken. */
-static inline bool page_give(page_turn *turn)
+static inline bool shm_give(shm_turn *turn)
 {
     return __atomic_exchange_n(turn, TURN_HERE, __ATOMIC_SEQ_CST) == TURN_AWAITED;
 }
 
 /* False: the turn is away, and who waits for it may sleep while the word is TURN_AWAITED. */
-static inline bool page_take(page_turn *turn)
+static inline bool shm_take(shm_turn *turn)
 {
     uint32_t found = TURN_HERE;
     if (__atomic_compare_exchange_n(turn, &found, TURN_AWAY, false, __ATOMIC_SEQ_CST,
@@ -230,15 +230,15 @@ static inline bool page_take(page_turn *turn)
 }
 
 /* Did the host or an operator send the signal that ended a process? */
-static inline bool page_is_host_signal(const struct page *page, int signal)
+static inline bool shm_is_host_signal(const struct shm *shm, int signal)
 {
     const bool is_external = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
                              signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU ||
                              signal == SIGXFSZ;
-    return is_external && (page->raised >> (signal - 1) & 1) == 0;
+    return is_external && (shm->raised >> (signal - 1) & 1) == 0;
 }
 
-static inline uint64_t page_draw(uint64_t *state)
+static inline uint64_t shm_random(uint64_t *state)
 {
     uint64_t word = *state += 0x9e3779b97f4a7c15;
     word = (word ^ (word >> 30)) * 0xbf58476d1ce4e5b9;
@@ -247,113 +247,114 @@ static inline uint64_t page_draw(uint64_t *state)
 }
 
 /* Has come what the thread waits for? */
-static inline bool page_is_due(const struct page *page, const struct page_thread *thread)
+static inline bool shm_is_due(const struct shm *shm, const struct shm_thread *thread)
 {
-    return thread->asks == 0 &&
-           (thread->was_woken != 0 || thread->until_ns <= page->now_ns || thread->signals != 0 ||
-            (thread->has_seen != UINT64_MAX && thread->has_seen != page->news));
+    return thread->awaits_disk == 0 &&
+           (thread->was_woken != 0 || thread->until_ns <= shm->now_ns || thread->signals != 0 ||
+            (thread->has_seen != UINT64_MAX && thread->has_seen != shm->events));
 }
 
-static inline bool page_can_run(const struct page *page, const struct page_thread *thread)
+static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *thread)
 {
-    return thread->state == THREAD_WAITS ? page_is_due(page, thread)
-                                         : thread->state == THREAD_READY;
+    return thread->state == THREAD_BLOCKED ? shm_is_due(shm, thread)
+                                           : thread->state == THREAD_READY;
 }
 
 /* A thread that can run; PAGE_THREADS: the node is quiet. */
-static inline uint32_t page_pick(struct page *page)
+static inline uint32_t shm_pick(struct shm *shm)
 {
-    uint32_t found[PAGE_THREADS];
+    uint32_t found[SHM_THREADS];
     uint32_t count = 0;
-    for (uint32_t i = 0; i < page->threads; i++) {
-        if (page_can_run(page, &page->thread[i])) {
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm_can_run(shm, &shm->thread[i])) {
             found[count++] = i;
         }
     }
-    return count == 0   ? PAGE_THREADS
+    return count == 0   ? SHM_THREADS
            : count == 1 ? found[0]
-                        : found[page_draw(&page->chance) % count];
+                        : found[shm_random(&shm->sched_rng) % count];
 }
 
 /* The first thread of the process hears that a child has ended. */
-static inline void page_tell_parent(struct page *page, uint32_t parent)
+static inline void shm_notify_parent(struct shm *shm, uint32_t parent)
 {
-    for (uint32_t i = 0; i < page->threads; i++) {
-        if (page->thread[i].state != THREAD_FREE && page->thread[i].process == parent) {
-            page->thread[i].signals |= PAGE_CHILD;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm->thread[i].state != THREAD_FREE && shm->thread[i].process == parent) {
+            shm->thread[i].signals |= SHM_SIGCHLD;
             return;
         }
     }
 }
 
 /* The threads of a process that has ended. */
-static inline void page_bury(struct page *page, uint32_t process)
+static inline void shm_reap(struct shm *shm, uint32_t process)
 {
-    for (uint32_t i = 0; i < page->threads; i++) {
-        if (page->thread[i].process == process) {
-            page->thread[i].state = THREAD_FREE;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm->thread[i].process == process) {
+            shm->thread[i].state = THREAD_FREE;
         }
     }
-    page->news++;
-    page->system_news++;
+    shm->events++;
+    shm->kernel_events++;
 }
 
 /* When a thread can go on without any news; PAGE_NEVER: none can. */
-static inline int64_t page_next_time(const struct page *page)
+static inline int64_t shm_next_time(const struct shm *shm)
 {
-    int64_t next = PAGE_NEVER;
-    for (uint32_t i = 0; i < page->threads; i++) {
-        const struct page_thread *thread = &page->thread[i];
-        if (thread->state == THREAD_WAITS && thread->asks == 0 && thread->until_ns < next) {
+    int64_t next = SHM_NEVER;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        const struct shm_thread *thread = &shm->thread[i];
+        if (thread->state == THREAD_BLOCKED && thread->awaits_disk == 0 &&
+            thread->until_ns < next) {
             next = thread->until_ns;
         }
     }
     return next;
 }
 
-static inline uint32_t page_waiting(const struct page_socket *socket)
+static inline uint32_t shm_unread(const struct shm_socket *socket)
 {
     return socket->last - socket->first;
 }
 
 /* Puts bytes into what a socket has to read; there must be room. */
-static inline void page_put(struct page *page, uint32_t index, const void *data, uint32_t size)
+static inline void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 {
-    struct page_socket *socket = &page->socket[index];
+    struct shm_socket *socket = &shm->socket[index];
     if (socket->first == socket->last) {
         socket->first = socket->last = 0; /* the same memory again */
     }
-    const uint32_t at = socket->last % PAGE_RING;
-    const uint32_t until_end = PAGE_RING - at < size ? PAGE_RING - at : size;
-    memcpy(page->ring[index] + at, data, until_end);
-    memcpy(page->ring[index], (const char *)data + until_end, size - until_end);
+    const uint32_t at = socket->last % SHM_RING;
+    const uint32_t until_end = SHM_RING - at < size ? SHM_RING - at : size;
+    memcpy(shm->ring[index] + at, data, until_end);
+    memcpy(shm->ring[index], (const char *)data + until_end, size - until_end);
     socket->last += size;
     socket->changes++;
-    page->news++;
+    shm->events++;
 }
 
 /* Looks at, and does not take, up to `size` bytes. */
-static inline uint32_t page_look(const struct page *page, uint32_t index, void *data, uint32_t size)
+static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *data, uint32_t size)
 {
-    const struct page_socket *socket = &page->socket[index];
-    const uint32_t count = page_waiting(socket) < size ? page_waiting(socket) : size;
-    const uint32_t at = socket->first % PAGE_RING;
-    const uint32_t until_end = PAGE_RING - at < count ? PAGE_RING - at : count;
-    memcpy(data, page->ring[index] + at, until_end);
-    memcpy((char *)data + until_end, page->ring[index], count - until_end);
+    const struct shm_socket *socket = &shm->socket[index];
+    const uint32_t count = shm_unread(socket) < size ? shm_unread(socket) : size;
+    const uint32_t at = socket->first % SHM_RING;
+    const uint32_t until_end = SHM_RING - at < count ? SHM_RING - at : count;
+    memcpy(data, shm->ring[index] + at, until_end);
+    memcpy((char *)data + until_end, shm->ring[index], count - until_end);
     return count;
 }
 
 /* A socket that nobody has yet, as new; PAGE_SOCKETS: there are too many. */
-static inline uint32_t page_socket_new(struct page *page, enum page_socket_state state)
+static inline uint32_t shm_socket_new(struct shm *shm, enum shm_socket_state state)
 {
     uint32_t index = 0;
-    while (index < PAGE_SOCKETS && page->socket[index].state != SOCKET_FREE) {
+    while (index < SHM_SOCKETS && shm->socket[index].state != SOCKET_FREE) {
         index++;
     }
-    if (index < PAGE_SOCKETS) {
-        page->socket[index] =
-            (struct page_socket){.state = (uint32_t)state, .is_blocking = 1, .window = PAGE_RING};
+    if (index < SHM_SOCKETS) {
+        shm->socket[index] =
+            (struct shm_socket){.state = (uint32_t)state, .is_blocking = 1, .window = SHM_RING};
     }
     return index;
 }

@@ -35,7 +35,7 @@ struct message {
 /* Tells where the socket is, and that it is not an earlier one there. */
 static uint64_t new_id(struct process *process, uint32_t socket)
 {
-    return (uint64_t)process->env->incarnation << 48 | ++process->streams_made * PAGE_SOCKETS |
+    return (uint64_t)process->env->incarnation << 48 | ++process->streams_made * SHM_SOCKETS |
            socket;
 }
 
@@ -56,45 +56,44 @@ static void send_word(struct process *process, uint32_t socket, enum message_kin
          NULL);
 }
 
-static struct page_socket *socket_at(const struct process *process, uint32_t index)
+static struct shm_socket *socket_at(const struct process *process, uint32_t index)
 {
-    return &process->page->socket[index];
+    return &process->shm->socket[index];
 }
 
 static void tell(struct process *process, uint32_t socket)
 {
     socket_at(process, socket)->changes++;
-    process->page->news++;
+    process->shm->events++;
 }
 
 static uint32_t find_listener(const struct process *process, uint32_t port)
 {
     uint32_t index = 0;
-    while (index < PAGE_SOCKETS && (socket_at(process, index)->state != SOCKET_LISTENS ||
-                                    socket_at(process, index)->port != port)) {
+    while (index < SHM_SOCKETS && (socket_at(process, index)->state != SOCKET_LISTENING ||
+                                   socket_at(process, index)->port != port)) {
         index++;
     }
     return index;
 }
 
 /* A socket that waits to be accepted; PAGE_SOCKETS: nobody listens, or there are too many. */
-static uint32_t add_accepted(struct process *process, const struct page_socket *ends)
+static uint32_t add_accepted(struct process *process, const struct shm_socket *ends)
 {
-    struct page *page = process->page;
+    struct shm *shm = process->shm;
     const uint32_t listener = find_listener(process, ends->port);
-    const uint32_t index =
-        listener == PAGE_SOCKETS ? PAGE_SOCKETS : page_socket_new(page, SOCKET_OPEN);
-    if (index == PAGE_SOCKETS) {
+    const uint32_t index = listener == SHM_SOCKETS ? SHM_SOCKETS : shm_socket_new(shm, SOCKET_OPEN);
+    if (index == SHM_SOCKETS) {
         return index;
     }
-    struct page_socket *socket = &page->socket[index];
-    socket->address = page->address;
+    struct shm_socket *socket = &shm->socket[index];
+    socket->address = shm->address;
     socket->port = ends->port;
     socket->peer_address = ends->peer_address;
     socket->peer_port = ends->peer_port;
-    uint32_t *last = &page->socket[listener].backlog;
+    uint32_t *last = &shm->socket[listener].backlog;
     while (*last != 0) {
-        last = &page->socket[*last - 1].next;
+        last = &shm->socket[*last - 1].next;
     }
     *last = index + 1;
     process->streams[index] = (struct stream){.id = new_id(process, index)};
@@ -104,10 +103,10 @@ static uint32_t add_accepted(struct process *process, const struct page_socket *
 
 uint32_t stream_open(struct process *process, uint32_t port, uint32_t address, void *client)
 {
-    const struct page_socket ends = {
+    const struct shm_socket ends = {
         .port = port, .peer_address = address, .peer_port = CLIENT_PORT};
     const uint32_t socket = add_accepted(process, &ends);
-    if (socket != PAGE_SOCKETS) {
+    if (socket != SHM_SOCKETS) {
         process->streams[socket].kind = STREAM_CLIENT;
         process->streams[socket].client = client;
     }
@@ -117,9 +116,9 @@ uint32_t stream_open(struct process *process, uint32_t port, uint32_t address, v
 /* The other end is gone: what has arrived can still be read, unless there is an error. */
 static void hang_up(struct process *process, uint32_t socket, int error)
 {
-    struct page_socket *own = socket_at(process, socket);
-    own->error = own->state == SOCKET_CONNECTS && error == ECONNRESET ? ECONNREFUSED : error;
-    own->state = own->state == SOCKET_CONNECTS ? SOCKET_NEW : own->state;
+    struct shm_socket *own = socket_at(process, socket);
+    own->error = own->state == SOCKET_CONNECTING && error == ECONNRESET ? ECONNREFUSED : error;
+    own->state = own->state == SOCKET_CONNECTING ? SOCKET_NEW : own->state;
     own->is_ended = 1;
     own->is_shut = error != 0 ? 1 : own->is_shut;
     tell(process, socket);
@@ -134,11 +133,11 @@ void stream_close(struct process *process, uint32_t socket)
 /* ------------------------------------------------------------------------------ from the program
  */
 
-static void on_connect(struct process *process, const struct page_record *record)
+static void on_connect(struct process *process, const struct shm_record *record)
 {
     struct stream *stream = &process->streams[record->socket];
     *stream = (struct stream){.kind = STREAM_NODE,
-                              .peer = record->address - PAGE_NODES,
+                              .peer = record->address - SHM_NODES,
                               .id = new_id(process, record->socket)};
     send_word(process, record->socket, MESSAGE_OPEN, record->port);
 }
@@ -146,10 +145,10 @@ static void on_connect(struct process *process, const struct page_record *record
 /* Nobody has the socket any more. Those that it had not accepted go with it. */
 static void on_close(struct process *process, uint32_t index)
 {
-    struct page_socket *socket = socket_at(process, index);
+    struct shm_socket *socket = socket_at(process, index);
     const struct stream stream = process->streams[index];
     if (stream.kind == STREAM_NODE) {
-        const bool is_rude = page_waiting(socket) > 0 || stream.peer_id == 0;
+        const bool is_rude = shm_unread(socket) > 0 || stream.peer_id == 0;
         if (is_rude || socket->is_shut == 0) {
             send_word(process, index, is_rude ? MESSAGE_RESET : MESSAGE_END, 0);
         }
@@ -166,7 +165,7 @@ static void on_close(struct process *process, uint32_t index)
     }
 }
 
-void stream_record(struct process *process, const struct page_record *record, const void *data)
+void stream_record(struct process *process, const struct shm_record *record, const void *data)
 {
     const uint32_t socket = record->socket;
     struct stream *stream = &process->streams[socket];
@@ -195,18 +194,18 @@ void stream_record(struct process *process, const struct page_record *record, co
 
 static uint32_t find_stream(const struct process *process, uint64_t id)
 {
-    const uint32_t index = (uint32_t)(id % PAGE_SOCKETS);
+    const uint32_t index = (uint32_t)(id % SHM_SOCKETS);
     const struct stream *stream = &process->streams[index];
-    return stream->kind == STREAM_NODE && stream->id == id ? index : PAGE_SOCKETS;
+    return stream->kind == STREAM_NODE && stream->id == id ? index : SHM_SOCKETS;
 }
 
 static void on_open(struct process *process, sq_node from, const struct message *message)
 {
-    const struct page_socket ends = {.port = message->word,
-                                     .peer_address = PAGE_NODES + from,
-                                     .peer_port = 32768 + (uint32_t)(message->from % 28000)};
+    const struct shm_socket ends = {.port = message->word,
+                                    .peer_address = SHM_NODES + from,
+                                    .peer_port = 32768 + (uint32_t)(message->from % 28000)};
     const uint32_t socket = add_accepted(process, &ends);
-    if (socket == PAGE_SOCKETS) {
+    if (socket == SHM_SOCKETS) {
         send(process, from, &(struct message){MESSAGE_RESET, 0, 0, message->from, 0}, NULL);
         return;
     }
@@ -221,7 +220,7 @@ static void on_open(struct process *process, sq_node from, const struct message 
 static void on_message(struct process *process, uint32_t socket, const struct message *message,
                        const struct sq_buffer *data)
 {
-    struct page_socket *own = socket_at(process, socket);
+    struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = &process->streams[socket];
     if (message->kind != MESSAGE_RESET && message->number < stream->heard) {
         return; /* again */
@@ -240,8 +239,8 @@ static void on_message(struct process *process, uint32_t socket, const struct me
         tell(process, socket);
         return;
     case MESSAGE_DATA:
-        if (page_waiting(own) + data->size <= PAGE_RING) {
-            page_put(process->page, socket, data->data, (uint32_t)data->size);
+        if (shm_unread(own) + data->size <= SHM_RING) {
+            shm_put(process->shm, socket, data->data, (uint32_t)data->size);
         }
         return;
     case MESSAGE_TAKEN:
@@ -273,7 +272,7 @@ void stream_deliver(struct process *process, sq_node from, const void *data, siz
         return;
     }
     const uint32_t socket = find_stream(process, message.to);
-    if (socket != PAGE_SOCKETS) {
+    if (socket != SHM_SOCKETS) {
         on_message(process, socket, &message, &rest);
     } else if (message.kind == MESSAGE_DATA || message.kind == MESSAGE_OPENED) {
         send(process, from, &(struct message){MESSAGE_RESET, 0, 0, message.from, 0}, NULL);
@@ -282,7 +281,7 @@ void stream_deliver(struct process *process, sq_node from, const void *data, siz
 
 void stream_broken(struct process *process, sq_node peer, enum sq_status how)
 {
-    for (uint32_t i = 0; i < PAGE_SOCKETS; i++) {
+    for (uint32_t i = 0; i < SHM_SOCKETS; i++) {
         struct stream *stream = &process->streams[i];
         if (stream->kind == STREAM_NODE && stream->peer == peer) {
             if (stream->peer_id != 0) { /* it may be there and know nothing of this */

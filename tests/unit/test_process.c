@@ -39,26 +39,26 @@ TEST(process, what_is_no_json_has_no_values)
 
 TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
 {
-    struct page *page = calloc(1, sizeof(*page));
+    struct shm *shm = calloc(1, sizeof(*shm));
     uint32_t turns[5] = {0};
-    page->threads = 5;
-    page->thread[1] = (struct page_thread){.state = THREAD_READY};
-    page->thread[2] =
-        (struct page_thread){.state = THREAD_WAITS, .until_ns = 10, .has_seen = UINT64_MAX};
-    page->thread[3] = (struct page_thread){.state = THREAD_WAITS, .until_ns = PAGE_NEVER};
-    page->thread[4] = (struct page_thread){.state = THREAD_WAITS, .asks = 1};
+    shm->threads = 5;
+    shm->thread[1] = (struct shm_thread){.state = THREAD_READY};
+    shm->thread[2] =
+        (struct shm_thread){.state = THREAD_BLOCKED, .until_ns = 10, .has_seen = UINT64_MAX};
+    shm->thread[3] = (struct shm_thread){.state = THREAD_BLOCKED, .until_ns = SHM_NEVER};
+    shm->thread[4] = (struct shm_thread){.state = THREAD_BLOCKED, .awaits_disk = 1};
     for (uint32_t i = 0; i < 100; i++) {
-        turns[page_pick(page)]++;
+        turns[shm_pick(shm)]++;
     }
     CHECK_EQUAL(turns[1], 100);
-    CHECK_EQUAL(page_next_time(page), 10);
-    page->now_ns = 10;
-    page->news++;
+    CHECK_EQUAL(shm_next_time(shm), 10);
+    shm->now_ns = 10;
+    shm->events++;
     for (uint32_t i = 0; i < 100; i++) {
-        turns[page_pick(page)]++;
+        turns[shm_pick(shm)]++;
     }
     CHECK(turns[2] > 10);
     CHECK(turns[3] > 10);
     CHECK_EQUAL(turns[0] + turns[4], 0);
-    free(page);
+    free(shm);
 }

@@ -18,24 +18,18 @@
 
 /* Of open files on the disk of the node. */
 static struct name {
-    char text[PAGE_NAME]; /* below the folder */
+    char text[SHM_NAME]; /* below the folder */
     uint32_t references;
     bool is_gone; /* removed while it is open */
     bool appends;
 } names[NAMES_MAX];
 
-call call_read, call_write, call_readv, call_writev, call_pread, call_pwrite, call_pwritev,
-    call_preadv, call_preadv2, call_pwritev2, call_open, call_openat, call_creat, call_fsync,
-    call_ftruncate, call_truncate, call_fallocate, call_rename, call_renameat, call_unlink,
-    call_unlinkat, call_rmdir, call_mkdir, call_getcwd, call_mkdirat, call_link, call_mmap,
-    call_nothing, call_sendfile, call_forbidden, call_denied;
-
-void file_keep(uint32_t index)
+void file_ref(uint32_t index)
 {
     names[index].references++;
 }
 
-void file_drop(uint32_t index)
+void file_unref(uint32_t index)
 {
     names[index].references--;
 }
@@ -68,7 +62,7 @@ static size_t place_of(long directory, char *path, size_t room)
         }
         link[14 + count] = '\0';
     }
-    const long length = REAL(SYS_readlinkat, AT_FDCWD, WORD(link), WORD(path), (long)room - 1);
+    const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(link), ARG(path), (long)room - 1);
     return length > 0 ? (size_t)length : 0;
 }
 
@@ -82,13 +76,13 @@ static bool begins(const char *path, const char *with)
 }
 
 /* The name of a file below the folder of the node; false: it is elsewhere. */
-static bool find_name(long directory, const char *path, char name[PAGE_NAME])
+static bool find_name(long directory, const char *path, char name[SHM_NAME])
 {
     char whole[4096];
     size_t length = path[0] == '/' ? 0 : place_of(directory, whole, sizeof(whole));
     if (begins(path, HOME)) {
-        length = length_of(page->folder);
-        memcpy(whole, page->folder, length);
+        length = length_of(shm->folder);
+        memcpy(whole, shm->folder, length);
         path += sizeof(HOME) - 1;
     }
     while (*path != '\0') {
@@ -110,9 +104,9 @@ static bool find_name(long directory, const char *path, char name[PAGE_NAME])
         path += part + (path[part] == '/' ? 1 : 0);
     }
     whole[length] = '\0';
-    const size_t folder = length_of(page->folder);
-    if (length < folder || memcmp(whole, page->folder, folder) != 0 ||
-        (whole[folder] != '/' && whole[folder] != '\0') || length - folder > PAGE_NAME) {
+    const size_t folder = length_of(shm->folder);
+    if (length < folder || memcmp(whole, shm->folder, folder) != 0 ||
+        (whole[folder] != '/' && whole[folder] != '\0') || length - folder > SHM_NAME) {
         return false;
     }
     const size_t rest = whole[folder] == '/' ? folder + 1 : folder;
@@ -123,7 +117,7 @@ static bool find_name(long directory, const char *path, char name[PAGE_NAME])
 void file_report_input(long directory, const char *path, bool is_listed)
 {
     char whole[2 * 4096];
-    char name[PAGE_NAME];
+    char name[SHM_NAME];
     if (path[0] == '\0' || find_name(directory, path, name)) {
         return;
     }
@@ -136,18 +130,18 @@ void file_report_input(long directory, const char *path, bool is_listed)
     length += rest;
     whole[length] = '\0';
     if (!begins(whole, "/proc/") && !begins(whole, "/sys/") && !begins(whole, "/dev/")) {
-        report(&(struct page_record){.kind = RECORD_INPUT,
-                                     .size = (uint32_t)length + 1,
-                                     .word = is_listed ? 1 : 0},
-               whole);
+        outbox_add(&(struct shm_record){.kind = RECORD_INPUT,
+                                        .size = (uint32_t)length + 1,
+                                        .word = is_listed ? 1 : 0},
+                   whole);
     }
 }
 
 /* ------------------------------------------------------------------------------------- the disk */
 
-static struct page_disk *ask_of(enum page_request request, const char *name)
+static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
 {
-    struct page_disk *disk = &page->disk[self];
+    struct shm_disk *disk = &shm->disk[self];
     disk->request = (uint32_t)request;
     disk->size = 0;
     disk->offset = 0;
@@ -158,17 +152,17 @@ static struct page_disk *ask_of(enum page_request request, const char *name)
 }
 
 /* Other threads go on meanwhile. A signal waits until the disk has answered. */
-static long ask(const struct page_disk *disk)
+static long ask(const struct shm_disk *disk)
 {
-    thread_self()->asks = 1;
-    report(&(struct page_record){.kind = RECORD_DISK, .socket = (uint32_t)self}, NULL);
-    while (thread_self()->asks != 0) {
-        turn_wait(0, NO_DESCRIPTORS);
+    thread_self()->awaits_disk = 1;
+    outbox_add(&(struct shm_record){.kind = RECORD_DISK, .socket = (uint32_t)self}, NULL);
+    while (thread_self()->awaits_disk != 0) {
+        scheduler_wait(0, NO_DESCRIPTORS);
     }
     return disk->result;
 }
 
-static long ask_plainly(enum page_request request, const char *name)
+static long ask_plainly(enum shm_disk_request request, const char *name)
 {
     return ask(ask_of(request, name));
 }
@@ -178,18 +172,18 @@ static long ask_plainly(enum page_request request, const char *name)
 /* The system has dated a file by the real clock; `path` NULL: the open one. */
 static void date(long file, const char *path)
 {
-    const int64_t now = page->now_ns + page->date_ns;
+    const int64_t now = shm->now_ns + shm->date_ns;
     const struct timespec times[] = {{now / NS_PER_S, now % NS_PER_S},
                                      {now / NS_PER_S, now % NS_PER_S}};
-    REAL(SYS_utimensat, file, WORD(path), WORD(times));
+    REAL(SYS_utimensat, file, ARG(path), ARG(times));
 }
 
 /* The folder in which a name has come or gone. */
 static void date_folder_of(const char *name)
 {
-    char path[2 * PAGE_NAME + 1];
-    size_t length = length_of(page->folder);
-    memcpy(path, page->folder, length);
+    char path[2 * SHM_NAME + 1];
+    size_t length = length_of(shm->folder);
+    memcpy(path, shm->folder, length);
     path[length] = '/';
     memcpy(path + length + 1, name, length_of(name) + 1);
     for (size_t at = length; path[at] != '\0'; at++) {
@@ -204,20 +198,20 @@ static void date_folder_of(const char *name)
 static int64_t end_of(long file)
 {
     struct stat status;
-    return REAL(SYS_fstat, file, WORD(&status)) == 0 ? status.st_size : 0;
+    return REAL(SYS_fstat, file, ARG(&status)) == 0 ? status.st_size : 0;
 }
 
 /* At `offset`; -1: where the descriptor stands. */
 static long write_part(long file, const char *data, size_t size, int64_t offset)
 {
-    struct name *name = &names[descriptor_of(file)->index];
-    const uint32_t count = size < PAGE_CHUNK ? (uint32_t)size : PAGE_CHUNK;
+    struct name *name = &names[fd_of(file)->index];
+    const uint32_t count = size < SHM_CHUNK ? (uint32_t)size : SHM_CHUNK;
     const int64_t at = name->appends ? end_of(file)
                        : offset >= 0 ? offset
                                      : REAL(SYS_lseek, file, 0, SEEK_CUR);
     long result = count;
     if (!name->is_gone) {
-        struct page_disk *disk = ask_of(DISK_WRITE, name->text);
+        struct shm_disk *disk = ask_of(DISK_WRITE, name->text);
         disk->offset = (uint64_t)at;
         disk->size = count;
         memcpy(disk->data, data, count);
@@ -226,8 +220,8 @@ static long write_part(long file, const char *data, size_t size, int64_t offset)
     if (result <= 0) {
         return result;
     }
-    const long wrote = offset >= 0 ? REAL(SYS_pwrite64, file, WORD(data), result, at)
-                                   : REAL(SYS_write, file, WORD(data), result);
+    const long wrote = offset >= 0 ? REAL(SYS_pwrite64, file, ARG(data), result, at)
+                                   : REAL(SYS_write, file, ARG(data), result);
     host_checked(wrote >= 0 && wrote < result ? -ENOSPC : wrote);
     date(file, NULL);
     return wrote;
@@ -236,15 +230,15 @@ static long write_part(long file, const char *data, size_t size, int64_t offset)
 /* Up to `size` bytes, fewer only at the end of the file. */
 static long read_part(long file, char *data, size_t size, int64_t at)
 {
-    const struct name *name = &names[descriptor_of(file)->index];
+    const struct name *name = &names[fd_of(file)->index];
     long got = 0;
     if (name->is_gone) {
-        return REAL(SYS_pread64, file, WORD(data), (long)size, at);
+        return REAL(SYS_pread64, file, ARG(data), (long)size, at);
     }
     while (size > 0) {
-        struct page_disk *disk = ask_of(DISK_READ, name->text);
+        struct shm_disk *disk = ask_of(DISK_READ, name->text);
         disk->offset = (uint64_t)at;
-        disk->size = size < PAGE_CHUNK ? (uint32_t)size : PAGE_CHUNK;
+        disk->size = size < SHM_CHUNK ? (uint32_t)size : SHM_CHUNK;
         const long result = ask(disk);
         if (result <= 0) {
             return got > 0 ? got : result;
@@ -299,163 +293,161 @@ long file_write(long file, const struct iovec *parts, int count, int64_t offset)
 
 static long read_parts(long file, const struct iovec *parts, int count)
 {
-    const struct descriptor *descriptor = descriptor_of(file);
+    const struct descriptor *descriptor = fd_of(file);
     long got = 0;
-    switch (descriptor_learn(file)) {
-    case FILE_SOCKET:
+    switch (fd_classify(file)) {
+    case FD_SOCKET:
         return socket_receive(descriptor->index, &(struct bytes){parts, count, 0});
-    case FILE_NODE:
+    case FD_DISK:
         return file_read(file, parts, count, -1);
-    case FILE_CHANCE:
+    case FD_RANDOM:
         for (int i = 0; i < count; i++) {
-            entropy_fill(parts[i].iov_base, parts[i].iov_len);
+            random_fill(parts[i].iov_base, parts[i].iov_len);
             got += (long)parts[i].iov_len;
         }
         return got;
-    case FILE_LOG:
-    case FILE_NOTHING:
+    case FD_LOG:
+    case FD_EMPTY:
         return 0;
-    case FILE_EVENT:
-        got = descriptor_await(file, POLLIN);
+    case FD_TIMER:
+        got = fd_await(file, POLLIN);
         return got < 0 ? got
-               : descriptor_ready(file, POLLIN) == 0
+               : fd_ready(file, POLLIN) == 0
                    ? -EAGAIN
-                   : event_read(descriptor->index, parts[0].iov_base, parts[0].iov_len);
-    case FILE_STREAM:
-        got = descriptor_await(file, POLLIN);
+                   : timerfd_read(descriptor->index, parts[0].iov_base, parts[0].iov_len);
+    case FD_PIPE:
+        got = fd_await(file, POLLIN);
         if (got < 0) {
             return got;
         }
-        tell_system_news();
+        notify_kernel_event();
         break;
     default:
         break;
     }
-    return REAL(SYS_readv, file, WORD(parts), count);
+    return REAL(SYS_readv, file, ARG(parts), count);
 }
 
 static long write_parts(long file, const struct iovec *parts, int count)
 {
-    const struct descriptor *descriptor = descriptor_of(file);
+    const struct descriptor *descriptor = fd_of(file);
     long result = 0;
-    switch (descriptor_learn(file)) {
-    case FILE_SOCKET:
+    switch (fd_classify(file)) {
+    case FD_SOCKET:
         return socket_send(descriptor->index, &(struct bytes){parts, count, 0});
-    case FILE_NODE:
+    case FD_DISK:
         return file_write(file, parts, count, -1);
-    case FILE_LOG:
+    case FD_LOG:
         for (int i = 0; i < count; i++) {
             const size_t size = parts[i].iov_len < 65536 ? parts[i].iov_len : 65536;
-            report(&(struct page_record){.kind = RECORD_LOG, .size = (uint32_t)size},
-                   parts[i].iov_base);
+            outbox_add(&(struct shm_record){.kind = RECORD_LOG, .size = (uint32_t)size},
+                       parts[i].iov_base);
             result += (long)parts[i].iov_len;
         }
         return result;
-    case FILE_STREAM:
-        result = descriptor_await(file, POLLOUT);
+    case FD_PIPE:
+        result = fd_await(file, POLLOUT);
         if (result < 0) {
             return result;
         }
-        tell_system_news();
+        notify_kernel_event();
         break;
     default:
         break;
     }
-    return REAL(SYS_writev, file, WORD(parts), count);
+    return REAL(SYS_writev, file, ARG(parts), count);
 }
 
-long call_read(const long *word)
+long sys_read(const long *arg)
 {
-    const struct iovec part = {POINTER(void, word[1]), (size_t)word[2]};
-    return read_parts(word[0], &part, 1);
+    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    return read_parts(arg[0], &part, 1);
 }
 
-long call_write(const long *word)
+long sys_write(const long *arg)
 {
-    const struct iovec part = {POINTER(void, word[1]), (size_t)word[2]};
-    return write_parts(word[0], &part, 1);
+    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    return write_parts(arg[0], &part, 1);
 }
 
-long call_readv(const long *word)
+long sys_readv(const long *arg)
 {
-    return read_parts(word[0], POINTER(const struct iovec, word[1]), (int)word[2]);
+    return read_parts(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2]);
 }
 
-long call_writev(const long *word)
+long sys_writev(const long *arg)
 {
-    return write_parts(word[0], POINTER(const struct iovec, word[1]), (int)word[2]);
+    return write_parts(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2]);
 }
 
-long call_pread(const long *word)
+long sys_pread(const long *arg)
 {
-    const struct iovec part = {POINTER(void, word[1]), (size_t)word[2]};
-    return descriptor_of(word[0])->kind == FILE_NODE
-               ? file_read(word[0], &part, 1, word[3])
-               : REAL(SYS_pread64, word[0], word[1], word[2], word[3]);
+    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    return fd_of(arg[0])->kind == FD_DISK ? file_read(arg[0], &part, 1, arg[3])
+                                          : REAL(SYS_pread64, arg[0], arg[1], arg[2], arg[3]);
 }
 
-long call_pwrite(const long *word)
+long sys_pwrite(const long *arg)
 {
-    const struct iovec part = {POINTER(void, word[1]), (size_t)word[2]};
-    return descriptor_of(word[0])->kind == FILE_NODE
-               ? file_write(word[0], &part, 1, word[3])
-               : REAL(SYS_pwrite64, word[0], word[1], word[2], word[3]);
+    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    return fd_of(arg[0])->kind == FD_DISK ? file_write(arg[0], &part, 1, arg[3])
+                                          : REAL(SYS_pwrite64, arg[0], arg[1], arg[2], arg[3]);
 }
 
-long call_pwritev(const long *word)
+long sys_pwritev(const long *arg)
 {
-    return descriptor_of(word[0])->kind == FILE_NODE
-               ? file_write(word[0], POINTER(const struct iovec, word[1]), (int)word[2], word[3])
-               : REAL(SYS_pwritev, word[0], word[1], word[2], word[3], word[4]);
+    return fd_of(arg[0])->kind == FD_DISK
+               ? file_write(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2], arg[3])
+               : REAL(SYS_pwritev, arg[0], arg[1], arg[2], arg[3], arg[4]);
 }
 
-long call_preadv(const long *word)
+long sys_preadv(const long *arg)
 {
-    return descriptor_of(word[0])->kind == FILE_NODE
-               ? file_read(word[0], POINTER(const struct iovec, word[1]), (int)word[2], word[3])
-               : REAL(SYS_preadv, word[0], word[1], word[2], word[3], word[4]);
+    return fd_of(arg[0])->kind == FD_DISK
+               ? file_read(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2], arg[3])
+               : REAL(SYS_preadv, arg[0], arg[1], arg[2], arg[3], arg[4]);
 }
 
 /* Like the calls without a 2, which have no flags, and where -1 is no place. */
-long call_preadv2(const long *word)
+long sys_preadv2(const long *arg)
 {
-    return word[5] != 0    ? refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
-           : word[3] == -1 ? call_readv(word)
-                           : call_preadv(word);
+    return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
+           : arg[3] == -1 ? sys_readv(arg)
+                          : sys_preadv(arg);
 }
 
-long call_pwritev2(const long *word)
+long sys_pwritev2(const long *arg)
 {
-    return word[5] != 0    ? refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
-           : word[3] == -1 ? call_writev(word)
-                           : call_pwritev(word);
+    return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
+           : arg[3] == -1 ? sys_writev(arg)
+                          : sys_pwritev(arg);
 }
 
 /* From a file into a socket. */
-long call_sendfile(const long *word)
+long sys_sendfile(const long *arg)
 {
     char data[16384];
-    int64_t *offset = POINTER(int64_t, word[2]);
-    const size_t size = (size_t)word[3] < sizeof(data) ? (size_t)word[3] : sizeof(data);
-    const int64_t at = offset != NULL ? *offset : REAL(SYS_lseek, word[1], 0, SEEK_CUR);
-    const long got = REAL(SYS_pread64, word[1], WORD(data), (long)size, at);
+    int64_t *offset = POINTER(int64_t, arg[2]);
+    const size_t size = (size_t)arg[3] < sizeof(data) ? (size_t)arg[3] : sizeof(data);
+    const int64_t at = offset != NULL ? *offset : REAL(SYS_lseek, arg[1], 0, SEEK_CUR);
+    const long got = REAL(SYS_pread64, arg[1], ARG(data), (long)size, at);
     const struct iovec part = {data, got > 0 ? (size_t)got : 0};
-    const long sent = got > 0 ? write_parts(word[0], &part, 1) : got;
+    const long sent = got > 0 ? write_parts(arg[0], &part, 1) : got;
     if (sent > 0 && offset != NULL) {
         *offset += sent;
     } else if (sent > 0) {
-        REAL(SYS_lseek, word[1], at + sent, SEEK_SET);
+        REAL(SYS_lseek, arg[1], at + sent, SEEK_SET);
     }
     return sent;
 }
 
 /* Nobody would see what is written there. */
-long call_mmap(const long *word)
+long sys_mmap(const long *arg)
 {
-    if (descriptor_of(word[4])->kind == FILE_NODE && (word[2] & PROT_WRITE) != 0) {
-        return refuse(REFUSAL_MAP, names[descriptor_of(word[4])->index].text, ENODEV);
+    if (fd_of(arg[4])->kind == FD_DISK && (arg[2] & PROT_WRITE) != 0) {
+        return outbox_refuse(REFUSAL_MAP, names[fd_of(arg[4])->index].text, ENODEV);
     }
-    return host_checked(REAL(SYS_mmap, word[0], word[1], word[2], word[3], word[4], word[5]));
+    return host_checked(REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]));
 }
 
 /* ------------------------------------------------------------------------------------- opening */
@@ -482,15 +474,15 @@ static long keep_name(long file, const char *text, long flags)
     }
     names[index] = (struct name){.references = 1, .appends = (flags & O_APPEND) != 0};
     memcpy(names[index].text, text, length_of(text) + 1);
-    descriptors[file] = (struct descriptor){FILE_NODE, (uint16_t)index};
+    descriptors[file] = (struct descriptor){FD_DISK, (uint16_t)index};
     if ((flags & (O_CREAT | O_TRUNC)) != 0) {
         date(file, NULL);
         date_folder_of(text);
-        struct page_disk *disk = ask_of(DISK_OPEN, text);
+        struct shm_disk *disk = ask_of(DISK_OPEN, text);
         disk->word = (uint32_t)flags;
         const long result = ask(disk);
         if (result < 0) {
-            descriptor_drop(file);
+            fd_unref(file);
             REAL(SYS_close, file);
             return result;
         }
@@ -503,7 +495,7 @@ static long open_to_read(long file, const char *name)
 {
     struct stat status;
     const bool is_file =
-        file >= 0 && REAL(SYS_fstat, file, WORD(&status)) == 0 && S_ISREG(status.st_mode);
+        file >= 0 && REAL(SYS_fstat, file, ARG(&status)) == 0 && S_ISREG(status.st_mode);
     return is_file ? keep_name(file, name, 0) : file;
 }
 
@@ -526,79 +518,79 @@ static bool is_of_machine(const char *path)
 static long open_input(long directory, const char *path, long flags, long mode)
 {
     struct stat status;
-    const long file = REAL(SYS_openat, directory, WORD(path), flags, mode);
+    const long file = REAL(SYS_openat, directory, ARG(path), flags, mode);
     const bool is_listed = file >= 0 && (flags & O_PATH) == 0 &&
-                           REAL(SYS_fstat, file, WORD(&status)) == 0 && S_ISDIR(status.st_mode);
+                           REAL(SYS_fstat, file, ARG(&status)) == 0 && S_ISDIR(status.st_mode);
     file_report_input(directory, path, is_listed);
     return host_checked(file);
 }
 
 static long open_file(long directory, const char *path, long flags, long mode)
 {
-    char name[PAGE_NAME];
-    const bool is_chance = is_text(path, "/dev/urandom") || is_text(path, "/dev/random");
+    char name[SHM_NAME];
+    const bool is_random = is_text(path, "/dev/urandom") || is_text(path, "/dev/random");
     const bool is_write = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0;
-    if (is_chance) {
-        const long file = REAL(SYS_openat, AT_FDCWD, WORD("/dev/null"), flags);
+    if (is_random) {
+        const long file = REAL(SYS_openat, AT_FDCWD, ARG("/dev/null"), flags);
         if (file >= 0 && file < FILES) {
-            descriptors[file] = (struct descriptor){.kind = FILE_CHANCE};
+            descriptors[file] = (struct descriptor){.kind = FD_RANDOM};
         }
         return file;
     }
     if (is_of_machine(path)) {
-        return refuse(REFUSAL_HIDDEN, path, ENOENT);
+        return outbox_refuse(REFUSAL_HIDDEN, path, ENOENT);
     }
     if (is_write && (flags & O_TMPFILE) == O_TMPFILE) {
-        return refuse(REFUSAL_UNSUPPORTED, "O_TMPFILE", EOPNOTSUPP);
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "O_TMPFILE", EOPNOTSUPP);
     }
     const bool is_own = find_name(directory, path, name);
     if (is_own && !is_write) {
-        return open_to_read(REAL(SYS_openat, directory, WORD(path), flags, mode), name);
+        return open_to_read(REAL(SYS_openat, directory, ARG(path), flags, mode), name);
     }
     if (!is_write || is_text(path, "/dev/null")) {
         return open_input(directory, path, flags, mode);
     }
     if (!is_own) {
-        return refuse(REFUSAL_WRITE, path, EACCES);
+        return outbox_refuse(REFUSAL_WRITE, path, EACCES);
     }
-    const long file = host_checked(REAL(SYS_openat, directory, WORD(path), flags, mode));
+    const long file = host_checked(REAL(SYS_openat, directory, ARG(path), flags, mode));
     return file < 0 ? file : keep_name(file, name, flags);
 }
 
-long call_openat(const long *word)
+long sys_openat(const long *arg)
 {
-    return open_file(word[0], POINTER(const char, word[1]), word[2], word[3]);
+    return open_file(arg[0], POINTER(const char, arg[1]), arg[2], arg[3]);
 }
 
-long call_open(const long *word)
+long sys_open(const long *arg)
 {
-    return open_file(AT_FDCWD, POINTER(const char, word[0]), word[1], word[2]);
+    return open_file(AT_FDCWD, POINTER(const char, arg[0]), arg[1], arg[2]);
 }
 
-long call_creat(const long *word)
+long sys_creat(const long *arg)
 {
-    return open_file(AT_FDCWD, POINTER(const char, word[0]), O_CREAT | O_WRONLY | O_TRUNC, word[1]);
+    return open_file(AT_FDCWD, POINTER(const char, arg[0]), O_CREAT | O_WRONLY | O_TRUNC, arg[1]);
 }
 
 /* ------------------------------------------------------------------------------------- durability
  */
 
-long call_fsync(const long *word)
+long sys_fsync(const long *arg)
 {
-    const struct descriptor *descriptor = descriptor_of(word[0]);
+    const struct descriptor *descriptor = fd_of(arg[0]);
     char path[4096];
-    char name[PAGE_NAME];
+    char name[SHM_NAME];
     struct stat status;
-    if (descriptor->kind == FILE_NODE) {
+    if (descriptor->kind == FD_DISK) {
         return names[descriptor->index].is_gone
                    ? 0
                    : ask_plainly(DISK_SYNC, names[descriptor->index].text);
     }
-    const long found = REAL(SYS_fstat, word[0], WORD(&status));
+    const long found = REAL(SYS_fstat, arg[0], ARG(&status));
     if (found < 0) {
         return found;
     }
-    path[place_of(word[0], path, sizeof(path))] = '\0';
+    path[place_of(arg[0], path, sizeof(path))] = '\0';
     if (!find_name(AT_FDCWD, path, name)) {
         return 0;
     }
@@ -607,36 +599,36 @@ long call_fsync(const long *word)
 
 static long resize(const char *name, int64_t size)
 {
-    struct page_disk *disk = ask_of(DISK_RESIZE, name);
+    struct shm_disk *disk = ask_of(DISK_RESIZE, name);
     disk->offset = (uint64_t)size;
     return ask(disk);
 }
 
-long call_ftruncate(const long *word)
+long sys_ftruncate(const long *arg)
 {
-    const struct descriptor *descriptor = descriptor_of(word[0]);
-    const bool is_on_disk = descriptor->kind == FILE_NODE && !names[descriptor->index].is_gone;
-    const long result = is_on_disk ? resize(names[descriptor->index].text, word[1]) : 0;
-    return result < 0 ? result : host_checked(REAL(SYS_ftruncate, word[0], word[1]));
+    const struct descriptor *descriptor = fd_of(arg[0]);
+    const bool is_on_disk = descriptor->kind == FD_DISK && !names[descriptor->index].is_gone;
+    const long result = is_on_disk ? resize(names[descriptor->index].text, arg[1]) : 0;
+    return result < 0 ? result : host_checked(REAL(SYS_ftruncate, arg[0], arg[1]));
 }
 
-long call_truncate(const long *word)
+long sys_truncate(const long *arg)
 {
-    char name[PAGE_NAME];
-    if (!find_name(AT_FDCWD, POINTER(const char, word[0]), name)) {
-        return refuse(REFUSAL_CHANGE, POINTER(const char, word[0]), EACCES);
+    char name[SHM_NAME];
+    if (!find_name(AT_FDCWD, POINTER(const char, arg[0]), name)) {
+        return outbox_refuse(REFUSAL_CHANGE, POINTER(const char, arg[0]), EACCES);
     }
-    const long result = resize(name, word[1]);
-    return result < 0 ? result : host_checked(REAL(SYS_truncate, word[0], word[1]));
+    const long result = resize(name, arg[1]);
+    return result < 0 ? result : host_checked(REAL(SYS_truncate, arg[0], arg[1]));
 }
 
-long call_fallocate(const long *word)
+long sys_fallocate(const long *arg)
 {
-    const int64_t size = word[2] + word[3];
-    if (word[1] != 0) {
-        return refuse(REFUSAL_UNSUPPORTED, "a mode other than 0", EOPNOTSUPP);
+    const int64_t size = arg[2] + arg[3];
+    if (arg[1] != 0) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "a mode other than 0", EOPNOTSUPP);
     }
-    return size > end_of(word[0]) ? call_ftruncate((const long[]){word[0], size}) : 0;
+    return size > end_of(arg[0]) ? sys_ftruncate((const long[]){arg[0], size}) : 0;
 }
 
 /* ------------------------------------------------------------------------------------- folders */
@@ -657,21 +649,21 @@ static void rename_open(const char *from, const char *to)
     }
 }
 
-static long rename_file(const long *word)
+static long rename_file(const long *arg)
 {
-    char from[PAGE_NAME];
-    char to[PAGE_NAME];
-    if (!find_name(word[0], POINTER(const char, word[1]), from)) {
-        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
+    char from[SHM_NAME];
+    char to[SHM_NAME];
+    if (!find_name(arg[0], POINTER(const char, arg[1]), from)) {
+        return outbox_refuse(REFUSAL_CHANGE, POINTER(const char, arg[1]), EACCES);
     }
-    if (!find_name(word[2], POINTER(const char, word[3]), to)) {
-        return refuse(REFUSAL_CHANGE, POINTER(const char, word[3]), EACCES);
+    if (!find_name(arg[2], POINTER(const char, arg[3]), to)) {
+        return outbox_refuse(REFUSAL_CHANGE, POINTER(const char, arg[3]), EACCES);
     }
-    const long result = host_checked(REAL(SYS_renameat, word[0], word[1], word[2], word[3]));
+    const long result = host_checked(REAL(SYS_renameat, arg[0], arg[1], arg[2], arg[3]));
     if (result < 0) {
         return result;
     }
-    struct page_disk *disk = ask_of(DISK_RENAME, from);
+    struct shm_disk *disk = ask_of(DISK_RENAME, from);
     memcpy(disk->other, to, length_of(to) + 1);
     date_folder_of(from);
     date_folder_of(to);
@@ -679,83 +671,83 @@ static long rename_file(const long *word)
     return ask(disk);
 }
 
-long call_renameat(const long *word)
+long sys_renameat(const long *arg)
 {
-    return rename_file(word);
+    return rename_file(arg);
 }
 
-long call_rename(const long *word)
+long sys_rename(const long *arg)
 {
-    return rename_file((const long[]){AT_FDCWD, word[0], AT_FDCWD, word[1]});
+    return rename_file((const long[]){AT_FDCWD, arg[0], AT_FDCWD, arg[1]});
 }
 
-long call_unlinkat(const long *word)
+long sys_unlinkat(const long *arg)
 {
-    char name[PAGE_NAME];
-    if (!find_name(word[0], POINTER(const char, word[1]), name)) {
-        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
+    char name[SHM_NAME];
+    if (!find_name(arg[0], POINTER(const char, arg[1]), name)) {
+        return outbox_refuse(REFUSAL_CHANGE, POINTER(const char, arg[1]), EACCES);
     }
-    const long result = host_checked(REAL(SYS_unlinkat, word[0], word[1], word[2]));
+    const long result = host_checked(REAL(SYS_unlinkat, arg[0], arg[1], arg[2]));
     if (result >= 0) {
         date_folder_of(name);
     }
-    if (result < 0 || (word[2] & AT_REMOVEDIR) != 0) {
+    if (result < 0 || (arg[2] & AT_REMOVEDIR) != 0) {
         return result;
     }
     rename_open(name, NULL);
     return ask_plainly(DISK_REMOVE, name);
 }
 
-long call_unlink(const long *word)
+long sys_unlink(const long *arg)
 {
-    return call_unlinkat((const long[]){AT_FDCWD, word[0], 0});
+    return sys_unlinkat((const long[]){AT_FDCWD, arg[0], 0});
 }
 
-long call_rmdir(const long *word)
+long sys_rmdir(const long *arg)
 {
-    return call_unlinkat((const long[]){AT_FDCWD, word[0], AT_REMOVEDIR});
+    return sys_unlinkat((const long[]){AT_FDCWD, arg[0], AT_REMOVEDIR});
 }
 
-long call_mkdirat(const long *word)
+long sys_mkdirat(const long *arg)
 {
-    char name[PAGE_NAME];
-    if (!find_name(word[0], POINTER(const char, word[1]), name)) {
-        return refuse(REFUSAL_CHANGE, POINTER(const char, word[1]), EACCES);
+    char name[SHM_NAME];
+    if (!find_name(arg[0], POINTER(const char, arg[1]), name)) {
+        return outbox_refuse(REFUSAL_CHANGE, POINTER(const char, arg[1]), EACCES);
     }
-    const long result = host_checked(REAL(SYS_mkdirat, word[0], word[1], word[2]));
+    const long result = host_checked(REAL(SYS_mkdirat, arg[0], arg[1], arg[2]));
     if (result >= 0) {
         date_folder_of(name);
-        date(word[0], POINTER(const char, word[1]));
+        date(arg[0], POINTER(const char, arg[1]));
     }
     return result;
 }
 
-long call_mkdir(const long *word)
+long sys_mkdir(const long *arg)
 {
-    return call_mkdirat((const long[]){AT_FDCWD, word[0], word[1]});
+    return sys_mkdirat((const long[]){AT_FDCWD, arg[0], arg[1]});
 }
 
-long call_link(const long *word)
+long sys_link(const long *arg)
 {
-    (void)word;
-    return refuse(REFUSAL_UNSUPPORTED, "", EPERM);
+    (void)arg;
+    return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
 /* Programs write it into their files. */
-long call_getcwd(const long *word)
+long sys_getcwd(const long *arg)
 {
-    char name[PAGE_NAME];
-    char path[sizeof(HOME) + PAGE_NAME] = HOME "/";
+    char name[SHM_NAME];
+    char path[sizeof(HOME) + SHM_NAME] = HOME "/";
     if (!find_name(AT_FDCWD, "", name)) {
-        return REAL(SYS_getcwd, word[0], word[1]);
+        return REAL(SYS_getcwd, arg[0], arg[1]);
     }
     const size_t size = sizeof(HOME) + (name[0] != '\0' ? length_of(name) + 1 : 0);
     memcpy(path + sizeof(HOME), name, length_of(name) + 1);
     path[size - 1] = '\0';
-    if ((size_t)word[1] < size) {
+    if ((size_t)arg[1] < size) {
         return -ERANGE;
     }
-    memcpy(POINTER(char, word[0]), path, size);
+    memcpy(POINTER(char, arg[0]), path, size);
     return (long)size;
 }
 
@@ -763,52 +755,50 @@ long call_getcwd(const long *word)
  * node, and nowhere else. */
 static bool is_own(long directory, long path)
 {
-    char name[PAGE_NAME];
+    char name[SHM_NAME];
     return find_name(directory, path != 0 ? POINTER(const char, path) : "", name);
 }
 
 static long refuse_change(long path)
 {
-    return refuse(REFUSAL_CHANGE, path != 0 ? POINTER(const char, path) : "", EPERM);
+    return outbox_refuse(REFUSAL_CHANGE, path != 0 ? POINTER(const char, path) : "", EPERM);
 }
 
 #define OWN(name, directory, path)                                                                 \
-    call call_##name;                                                                              \
-    long call_##name(const long *word)                                                             \
+    long sys_##name(const long *arg)                                                               \
     {                                                                                              \
-        return is_own(directory, path)                                                             \
-                   ? REAL(SYS_##name, word[0], word[1], word[2], word[3], word[4])                 \
-                   : refuse_change(path);                                                          \
+        return is_own(directory, path) ? REAL(SYS_##name, arg[0], arg[1], arg[2], arg[3], arg[4])  \
+                                       : refuse_change(path);                                      \
     }
-OWN(chmod, AT_FDCWD, word[0])
-OWN(chown, AT_FDCWD, word[0])
-OWN(lchown, AT_FDCWD, word[0])
-OWN(utime, AT_FDCWD, word[0])
-OWN(utimes, AT_FDCWD, word[0])
-OWN(fchmod, word[0], 0)
-OWN(fchown, word[0], 0)
-OWN(fchmodat, word[0], word[1])
-OWN(fchownat, word[0], word[1])
-OWN(futimesat, word[0], word[1])
-OWN(utimensat, word[0], word[1])
+OWN(chmod, AT_FDCWD, arg[0])
+OWN(chown, AT_FDCWD, arg[0])
+OWN(lchown, AT_FDCWD, arg[0])
+OWN(utime, AT_FDCWD, arg[0])
+OWN(utimes, AT_FDCWD, arg[0])
+OWN(fchmod, arg[0], 0)
+OWN(fchown, arg[0], 0)
+OWN(fchmodat, arg[0], arg[1])
+OWN(fchownat, arg[0], arg[1])
+OWN(futimesat, arg[0], arg[1])
+OWN(utimensat, arg[0], arg[1])
 
 /* What only makes things faster. */
-long call_nothing(const long *word)
+long sys_noop(const long *arg)
 {
-    (void)word;
+    (void)arg;
     return 0;
 }
 
 /* What would change the machine. */
-long call_denied(const long *word)
+long sys_eperm(const long *arg)
 {
-    (void)word;
-    return refuse(REFUSAL_UNSUPPORTED, "", EPERM);
+    (void)arg;
+    return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
 /* What the library cannot follow: programs do without it. */
-long call_forbidden(const long *word)
+long sys_enosys(const long *arg)
 {
-    (void)word;
-    return refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
+    (void)arg;
+    return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
 }

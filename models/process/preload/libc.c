@@ -79,97 +79,97 @@ static long say(long result)
     return result;
 }
 
-#define ANSWER(number, ...) say(answer(number, &(struct words){{__VA_ARGS__}}))
+#define DISPATCH(number, ...) say(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
 
 /* ------------------------------------------------------------------------------------ the usual */
 
 ssize_t own_read(int file, void *data, size_t size)
 {
-    return ANSWER(SYS_read, file, WORD(data), (long)size);
+    return DISPATCH(SYS_read, file, ARG(data), (long)size);
 }
 
 ssize_t own_write(int file, const void *data, size_t size)
 {
-    return ANSWER(SYS_write, file, WORD(data), (long)size);
+    return DISPATCH(SYS_write, file, ARG(data), (long)size);
 }
 
 ssize_t own_readv(int file, const struct iovec *parts, int count)
 {
-    return ANSWER(SYS_readv, file, WORD(parts), count);
+    return DISPATCH(SYS_readv, file, ARG(parts), count);
 }
 
 ssize_t own_writev(int file, const struct iovec *parts, int count)
 {
-    return ANSWER(SYS_writev, file, WORD(parts), count);
+    return DISPATCH(SYS_writev, file, ARG(parts), count);
 }
 
 ssize_t own_recv(int file, void *data, size_t size, int flags)
 {
-    return ANSWER(SYS_recvfrom, file, WORD(data), (long)size, flags);
+    return DISPATCH(SYS_recvfrom, file, ARG(data), (long)size, flags);
 }
 
 ssize_t own_send(int file, const void *data, size_t size, int flags)
 {
-    return ANSWER(SYS_sendto, file, WORD(data), (long)size, flags);
+    return DISPATCH(SYS_sendto, file, ARG(data), (long)size, flags);
 }
 
 int own_close(int file)
 {
-    return (int)ANSWER(SYS_close, file);
+    return (int)DISPATCH(SYS_close, file);
 }
 
 int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout)
 {
-    return (int)ANSWER(SYS_epoll_wait, epoll, WORD(events), room, timeout);
+    return (int)DISPATCH(SYS_epoll_wait, epoll, ARG(events), room, timeout);
 }
 
 int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event)
 {
-    return (int)ANSWER(SYS_epoll_ctl, epoll, operation, file, WORD(event));
+    return (int)DISPATCH(SYS_epoll_ctl, epoll, operation, file, ARG(event));
 }
 
 int own_poll(struct pollfd *files, nfds_t count, int timeout)
 {
-    return (int)ANSWER(SYS_poll, WORD(files), (long)count, timeout);
+    return (int)DISPATCH(SYS_poll, ARG(files), (long)count, timeout);
 }
 
 int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
                     const sigset_t *mask)
 {
-    return (int)ANSWER(SYS_epoll_pwait, epoll, WORD(events), room, timeout, WORD(mask));
+    return (int)DISPATCH(SYS_epoll_pwait, epoll, ARG(events), room, timeout, ARG(mask));
 }
 
 int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
               const sigset_t *mask)
 {
-    return (int)ANSWER(SYS_ppoll, WORD(files), (long)count, WORD(timeout), WORD(mask));
+    return (int)DISPATCH(SYS_ppoll, ARG(files), (long)count, ARG(timeout), ARG(mask));
 }
 
 int own_sched_yield(void)
 {
-    return (int)ANSWER(SYS_sched_yield, 0);
+    return (int)DISPATCH(SYS_sched_yield, 0);
 }
 
 pid_t own_getpid(void)
 {
-    return (pid_t)ANSWER(SYS_getpid, 0);
+    return (pid_t)DISPATCH(SYS_getpid, 0);
 }
 
 /* --------------------------------------------------------------------------------------- clocks */
 
 int own_clock_gettime(clockid_t clock, struct timespec *result)
 {
-    return (int)ANSWER(SYS_clock_gettime, clock, WORD(result));
+    return (int)DISPATCH(SYS_clock_gettime, clock, ARG(result));
 }
 
 int own_gettimeofday(struct timeval *restrict result, void *restrict zone)
 {
-    return (int)ANSWER(SYS_gettimeofday, WORD(result), WORD(zone));
+    return (int)DISPATCH(SYS_gettimeofday, ARG(result), ARG(zone));
 }
 
 time_t own_time(time_t *result)
 {
-    return ANSWER(SYS_time, WORD(result));
+    return DISPATCH(SYS_time, ARG(result));
 }
 
 /* As the C library has it, a thread can be cancelled here; the result is an error and not -1. */
@@ -177,8 +177,8 @@ int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wante
                         struct timespec *rest)
 {
     pthread_testcancel();
-    const long result =
-        answer(SYS_clock_nanosleep, &(struct words){{clock, flags, WORD(wanted), WORD(rest)}});
+    const long result = syscall_dispatch(
+        SYS_clock_nanosleep, &(struct syscall_args){{clock, flags, ARG(wanted), ARG(rest)}});
     pthread_testcancel();
     return (int)-result;
 }
@@ -216,7 +216,7 @@ unsigned own_sleep(unsigned wanted_s)
 long own_sysconf(int name)
 {
     const bool is_count = name == _SC_NPROCESSORS_CONF || name == _SC_NPROCESSORS_ONLN;
-    return page != NULL && is_count ? 1 : REAL_OF(own_sysconf, "sysconf")(name);
+    return shm != NULL && is_count ? 1 : REAL_OF(own_sysconf, "sysconf")(name);
 }
 
 int own_sched_getcpu(void)
@@ -239,8 +239,8 @@ int own_getcpu(unsigned *processor, unsigned *memory)
 unsigned int own_random_device(void *device)
 {
     unsigned int drawn = 0;
-    if (page != NULL) {
-        entropy_fill(&drawn, sizeof(drawn));
+    if (shm != NULL) {
+        random_fill(&drawn, sizeof(drawn));
         return drawn;
     }
     return REAL_OF(own_random_device, "_ZNSt13random_device9_M_getvalEv")(device);
@@ -266,14 +266,14 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     __typeof__(&own_getaddrinfo) real = REAL_OF(own_getaddrinfo, "getaddrinfo");
     char address[] = "10.000.000.000";
     struct addrinfo asked = hints != NULL ? *hints : (struct addrinfo){0};
-    if (page == NULL || name == NULL) {
+    if (shm == NULL || name == NULL) {
         return real(name, service, hints, result);
     }
     asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
-    const char *node = page->names;
-    for (uint32_t i = 0; i < page->nodes; i++, node += strlen(node) + 1) {
+    const char *node = shm->names;
+    for (uint32_t i = 0; i < shm->nodes; i++, node += strlen(node) + 1) {
         if (strcmp(name, node) == 0) {
-            const uint32_t number = page->first + i;
+            const uint32_t number = shm->first + i;
             snprintf(address, sizeof(address), "10.%u.%u.%u", number >> 16 & 255, number >> 8 & 255,
                      number & 255);
             return real(address, service, &asked, result);
@@ -283,7 +283,7 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
         real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
     if (error == EAI_NONAME && self >= 0) {
         const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
-        refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
+        outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
     }
     return error;
 }
@@ -291,8 +291,8 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
 /* The older lookups go to DNS, whose socket is refused. Their failure is reported as a lookup. */
 static void check_lookup(const char *name, const struct hostent *found)
 {
-    if (found == NULL && page != NULL && self >= 0) {
-        refuse(REFUSAL_RESOLVE, name, 0);
+    if (found == NULL && shm != NULL && self >= 0) {
+        outbox_refuse(REFUSAL_RESOLVE, name, 0);
     }
 }
 
@@ -323,24 +323,24 @@ int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, s
 
 /* The C library itself reads clocks with a function that the kernel maps into programs (vdso(7)),
  * also for the names of temporary files. Where it finds none it asks the kernel. */
-void names_begin(void)
+void libc_begin(void)
 {
     void *const kernel = dlopen("linux-vdso.so.1", RTLD_LAZY | RTLD_NOLOAD);
     void *const clock = kernel != NULL ? dlsym(kernel, "__vdso_clock_gettime") : NULL;
-    void **word =
+    void **entry =
         dlsym(RTLD_DEFAULT, "_rtld_global_ro"); /* where the linker keeps what it has found */
     void *found = NULL;
     Dl_info place;
-    if (clock == NULL || word == NULL || dladdr1(word, &place, &found, RTLD_DL_SYMENT) == 0 ||
+    if (clock == NULL || entry == NULL || dladdr1(entry, &place, &found, RTLD_DL_SYMENT) == 0 ||
         found == NULL) {
         return;
     }
     const Elf64_Sym *symbol = found;
-    const uintptr_t start = (uintptr_t)word & ~(uintptr_t)4095;
-    const size_t size = (uintptr_t)word + symbol->st_size - start;
-    for (void **end = word + symbol->st_size / sizeof(*word); word < end; word++) {
-        if (*word == clock && mprotect((void *)start, size, PROT_READ | PROT_WRITE) == 0) {
-            *word = NULL;
+    const uintptr_t start = (uintptr_t)entry & ~(uintptr_t)4095;
+    const size_t size = (uintptr_t)entry + symbol->st_size - start;
+    for (void **end = entry + symbol->st_size / sizeof(*entry); entry < end; entry++) {
+        if (*entry == clock && mprotect((void *)start, size, PROT_READ | PROT_WRITE) == 0) {
+            *entry = NULL;
             mprotect((void *)start, size, PROT_READ);
         }
     }
@@ -350,9 +350,9 @@ void names_begin(void)
 
 static int refuse_program(const char *name)
 {
-    if (page != NULL && self >= 0) {
-        page->call = SYS_execve;
-        refuse(REFUSAL_PROGRAM, name, EACCES);
+    if (shm != NULL && self >= 0) {
+        shm->call = SYS_execve;
+        outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
     }
     errno = EACCES;
     return EACCES;

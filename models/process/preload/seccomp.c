@@ -25,22 +25,17 @@
 #define CALLS_IN_A_ROW 64
 #define MAPPING_SIZE   7 /* what add_status and add_mapping add */
 #define TRAPS                                                                                      \
-    (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) | UINT64_C(1) << (PAGE_LOOK - 1))
+    (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) |                                  \
+     UINT64_C(1) << (SHM_SAMPLE_SIGNAL - 1))
 #define STACK_SIZE    (1U << 18)
 #define FOREIGN_CALLS 0x40000000 /* numbers from here on are those of another convention (x32) */
 
-call call_sigaction, call_sigprocmask;
-
-#define CALL(name, answer) call answer;
-#include "syscalls.def"
-#undef CALL
-
-call *const calls[] = {
-#define CALL(name, answer) [SYS_##name] = (answer),
+syscall_handler *const syscall_handlers[] = {
+#define CALL(name, handler) [SYS_##name] = (handler),
 #include "syscalls.def"
 #undef CALL
 };
-const uint32_t call_count = sizeof(calls) / sizeof(calls[0]);
+const uint32_t syscall_count = sizeof(syscall_handlers) / sizeof(syscall_handlers[0]);
 
 /* --------------------------------------------------------------------------------- real calls */
 
@@ -48,23 +43,23 @@ const uint32_t call_count = sizeof(calls) / sizeof(calls[0]);
 extern const char real_start[] __asm__("__start_real_calls");
 extern const char real_stop[] __asm__("__stop_real_calls");
 
-__attribute__((section("real_calls"), noinline)) long real_call(long number,
-                                                                const struct words *words)
+__attribute__((section("real_calls"), noinline)) long real_syscall(long number,
+                                                                   const struct syscall_args *args)
 {
-    register long fourth __asm__("r10") = words->word[3];
-    register long fifth __asm__("r8") = words->word[4];
-    register long sixth __asm__("r9") = words->word[5];
+    register long fourth __asm__("r10") = args->arg[3];
+    register long fifth __asm__("r8") = args->arg[4];
+    register long sixth __asm__("r9") = args->arg[5];
     long result = number;
     __asm__ volatile("syscall"
                      : "+a"(result)
-                     : "D"(words->word[0]), "S"(words->word[1]), "d"(words->word[2]), "r"(fourth),
+                     : "D"(args->arg[0]), "S"(args->arg[1]), "d"(args->arg[2]), "r"(fourth),
                        "r"(fifth), "r"(sixth)
                      : "rcx", "r11", "memory");
     return result;
 }
 
 /* What a call has read or written, or the name of its file; `size` 0: neither. */
-static const char *text_of(long number, const long *word, long result, size_t *size)
+static const char *text_of(long number, const long *arg, long result, size_t *size)
 {
     const char *name = NULL;
     switch (number) {
@@ -72,12 +67,12 @@ static const char *text_of(long number, const long *word, long result, size_t *s
     case SYS_creat:
     case SYS_unlink:
     case SYS_rename:
-        name = POINTER(const char, word[0]);
+        name = POINTER(const char, arg[0]);
         break;
     case SYS_openat:
     case SYS_unlinkat:
     case SYS_renameat:
-        name = POINTER(const char, word[1]);
+        name = POINTER(const char, arg[1]);
         break;
     case SYS_read:
     case SYS_write:
@@ -86,7 +81,7 @@ static const char *text_of(long number, const long *word, long result, size_t *s
     case SYS_recvfrom:
     case SYS_sendto:
         *size = result > 0 ? (size_t)result : 0;
-        return POINTER(const char, word[1]);
+        return POINTER(const char, arg[1]);
     default:
         break;
     }
@@ -101,42 +96,42 @@ static bool is_about_thread(long number)
            number == SYS_sched_getaffinity || number == SYS_sched_setaffinity;
 }
 
-static void tell(long number, const long *word, long result)
+static void trace_call(long number, const long *arg, long result)
 {
-    struct page_call told = {.word = {word[0], word[1], word[2]}, .result = result};
-    told.word[0] = is_about_thread(number) ? life_tid(word[0]) : word[0];
-    told.word[1] = number == SYS_tgkill ? life_tid(word[1]) : word[1];
+    struct shm_call traced = {.arg = {arg[0], arg[1], arg[2]}, .result = result};
+    traced.arg[0] = is_about_thread(number) ? task_tid(arg[0]) : arg[0];
+    traced.arg[1] = number == SYS_tgkill ? task_tid(arg[1]) : arg[1];
     size_t size;
-    const char *text = text_of(number, word, result, &size);
-    told.size = (uint32_t)(size < sizeof(told.text) ? size : sizeof(told.text));
-    if (told.size > 0) {
-        memcpy(told.text, text, told.size);
+    const char *text = text_of(number, arg, result, &size);
+    traced.size = (uint32_t)(size < sizeof(traced.text) ? size : sizeof(traced.text));
+    if (traced.size > 0) {
+        memcpy(traced.text, text, traced.size);
     }
-    report(&(struct page_record){.kind = RECORD_CALL,
-                                 .socket = (uint32_t)number,
-                                 .size = sizeof(told)},
-           &told);
+    outbox_add(&(struct shm_record){.kind = RECORD_CALL,
+                                    .socket = (uint32_t)number,
+                                    .size = sizeof(traced)},
+               &traced);
 }
 
-long answer(long number, const struct words *words)
+long syscall_dispatch(long number, const struct syscall_args *args)
 {
-    if (page == NULL || self < 0 || number < 0 || number >= call_count || calls[number] == NULL) {
-        return real_call(number, words);
+    if (shm == NULL || self < 0 || number < 0 || number >= syscall_count ||
+        syscall_handlers[number] == NULL) {
+        return real_syscall(number, args);
     }
-    const uint32_t running = page->running;
-    page->running = 0;
-    page->call = (uint32_t)number;
-    const long result = calls[number](words->word);
-    const bool is_long = ++page->calls % CALLS_IN_A_ROW == 0;
-    page->history =
-        (page->history ^ (uint64_t)number << 48 ^ (uint64_t)result) * 0x9e3779b97f4a7c15;
-    if (page->is_listing != 0) {
-        tell(number, words->word, result);
+    const uint32_t running = shm->running;
+    shm->running = 0;
+    shm->call = (uint32_t)number;
+    const long result = syscall_handlers[number](args->arg);
+    const bool is_long = ++shm->calls % CALLS_IN_A_ROW == 0;
+    shm->history = (shm->history ^ (uint64_t)number << 48 ^ (uint64_t)result) * 0x9e3779b97f4a7c15;
+    if (shm->is_tracing != 0) {
+        trace_call(number, args->arg, result);
     }
     if (is_long) {
-        turn_yield();
+        scheduler_yield();
     }
-    page->running = running;
+    shm->running = running;
     return result;
 }
 
@@ -166,31 +161,31 @@ static int path_argument(long number)
     }
 }
 
-static long watch_path(long number, const struct words *words)
+static long watch_path(long number, const struct syscall_args *args)
 {
-    const long result = real_call(number, words);
+    const long result = real_syscall(number, args);
     const int argument = path_argument(number);
-    const char *path = POINTER(const char, words->word[argument]);
-    if (page != NULL && self >= 0 && path != NULL && result != -EFAULT) {
-        const uint32_t running = page->running;
-        page->running = 0;
-        file_report_input(argument == 0 ? AT_FDCWD : words->word[0], path, false);
-        page->running = running;
+    const char *path = POINTER(const char, args->arg[argument]);
+    if (shm != NULL && self >= 0 && path != NULL && result != -EFAULT) {
+        const uint32_t running = shm->running;
+        shm->running = 0;
+        file_report_input(argument == 0 ? AT_FDCWD : args->arg[0], path, false);
+        shm->running = running;
     }
     return result;
 }
 
-static bool is_allocation(long number, const struct words *words)
+static bool is_allocation(long number, const struct syscall_args *args)
 {
     return number == SYS_mremap ||
-           (number == SYS_mmap && (words->word[3] & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_SHARED);
+           (number == SYS_mmap && (args->arg[3] & (MAP_SHARED | MAP_ANONYMOUS)) != MAP_SHARED);
 }
 
 /* mremap also fails with ENOMEM when a mapping that may not move has no room to grow. */
-static long watch_allocation(long number, const struct words *words)
+static long watch_allocation(long number, const struct syscall_args *args)
 {
-    const long result = real_call(number, words);
-    const bool is_pinned = number == SYS_mremap && (words->word[3] & MREMAP_MAYMOVE) == 0;
+    const long result = real_syscall(number, args);
+    const bool is_pinned = number == SYS_mremap && (args->arg[3] & MREMAP_MAYMOVE) == 0;
     return is_pinned ? result : host_checked(result);
 }
 
@@ -203,27 +198,28 @@ static void on_trap(int signal, siginfo_t *info, void *context)
     ucontext_t *own = context;
     greg_t *registers = own->uc_mcontext.gregs;
     (void)signal;
-    const struct words words = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
-                                 registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
-    if (is_allocation(info->si_syscall, &words)) { /* inside malloc: no thread-local variable */
-        registers[REG_RAX] = watch_allocation(info->si_syscall, &words);
+    const struct syscall_args args = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
+                                       registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
+    if (is_allocation(info->si_syscall, &args)) { /* inside malloc: no thread-local variable */
+        registers[REG_RAX] = watch_allocation(info->si_syscall, &args);
         return;
     }
     if (path_argument(info->si_syscall) >= 0) {
-        registers[REG_RAX] = watch_path(info->si_syscall, &words);
+        registers[REG_RAX] = watch_path(info->si_syscall, &args);
         return;
     }
     ucontext_t *outer = interrupted;
     interrupted = own;
     /* A thread that is not here yet has signals as well. */
-    registers[REG_RAX] = info->si_syscall == SYS_rt_sigprocmask ? call_sigprocmask(words.word)
-                                                                : answer(info->si_syscall, &words);
+    registers[REG_RAX] = info->si_syscall == SYS_rt_sigprocmask
+                             ? sys_sigprocmask(args.arg)
+                             : syscall_dispatch(info->si_syscall, &args);
     interrupted = outer;
 }
 
 /* squall looks at this thread. On a stack of its own, as a collector of garbage may read what is
  * left on that of the program (Ruby's does), and when squall looks is chance. */
-static void on_look(int signal, siginfo_t *info, void *context)
+static void on_sample(int signal, siginfo_t *info, void *context)
 {
     const greg_t *registers = ((const ucontext_t *)context)->uc_mcontext.gregs;
     uint64_t state = 0;
@@ -231,7 +227,7 @@ static void on_look(int signal, siginfo_t *info, void *context)
     for (int i = REG_R8; i <= REG_RIP; i++) {
         state = (state ^ (uint64_t)registers[i]) * 0x9e3779b97f4a7c15;
     }
-    turn_look(state);
+    scheduler_sample(state);
 }
 
 /* The instructions rdtsc and rdtscp, which read the clock of the processor, are a fault. It counts
@@ -245,10 +241,10 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     struct timespec now = {0, 0};
     (void)signal;
     if (!is_long && (!is_instruction || code[1] != 0x31)) {
-        life_fault(info, context);
+        signal_segv(info, context);
         return;
     }
-    answer(SYS_clock_gettime, &(struct words){{CLOCK_MONOTONIC, WORD(&now)}});
+    syscall_dispatch(SYS_clock_gettime, &(struct syscall_args){{CLOCK_MONOTONIC, ARG(&now)}});
     const uint64_t ns = (uint64_t)(now.tv_sec * NS_PER_S + now.tv_nsec);
     registers[REG_RAX] = (greg_t)(ns & UINT32_MAX);
     registers[REG_RDX] = (greg_t)(ns >> 32);
@@ -257,7 +253,7 @@ static void on_fault(int signal, siginfo_t *info, void *context)
 }
 
 /* What is blocked when the trap ends. The traps themselves cannot be. */
-long call_sigprocmask(const long *word)
+long sys_sigprocmask(const long *arg)
 {
     uint64_t mask;
     if (interrupted == NULL) {
@@ -265,30 +261,30 @@ long call_sigprocmask(const long *word)
     }
     memcpy(&mask, &interrupted->uc_sigmask, sizeof(mask));
     const uint64_t old = mask;
-    if (word[1] != 0) {
-        const uint64_t set = *POINTER(const uint64_t, word[1]);
-        mask = word[0] == SIG_BLOCK ? mask | set : word[0] == SIG_UNBLOCK ? mask & ~set : set;
+    if (arg[1] != 0) {
+        const uint64_t set = *POINTER(const uint64_t, arg[1]);
+        mask = arg[0] == SIG_BLOCK ? mask | set : arg[0] == SIG_UNBLOCK ? mask & ~set : set;
         mask &= ~TRAPS;
         memcpy(&interrupted->uc_sigmask, &mask, sizeof(mask));
     }
-    if (word[2] != 0) {
-        *POINTER(uint64_t, word[2]) = old;
+    if (arg[2] != 0) {
+        *POINTER(uint64_t, arg[2]) = old;
     }
     return 0;
 }
 
-long call_sigaction(const long *word)
+long sys_sigaction(const long *arg)
 {
-    uint64_t handler[4]; /* the last word is what it blocks */
-    if (word[0] == SIGSYS || life_keep_handler(word[0], word)) {
+    uint64_t handler[4]; /* the last arg is what it blocks */
+    if (arg[0] == SIGSYS || keep_handler(arg[0], arg)) {
         return 0;
     }
-    if (word[1] == 0) {
-        return REAL(SYS_rt_sigaction, word[0], 0, word[2], word[3]);
+    if (arg[1] == 0) {
+        return REAL(SYS_rt_sigaction, arg[0], 0, arg[2], arg[3]);
     }
-    memcpy(handler, POINTER(void, word[1]), sizeof(handler));
+    memcpy(handler, POINTER(void, arg[1]), sizeof(handler));
     handler[3] &= ~TRAPS;
-    return REAL(SYS_rt_sigaction, word[0], WORD(handler), word[2], word[3]);
+    return REAL(SYS_rt_sigaction, arg[0], ARG(handler), arg[2], arg[3]);
 }
 
 /* ----------------------------------------------------------------------------------- the filter */
@@ -320,7 +316,7 @@ static bool is_trapped(uint32_t number)
     if (number == SYS_mmap || number == SYS_mremap) {
         return has_memory_limit;
     }
-    return (number < call_count && calls[number] != NULL) ||
+    return (number < syscall_count && syscall_handlers[number] != NULL) ||
            (path_argument(number) >= 0 && number != SYS_newfstatat);
 }
 
@@ -375,21 +371,21 @@ static bool is_limited(int resource)
     return getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
 
-void trap_begin(void)
+void seccomp_begin(void)
 {
     static struct code code;
     const struct sigaction action = {.sa_sigaction = on_trap,
                                      .sa_flags = SA_SIGINFO | SA_NODEFER | SA_RESTART};
     const struct sigaction fault = {.sa_sigaction = on_fault,
                                     .sa_flags = SA_SIGINFO | SA_NODEFER | SA_RESTART | SA_ONSTACK};
-    const struct sigaction look = {.sa_sigaction = on_look,
+    const struct sigaction look = {.sa_sigaction = on_sample,
                                    .sa_flags = SA_SIGINFO | SA_RESTART | SA_ONSTACK};
     static char memory[STACK_SIZE];
     const stack_t stack = {.ss_sp = memory, .ss_size = sizeof(memory)};
     has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
     build(&code);
     const struct sock_fprog program = {code.count, code.items};
-    if (sigaltstack(&stack, NULL) != 0 || sigaction(PAGE_LOOK, &look, NULL) != 0 ||
+    if (sigaltstack(&stack, NULL) != 0 || sigaction(SHM_SAMPLE_SIGNAL, &look, NULL) != 0 ||
         sigaction(SIGSYS, &action, NULL) != 0 || sigaction(SIGSEGV, &fault, NULL) != 0 ||
         prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ||
         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &program) != 0) {
@@ -399,11 +395,11 @@ void trap_begin(void)
 
 /* ----------------------------------------------------------------------------------- beginning */
 
-static void learn_console(const struct page *memory)
+static void learn_console(const struct shm *memory)
 {
-    descriptors[0].kind = memory->has_console != 0 ? FILE_SOCKET : FILE_NOTHING;
-    descriptors[1].kind = memory->has_console != 0 ? FILE_SOCKET : FILE_LOG;
-    descriptors[2].kind = FILE_LOG;
+    descriptors[0].kind = memory->has_console != 0 ? FD_SOCKET : FD_EMPTY;
+    descriptors[1].kind = memory->has_console != 0 ? FD_SOCKET : FD_LOG;
+    descriptors[2].kind = FD_LOG;
 }
 
 /* The dynamic linker loaded these before any call was trapped. */
@@ -418,25 +414,25 @@ static int report_library(struct dl_phdr_info *object, size_t size, void *contex
 
 __attribute__((constructor)) static void begin(void)
 {
-    const char *number = getenv(PAGE_FILE);
+    const char *number = getenv(SHM_FILE);
     if (number == NULL) {
         return;
     }
     const int file = (int)strtol(number, NULL, 10);
-    struct page *memory = mmap(NULL, sizeof(*memory), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (memory == MAP_FAILED || memory->version != PAGE_VERSION) {
+    struct shm *memory = mmap(NULL, sizeof(*memory), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (memory == MAP_FAILED || memory->version != SHM_VERSION) {
         _exit(125);
     }
     dup2(open(memory->folder, O_PATH | O_CLOEXEC), HOME_FILE);
     syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* nothing else is open */
-    unsetenv(PAGE_FILE);
-    unsetenv(PAGE_PAD);
+    unsetenv(SHM_FILE);
+    unsetenv(SHM_PAD);
     unsetenv("LD_PRELOAD");
     learn_console(memory);
-    life_begin();
-    names_begin();
-    trap_begin();
+    task_begin();
+    libc_begin();
+    seccomp_begin();
     memory->has_begun = 1;
-    turn_begin(memory);
+    scheduler_begin(memory);
     dl_iterate_phdr(report_library, NULL);
 }

@@ -27,11 +27,11 @@ int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict at
 pid_t own_fork(void) AS(fork);
 
 /* A thread that is being made. */
-static struct birth {
+static struct start_args {
     routine *run;
     void *argument;
     int slot;
-} births[PAGE_THREADS];
+} thread_starts[SHM_THREADS];
 
 /* Children of this process, in the order in which they were made. */
 static struct child {
@@ -56,12 +56,12 @@ static struct handler on_fault; /* of SIGSEGV, which is also how the kernel tell
 
 /* ---------------------------------------------------------------------------------- beginning */
 
-static void *be_born(void *argument)
+static void *thread_start(void *argument)
 {
-    const struct birth birth = *(const struct birth *)argument;
-    turn_enter(birth.slot);
+    const struct start_args start_args = *(const struct start_args *)argument;
+    scheduler_enter(start_args.slot);
     threads_starting--;
-    return birth.run(birth.argument);
+    return start_args.run(start_args.argument);
 }
 
 int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict attributes,
@@ -72,27 +72,27 @@ int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict at
         void *symbol = dlsym(RTLD_NEXT, "pthread_create");
         memcpy(&real, &symbol, sizeof(real));
     }
-    if (page == NULL || self < 0) {
+    if (shm == NULL || self < 0) {
         return real(id, attributes, run, argument);
     }
-    const int slot = turn_slot(thread_self()->process);
+    const int slot = scheduler_new_slot(thread_self()->process);
     if (slot < 0) {
         return EAGAIN;
     }
-    births[slot] = (struct birth){run, argument, slot};
+    thread_starts[slot] = (struct start_args){run, argument, slot};
     threads_starting++;
-    const int result = real(id, attributes, be_born, &births[slot]);
+    const int result = real(id, attributes, thread_start, &thread_starts[slot]);
     if (result != 0) {
-        page->thread[slot].state = THREAD_FREE;
+        shm->thread[slot].state = THREAD_FREE;
         threads_starting--;
-        page->host_errno = result == EAGAIN ? result : page->host_errno;
+        shm->host_errno = result == EAGAIN ? result : shm->host_errno;
     }
     return result;
 }
 
 static void before_fork(void)
 {
-    child_slot = page == NULL ? -1 : turn_slot(++page->processes);
+    child_slot = shm == NULL ? -1 : scheduler_new_slot(++shm->processes);
 }
 
 static void in_child(void)
@@ -102,13 +102,13 @@ static void in_child(void)
         REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
         memset(children, 0, sizeof(children));
         descriptors = child_descriptors != NULL ? child_descriptors : descriptors;
-        turn_enter(child_slot);
+        scheduler_enter(child_slot);
     }
 }
 
-static int32_t virtual_pid(uint32_t process)
+static int32_t task_pid(uint32_t process)
 {
-    return page->process_first + (int32_t)process - 1;
+    return shm->process_first + (int32_t)process - 1;
 }
 
 pid_t own_fork(void)
@@ -118,7 +118,7 @@ pid_t own_fork(void)
         void *symbol = dlsym(RTLD_NEXT, "fork");
         memcpy(&real, &symbol, sizeof(real));
     }
-    if (page == NULL) {
+    if (shm == NULL) {
         return real();
     }
     const long copy = REAL(SYS_mmap, 0, DESCRIPTORS_SIZE, PROT_READ | PROT_WRITE,
@@ -127,24 +127,24 @@ pid_t own_fork(void)
         errno = ENOMEM;
         return -1;
     }
-    descriptors_forked(); /* the child has them too, before it runs */
+    fd_ref_sockets(); /* the child has them too, before it runs */
     child_descriptors = POINTER(struct descriptor, copy);
     memcpy(child_descriptors, descriptors, DESCRIPTORS_SIZE);
     const pid_t pid = real();
     if (pid <= 0) {
-        page->host_errno = pid < 0 ? errno : page->host_errno;
+        shm->host_errno = pid < 0 ? errno : shm->host_errno;
         return pid;
     }
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
         if (children[i].pid == 0 && children[i].descriptors == NULL) {
-            children[i] = (struct child){pid, page->thread[child_slot].process, child_descriptors};
+            children[i] = (struct child){pid, shm->thread[child_slot].process, child_descriptors};
             break;
         }
     }
-    return virtual_pid(page->thread[child_slot].process);
+    return task_pid(shm->thread[child_slot].process);
 }
 
-void life_begin(void)
+void task_begin(void)
 {
     own_pid = (int32_t)REAL(SYS_getpid);
     pthread_atfork(before_fork, NULL, in_child);
@@ -152,15 +152,12 @@ void life_begin(void)
 
 /* -------------------------------------------------------------------------------------- ending */
 
-call call_exit, call_exit_group, call_wait4, call_waitid, call_kill, call_tkill, call_tgkill,
-    call_getpid, call_getppid, call_gettid, call_getpgid, call_prlimit, call_execve, call_pause;
-
-long call_exit(const long *word)
+long sys_exit(const long *arg)
 {
     if (REAL(SYS_getpid) == own_pid) {
-        turn_leave(false);
+        scheduler_leave(false);
     }
-    return REAL(SYS_exit, word[0]);
+    return REAL(SYS_exit, arg[0]);
 }
 
 static bool is_function(const struct handler *handler)
@@ -168,7 +165,7 @@ static bool is_function(const struct handler *handler)
     return handler->run != NULL && (uintptr_t)handler->run != 1; /* SIG_DFL, SIG_IGN */
 }
 
-void life_fault(siginfo_t *info, void *context)
+void signal_segv(siginfo_t *info, void *context)
 {
     static const struct handler usual = {.flags = 0};
     const struct handler handler = on_fault;
@@ -178,12 +175,12 @@ void life_fault(siginfo_t *info, void *context)
     if (is_function(&handler)) {
         handler.run(SIGSEGV, info, context);
     } else { /* it ends here */
-        REAL(SYS_rt_sigaction, SIGSEGV, WORD(&usual), 0, sizeof(usual.mask));
+        REAL(SYS_rt_sigaction, SIGSEGV, ARG(&usual), 0, sizeof(usual.mask));
         REAL(SYS_tgkill, REAL(SYS_getpid), REAL(SYS_gettid), SIGSEGV);
     }
 }
 
-bool life_child_ended(void)
+bool signal_run_sigchld(void)
 {
     siginfo_t info = {.si_signo = SIGCHLD};
     const bool has_handler = is_function(&on_child);
@@ -193,45 +190,44 @@ bool life_child_ended(void)
     return has_handler;
 }
 
-bool life_keep_handler(long signal, const long *word)
+bool keep_handler(long signal, const long *arg)
 {
     struct handler *kept = signal == SIGCHLD ? &on_child : &on_fault;
     if (signal != SIGCHLD && signal != SIGSEGV) {
         return false;
     }
     const struct handler old = *kept;
-    if (word[1] != 0) {
-        *kept = *POINTER(const struct handler, word[1]);
+    if (arg[1] != 0) {
+        *kept = *POINTER(const struct handler, arg[1]);
     }
-    if (word[2] != 0) {
-        *POINTER(struct handler, word[2]) = old;
+    if (arg[2] != 0) {
+        *POINTER(struct handler, arg[2]) = old;
     }
     return true;
 }
 
 /* A child that shares the memory until it runs another program (vfork) is no process of its own. */
-long call_exit_group(const long *word)
+long sys_exit_group(const long *arg)
 {
     if (REAL(SYS_getpid) == own_pid) {
         if (thread_self()->process != 1) {
-            call_close_range(
-                (const long[]){0, FILES - 1, 0}); /* others see it now, not some time */
+            sys_close_range((const long[]){0, FILES - 1, 0}); /* others see it now, not some time */
         }
-        tell_system_news();
+        notify_kernel_event();
         if (thread_self()->process == 1) {
-            report(&(struct page_record){.kind = RECORD_EXIT, .word = (uint32_t)word[0]}, NULL);
+            outbox_add(&(struct shm_record){.kind = RECORD_EXIT, .word = (uint32_t)arg[0]}, NULL);
         } else {
-            page_tell_parent(page, thread_self()->parent);
+            shm_notify_parent(shm, thread_self()->parent);
         }
-        turn_leave(true);
+        scheduler_leave(true);
     }
-    return REAL(SYS_exit_group, word[0]);
+    return REAL(SYS_exit_group, arg[0]);
 }
 
 static bool is_running(uint32_t process)
 {
-    for (uint32_t i = 0; i < page->threads; i++) {
-        if (page->thread[i].state != THREAD_FREE && page->thread[i].process == process) {
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm->thread[i].state != THREAD_FREE && shm->thread[i].process == process) {
             return true;
         }
     }
@@ -243,14 +239,13 @@ static void check_death(const struct child *child)
 {
     siginfo_t info = {.si_pid = 0};
     if (child->pid != 0 &&
-        REAL(SYS_waitid, P_PID, child->pid, WORD(&info), WEXITED | WNOHANG | WNOWAIT, 0) == 0 &&
-        info.si_pid != 0 && info.si_code != CLD_EXITED &&
-        page_is_host_signal(page, info.si_status)) {
-        page->host_signal = info.si_status;
+        REAL(SYS_waitid, P_PID, child->pid, ARG(&info), WEXITED | WNOHANG | WNOWAIT, 0) == 0 &&
+        info.si_pid != 0 && info.si_code != CLD_EXITED && shm_is_host_signal(shm, info.si_status)) {
+        shm->host_signal = info.si_status;
     }
 }
 
-void life_bury(void)
+void task_reap(void)
 {
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
         struct child *child = &children[i];
@@ -259,11 +254,11 @@ void life_bury(void)
         }
         check_death(child);
         for (uint32_t file = 0; file < FILES; file++) {
-            if (child->descriptors[file].kind == FILE_SOCKET) {
-                socket_drop(child->descriptors[file].index);
+            if (child->descriptors[file].kind == FD_SOCKET) {
+                socket_unref(child->descriptors[file].index);
             }
         }
-        REAL(SYS_munmap, WORD(child->descriptors), DESCRIPTORS_SIZE);
+        REAL(SYS_munmap, ARG(child->descriptors), DESCRIPTORS_SIZE);
         child->descriptors = NULL;
     }
 }
@@ -275,7 +270,7 @@ static struct child *find_dead(long pid, bool *has_one)
     *has_one = false;
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
         struct child *child = &children[i];
-        if (child->pid != 0 && (pid <= 0 || pid == virtual_pid(child->process))) {
+        if (child->pid != 0 && (pid <= 0 || pid == task_pid(child->process))) {
             *has_one = true;
             if (!is_running(child->process)) {
                 return child;
@@ -291,7 +286,7 @@ static struct child *wait_for(long pid, long options, long *result)
     struct child *child = find_dead(pid, &has_one);
     *result = has_one ? 0 : -ECHILD;
     while (child == NULL && has_one && (options & WNOHANG) == 0) {
-        if (turn_wait(PAGE_NEVER, page->news) == -EINTR) {
+        if (scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
             *result = -EINTR;
             return NULL;
         }
@@ -303,54 +298,54 @@ static struct child *wait_for(long pid, long options, long *result)
     return child;
 }
 
-long call_wait4(const long *word)
+long sys_wait4(const long *arg)
 {
     long result = 0;
-    struct child *child = wait_for((int)word[0], word[2], &result);
+    struct child *child = wait_for((int)arg[0], arg[2], &result);
     if (child == NULL) {
-        return result == -ECHILD ? REAL(SYS_wait4, word[0], word[1], word[2], word[3]) : result;
+        return result == -ECHILD ? REAL(SYS_wait4, arg[0], arg[1], arg[2], arg[3]) : result;
     }
     const uint32_t process = child->process;
-    if (POINTER(struct rusage, word[3]) != NULL) {
-        memset(POINTER(struct rusage, word[3]), 0, sizeof(struct rusage));
+    if (POINTER(struct rusage, arg[3]) != NULL) {
+        memset(POINTER(struct rusage, arg[3]), 0, sizeof(struct rusage));
     }
-    result = REAL(SYS_wait4, child->pid, word[1], 0, 0); /* it is ending: this takes no time */
+    result = REAL(SYS_wait4, child->pid, arg[1], 0, 0); /* it is ending: this takes no time */
     child->pid = 0;
-    return result < 0 ? result : virtual_pid(process);
+    return result < 0 ? result : task_pid(process);
 }
 
-long call_waitid(const long *word)
+long sys_waitid(const long *arg)
 {
     long result = 0;
-    siginfo_t *info = POINTER(siginfo_t, word[2]);
-    const long pid = word[0] == P_PID ? (int)word[1] : -1;
-    struct child *child = wait_for(pid, word[3], &result);
+    siginfo_t *info = POINTER(siginfo_t, arg[2]);
+    const long pid = arg[0] == P_PID ? (int)arg[1] : -1;
+    struct child *child = wait_for(pid, arg[3], &result);
     if (child == NULL) {
         if (result == 0 && info != NULL) {
             memset(info, 0, sizeof(*info));
         }
-        return result == -ECHILD ? REAL(SYS_waitid, word[0], word[1], word[2], word[3], word[4])
+        return result == -ECHILD ? REAL(SYS_waitid, arg[0], arg[1], arg[2], arg[3], arg[4])
                                  : result;
     }
     const uint32_t process = child->process;
-    result = REAL(SYS_waitid, P_PID, child->pid, word[2], word[3], 0);
+    result = REAL(SYS_waitid, P_PID, child->pid, arg[2], arg[3], 0);
     if (result == 0 && info != NULL) {
-        info->si_pid = virtual_pid(process);
+        info->si_pid = task_pid(process);
     }
-    child->pid = (word[3] & WNOWAIT) != 0 ? child->pid : 0;
+    child->pid = (arg[3] & WNOWAIT) != 0 ? child->pid : 0;
     return result;
 }
 
-long call_execve(const long *word)
+long sys_execve(const long *arg)
 {
-    const long path = page->call == SYS_execveat ? word[1] : word[0];
-    return refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
+    const long path = shm->call == SYS_execveat ? arg[1] : arg[0];
+    return outbox_refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
 }
 
 /* ------------------------------------------------------------------------------------- signals */
 
 /* It waits for its turn, which it will not get. */
-static void end_process(const struct page_thread *thread)
+static void task_kill(const struct shm_thread *thread)
 {
     const uint32_t process = thread->process;
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
@@ -359,34 +354,34 @@ static void end_process(const struct page_thread *thread)
             REAL(SYS_waitid, P_PID, children[i].pid, 0, WEXITED | WNOWAIT, 0);
         }
     }
-    page_bury(page, process);
-    page_tell_parent(page, thread->parent);
+    shm_reap(shm, process);
+    shm_notify_parent(shm, thread->parent);
 }
 
-static long send_to(struct page_thread *thread, long signal)
+static long send_to(struct shm_thread *thread, long signal)
 {
     if (signal == 0) {
         return 0;
     }
-    page->raised |= UINT64_C(1) << ((signal - 1) & 63);
+    shm->raised |= UINT64_C(1) << ((signal - 1) & 63);
     if (signal == SIGKILL && thread->process != thread_self()->process) {
-        end_process(thread);
+        task_kill(thread);
         return 0;
     }
     if (thread != thread_self()) {
         thread->signals |= UINT64_C(1) << (signal - 1);
         return 0;
     }
-    return event_signal((int)signal) ? 0 : REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, signal);
+    return signal_queue((int)signal) ? 0 : REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, signal);
 }
 
-long call_kill(const long *word)
+long sys_kill(const long *arg)
 {
-    const long pid = (int)word[0] > 0 ? word[0] : page->process_first;
-    for (uint32_t i = 0; i < page->threads; i++) {
-        struct page_thread *thread = &page->thread[i];
-        if (thread->state != THREAD_FREE && virtual_pid(thread->process) == pid) {
-            return send_to(thread, word[1]);
+    const long pid = (int)arg[0] > 0 ? arg[0] : shm->process_first;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        struct shm_thread *thread = &shm->thread[i];
+        if (thread->state != THREAD_FREE && task_pid(thread->process) == pid) {
+            return send_to(thread, arg[1]);
         }
     }
     return -ESRCH;
@@ -395,77 +390,77 @@ long call_kill(const long *word)
 /* What gettid() says in a slot. Of the first thread of a process it is what getpid() says. */
 static int32_t virtual_tid(uint32_t slot)
 {
-    const struct page_thread *thread = &page->thread[slot];
-    return thread->tid == own_pid ? virtual_pid(thread->process) : TIDS_FIRST + (int32_t)slot;
+    const struct shm_thread *thread = &shm->thread[slot];
+    return thread->tid == own_pid ? task_pid(thread->process) : TIDS_FIRST + (int32_t)slot;
 }
 
 /* The C library knows threads by the numbers of the system, and programs by those of gettid(). */
-static uint32_t slot_of(long tid)
+static uint32_t task_slot_of(long tid)
 {
     uint32_t i = 0;
-    while (i < page->threads && (page->thread[i].state == THREAD_FREE ||
-                                 (page->thread[i].tid != tid && virtual_tid(i) != tid))) {
+    while (i < shm->threads && (shm->thread[i].state == THREAD_FREE ||
+                                (shm->thread[i].tid != tid && virtual_tid(i) != tid))) {
         i++;
     }
     return i;
 }
 
-long life_tid(long tid)
+long task_tid(long tid)
 {
-    const uint32_t slot = slot_of(tid);
-    return slot < page->threads ? virtual_tid(slot) : tid;
+    const uint32_t slot = task_slot_of(tid);
+    return slot < shm->threads ? virtual_tid(slot) : tid;
 }
 
 static long send_to_thread(long tid, long signal)
 {
-    const uint32_t slot = slot_of(tid);
-    return slot < page->threads ? send_to(&page->thread[slot], signal) : -ESRCH;
+    const uint32_t slot = task_slot_of(tid);
+    return slot < shm->threads ? send_to(&shm->thread[slot], signal) : -ESRCH;
 }
 
-long call_tkill(const long *word)
+long sys_tkill(const long *arg)
 {
-    return send_to_thread(word[0], word[1]);
+    return send_to_thread(arg[0], arg[1]);
 }
 
-long call_tgkill(const long *word)
+long sys_tgkill(const long *arg)
 {
-    return send_to_thread(word[1], word[2]);
+    return send_to_thread(arg[1], arg[2]);
 }
 
 /* pause, sigsuspend: only a thread of this node can send one. */
-long call_pause(const long *word)
+long sys_pause(const long *arg)
 {
-    (void)word;
-    return turn_wait(PAGE_NEVER, NO_DESCRIPTORS);
+    (void)arg;
+    return scheduler_wait(SHM_NEVER, NO_DESCRIPTORS);
 }
 
-long call_getpid(const long *word)
+long sys_getpid(const long *arg)
 {
-    (void)word;
-    return virtual_pid(thread_self()->process);
+    (void)arg;
+    return task_pid(thread_self()->process);
 }
 
-long call_getppid(const long *word)
+long sys_getppid(const long *arg)
 {
-    (void)word;
-    return thread_self()->process == 1 ? 1 : page->process_first;
+    (void)arg;
+    return thread_self()->process == 1 ? 1 : shm->process_first;
 }
 
-long call_gettid(const long *word)
+long sys_gettid(const long *arg)
 {
-    (void)word;
+    (void)arg;
     return virtual_tid((uint32_t)self);
 }
 
 /* All processes of a node are one group and one session. */
-long call_getpgid(const long *word)
+long sys_getpgid(const long *arg)
 {
-    (void)word;
-    return page->process_first;
+    (void)arg;
+    return shm->process_first;
 }
 
 /* Whichever process is meant by the number that it has here, it is not the system's. */
-long call_prlimit(const long *word)
+long sys_prlimit(const long *arg)
 {
-    return REAL(SYS_prlimit64, 0, word[1], word[2], word[3]);
+    return REAL(SYS_prlimit64, 0, arg[1], arg[2], arg[3]);
 }

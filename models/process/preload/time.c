@@ -18,59 +18,54 @@
 #define READS_SLOW 5000 /* with no other call between them: somebody waits for it to pass */
 #define MEMORY     (UINT64_C(4) << 30)
 
-int64_t clock_now(void)
+int64_t time_now(void)
 {
     static uint64_t last; /* of all calls, the one that asked before */
     static uint32_t in_a_row;
-    in_a_row = page->calls == last + 1 ? in_a_row + 1 : 0;
-    last = page->calls;
-    if (++page->reads > READS_FREE) {
-        page->now_ns += (in_a_row > READS_SLOW ? 100 : 1) * NS_PER_US;
+    in_a_row = shm->calls == last + 1 ? in_a_row + 1 : 0;
+    last = shm->calls;
+    if (++shm->reads > READS_FREE) {
+        shm->now_ns += (in_a_row > READS_SLOW ? 100 : 1) * NS_PER_US;
     }
-    return page->now_ns;
+    return shm->now_ns;
 }
-
-call call_clock_gettime, call_clock_getres, call_gettimeofday, call_time, call_nanosleep,
-    call_clock_nanosleep, call_getrandom, call_affinity, call_sysinfo, call_uname, call_times,
-    call_getrusage, call_yield, call_no_timer, call_getcpu, call_getpriority, call_getparam,
-    call_statfs, call_fstatfs;
 
 static int64_t clock_of(long clock)
 {
     const bool is_date = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-    return clock_now() + (is_date ? page->date_ns : 0);
+    return time_now() + (is_date ? shm->date_ns : 0);
 }
 
-long call_clock_gettime(const long *word)
+long sys_clock_gettime(const long *arg)
 {
-    const int64_t now = clock_of(word[0]);
-    *POINTER(struct timespec, word[1]) = (struct timespec){now / NS_PER_S, now % NS_PER_S};
+    const int64_t now = clock_of(arg[0]);
+    *POINTER(struct timespec, arg[1]) = (struct timespec){now / NS_PER_S, now % NS_PER_S};
     return 0;
 }
 
-long call_clock_getres(const long *word)
+long sys_clock_getres(const long *arg)
 {
-    if (POINTER(struct timespec, word[1]) != NULL) {
-        *POINTER(struct timespec, word[1]) = (struct timespec){0, 1};
+    if (POINTER(struct timespec, arg[1]) != NULL) {
+        *POINTER(struct timespec, arg[1]) = (struct timespec){0, 1};
     }
     return 0;
 }
 
-long call_gettimeofday(const long *word)
+long sys_gettimeofday(const long *arg)
 {
     const int64_t now = clock_of(CLOCK_REALTIME);
-    if (POINTER(struct timeval, word[0]) != NULL) {
-        *POINTER(struct timeval, word[0]) =
+    if (POINTER(struct timeval, arg[0]) != NULL) {
+        *POINTER(struct timeval, arg[0]) =
             (struct timeval){now / NS_PER_S, now % NS_PER_S / NS_PER_US};
     }
     return 0;
 }
 
-long call_time(const long *word)
+long sys_time(const long *arg)
 {
     const long now = clock_of(CLOCK_REALTIME) / NS_PER_S;
-    if (POINTER(long, word[0]) != NULL) {
-        *POINTER(long, word[0]) = now;
+    if (POINTER(long, arg[0]) != NULL) {
+        *POINTER(long, arg[0]) = now;
     }
     return now;
 }
@@ -78,52 +73,52 @@ long call_time(const long *word)
 static long sleep_until(int64_t until_ns, struct timespec *rest)
 {
     const long result =
-        until_ns <= page->now_ns ? (turn_yield(), 0) : turn_wait(until_ns, NO_DESCRIPTORS);
+        until_ns <= shm->now_ns ? (scheduler_yield(), 0) : scheduler_wait(until_ns, NO_DESCRIPTORS);
     if (result == -EINTR && rest != NULL) {
-        const int64_t left = until_ns > page->now_ns ? until_ns - page->now_ns : 0;
+        const int64_t left = until_ns > shm->now_ns ? until_ns - shm->now_ns : 0;
         *rest = (struct timespec){left / NS_PER_S, left % NS_PER_S};
     }
     return result;
 }
 
-long call_nanosleep(const long *word)
+long sys_nanosleep(const long *arg)
 {
-    const struct timespec *wanted = POINTER(const struct timespec, word[0]);
-    return sleep_until(page->now_ns + wanted->tv_sec * NS_PER_S + wanted->tv_nsec,
-                       POINTER(struct timespec, word[1]));
+    const struct timespec *wanted = POINTER(const struct timespec, arg[0]);
+    return sleep_until(shm->now_ns + wanted->tv_sec * NS_PER_S + wanted->tv_nsec,
+                       POINTER(struct timespec, arg[1]));
 }
 
-long call_clock_nanosleep(const long *word)
+long sys_clock_nanosleep(const long *arg)
 {
-    const struct timespec *wanted = POINTER(const struct timespec, word[2]);
+    const struct timespec *wanted = POINTER(const struct timespec, arg[2]);
     const int64_t ns = wanted->tv_sec * NS_PER_S + wanted->tv_nsec;
-    if ((word[1] & TIMER_ABSTIME) == 0) {
-        return sleep_until(page->now_ns + ns, POINTER(struct timespec, word[3]));
+    if ((arg[1] & TIMER_ABSTIME) == 0) {
+        return sleep_until(shm->now_ns + ns, POINTER(struct timespec, arg[3]));
     }
-    return sleep_until(word[0] == CLOCK_REALTIME ? ns - page->date_ns : ns, NULL);
+    return sleep_until(arg[0] == CLOCK_REALTIME ? ns - shm->date_ns : ns, NULL);
 }
 
-long call_yield(const long *word)
+long sys_yield(const long *arg)
 {
-    (void)word;
-    turn_idle();
+    (void)arg;
+    scheduler_idle();
     return 0;
 }
 
 /* Signals that a clock sends would strike between any two instructions. */
-long call_no_timer(const long *word)
+long sys_no_timer(const long *arg)
 {
-    (void)word;
-    return refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
+    (void)arg;
+    return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
 }
 
 /* -------------------------------------------------------------------------------------- chance */
 
-void entropy_fill(void *data, size_t size)
+void random_fill(void *data, size_t size)
 {
     uint8_t *at = data;
     while (size > 0) {
-        const uint64_t drawn = page_draw(&page->entropy);
+        const uint64_t drawn = shm_random(&shm->entropy);
         const size_t count = size < sizeof(drawn) ? size : sizeof(drawn);
         memcpy(at, &drawn, count);
         at += count;
@@ -131,48 +126,48 @@ void entropy_fill(void *data, size_t size)
     }
 }
 
-long call_getrandom(const long *word)
+long sys_getrandom(const long *arg)
 {
-    entropy_fill(POINTER(void, word[0]), (size_t)word[1]);
-    return word[1];
+    random_fill(POINTER(void, arg[0]), (size_t)arg[1]);
+    return arg[1];
 }
 
 /* ----------------------------------------------------------------------------------- a machine */
 
 /* One processor, and one memory. */
-long call_getcpu(const long *word)
+long sys_getcpu(const long *arg)
 {
     for (int i = 0; i < 2; i++) {
-        if (word[i] != 0) {
-            *POINTER(uint32_t, word[i]) = 0;
+        if (arg[i] != 0) {
+            *POINTER(uint32_t, arg[i]) = 0;
         }
     }
     return 0;
 }
 
-long call_affinity(const long *word)
+long sys_affinity(const long *arg)
 {
-    const size_t size = (size_t)word[1] < sizeof(long) ? (size_t)word[1] : sizeof(long);
-    memset(POINTER(void, word[2]), 0, (size_t)word[1]);
-    *POINTER(uint8_t, word[2]) = 1;
+    const size_t size = (size_t)arg[1] < sizeof(long) ? (size_t)arg[1] : sizeof(long);
+    memset(POINTER(void, arg[2]), 0, (size_t)arg[1]);
+    *POINTER(uint8_t, arg[2]) = 1;
     return (long)size;
 }
 
-long call_sysinfo(const long *word)
+long sys_sysinfo(const long *arg)
 {
-    *POINTER(struct sysinfo, word[0]) = (struct sysinfo){.uptime = page->now_ns / NS_PER_S,
-                                                         .totalram = MEMORY,
-                                                         .freeram = MEMORY / 2,
-                                                         .procs = 1,
-                                                         .mem_unit = 1};
+    *POINTER(struct sysinfo, arg[0]) = (struct sysinfo){.uptime = shm->now_ns / NS_PER_S,
+                                                        .totalram = MEMORY,
+                                                        .freeram = MEMORY / 2,
+                                                        .procs = 1,
+                                                        .mem_unit = 1};
     return 0;
 }
 
-long call_uname(const long *word)
+long sys_uname(const long *arg)
 {
-    struct utsname *name = POINTER(struct utsname, word[0]);
-    const char *own = page->names;
-    for (uint32_t i = 0; i < page->address - page->first; i++) {
+    struct utsname *name = POINTER(struct utsname, arg[0]);
+    const char *own = shm->names;
+    for (uint32_t i = 0; i < shm->address - shm->first; i++) {
         own += strlen(own) + 1;
     }
     memset(name, 0, sizeof(*name));
@@ -187,30 +182,30 @@ long call_uname(const long *word)
 }
 
 /* Processor time is none of the simulation's, so programs have used none. */
-long call_times(const long *word)
+long sys_times(const long *arg)
 {
-    if (POINTER(struct tms, word[0]) != NULL) {
-        memset(POINTER(void, word[0]), 0, sizeof(struct tms));
+    if (POINTER(struct tms, arg[0]) != NULL) {
+        memset(POINTER(void, arg[0]), 0, sizeof(struct tms));
     }
-    return clock_now() / (NS_PER_S / 100);
+    return time_now() / (NS_PER_S / 100);
 }
 
-long call_getrusage(const long *word)
+long sys_getrusage(const long *arg)
 {
-    memset(POINTER(void, word[1]), 0, sizeof(struct rusage));
+    memset(POINTER(void, arg[1]), 0, sizeof(struct rusage));
     return 0;
 }
 
 /* As the kernel says it of a nice value of 0. */
-long call_getpriority(const long *word)
+long sys_getpriority(const long *arg)
 {
-    (void)word;
+    (void)arg;
     return 20;
 }
 
-long call_getparam(const long *word)
+long sys_getparam(const long *arg)
 {
-    POINTER(struct sched_param, word[1])->sched_priority = 0;
+    POINTER(struct sched_param, arg[1])->sched_priority = 0;
     return 0;
 }
 
@@ -225,12 +220,12 @@ static long plenty(long result, struct statfs *status)
     return result;
 }
 
-long call_statfs(const long *word)
+long sys_statfs(const long *arg)
 {
-    return plenty(REAL(SYS_statfs, word[0], word[1]), POINTER(struct statfs, word[1]));
+    return plenty(REAL(SYS_statfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
 }
 
-long call_fstatfs(const long *word)
+long sys_fstatfs(const long *arg)
 {
-    return plenty(REAL(SYS_fstatfs, word[0], word[1]), POINTER(struct statfs, word[1]));
+    return plenty(REAL(SYS_fstatfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
 }

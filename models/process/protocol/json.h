@@ -3,8 +3,8 @@
  * Enough of JSON to read a message of Maelstrom: where a value is, and what number it is. Texts end
  * with a NUL and are one value; what is no JSON has no values, and nothing is read behind its end.
  */
-#ifndef SQUALL_MODELS_PROCESS_JSON_H
-#define SQUALL_MODELS_PROCESS_JSON_H
+#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_JSON_H
+#define SQUALL_MODELS_PROCESS_PROTOCOL_JSON_H
 
 #include <stdbool.h>
 #include <stddef.h>

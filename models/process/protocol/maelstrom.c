@@ -57,14 +57,14 @@ static enum workload workload_of(const struct process *process)
 
 static void write_line(struct process *process, const char *line, size_t size)
 {
-    const struct page_socket *socket = &process->page->socket[CONSOLE];
-    if (size + 1 > PAGE_RING - page_waiting(socket)) {
+    const struct shm_socket *socket = &process->shm->socket[CONSOLE];
+    if (size + 1 > SHM_RING - shm_unread(socket)) {
         process->env->trace->log(process->env, "lost, as the node does not read: %.*s",
                                  (int)(size < 100 ? size : 100), line);
         return;
     }
-    page_put(process->page, CONSOLE, line, (uint32_t)size);
-    page_put(process->page, CONSOLE, "\n", 1);
+    shm_put(process->shm, CONSOLE, line, (uint32_t)size);
+    shm_put(process->shm, CONSOLE, "\n", 1);
 }
 
 /* The number of this process's client, from 1. */
@@ -86,11 +86,11 @@ static void write_message(struct process *process, uint64_t id, const char *body
 }
 
 /* Adds the names of all nodes but one, between commas. */
-static int add_names(const struct page *page, char *text, size_t room, const char *without)
+static int add_names(const struct shm *shm, char *text, size_t room, const char *without)
 {
-    const char *name = page->names;
+    const char *name = shm->names;
     int length = 0;
-    for (uint32_t i = 0; i < page->nodes; i++, name += strlen(name) + 1) {
+    for (uint32_t i = 0; i < shm->nodes; i++, name += strlen(name) + 1) {
         if (strcmp(name, without) != 0 && (size_t)length + strlen(name) + 4 < room) {
             length += snprintf(text + length, room - (size_t)length, "%s\"%s\"",
                                length > 0 ? "," : "", name);
@@ -106,7 +106,7 @@ void maelstrom_begin(struct process *process)
     *console = (struct console){.ids = TOPOLOGY_ID};
     process->console = console;
     if (env->options[OPTION_SERVICES].text[0] != '\0') {
-        service_await(env);
+        maelstrom_services_await(env);
     } else {
         maelstrom_greet(process);
     }
@@ -118,7 +118,7 @@ void maelstrom_greet(struct process *process)
     const struct sq_env *env = process->env;
     int at = snprintf(body, sizeof(body), "\"type\":\"init\",\"node_id\":\"%s\",\"node_ids\":[",
                       env->name);
-    at += add_names(process->page, body + at, sizeof(body) - (size_t)at, "");
+    at += add_names(process->shm, body + at, sizeof(body) - (size_t)at, "");
     snprintf(body + at, sizeof(body) - (size_t)at, "]");
     write_message(process, INIT_ID, body);
 }
@@ -127,12 +127,12 @@ void maelstrom_greet(struct process *process)
 static void tell_topology(struct process *process)
 {
     static char body[BODY_SIZE];
-    const struct page *page = process->page;
-    const char *name = page->names;
+    const struct shm *shm = process->shm;
+    const char *name = shm->names;
     int at = snprintf(body, sizeof(body), "\"type\":\"topology\",\"topology\":{");
-    for (uint32_t i = 0; i < page->nodes && (size_t)at + 256 < sizeof(body); i++) {
+    for (uint32_t i = 0; i < shm->nodes && (size_t)at + 256 < sizeof(body); i++) {
         at += snprintf(body + at, sizeof(body) - (size_t)at, "%s\"%s\":[", i > 0 ? "," : "", name);
-        at += add_names(page, body + at, sizeof(body) - (size_t)at - 4, name);
+        at += add_names(shm, body + at, sizeof(body) - (size_t)at - 4, name);
         at += snprintf(body + at, sizeof(body) - (size_t)at, "]");
         name += strlen(name) + 1;
     }
@@ -439,7 +439,7 @@ static bool check_reply(struct process *process, const struct asked *asked, cons
     request[0] = '{';
     const int length = 1 + write_request(process, asked, request + 1);
     memcpy(request + length, "}", 2);
-    const char *mismatch = reply_mismatch(request, body);
+    const char *mismatch = maelstrom_reply_mismatch(request, body);
     if (mismatch != NULL) {
         const size_t size = json_length(body);
         snprintf(text, sizeof(text),
@@ -544,9 +544,9 @@ static void note_undelivered(struct sq_env *env, const char *to, const char *lin
 static void hear_line(struct process *process, const char *line, size_t size)
 {
     const char *to = json_find(line, "dest");
-    const char *name = process->page->names;
+    const char *name = process->shm->names;
     struct sq_env *env = process->env;
-    for (uint32_t i = 0; i < process->page->nodes; i++, name += strlen(name) + 1) {
+    for (uint32_t i = 0; i < process->shm->nodes; i++, name += strlen(name) + 1) {
         if (json_is(to, name)) {
             env->net->send(env, env->group_first + i, &(struct sq_buffer){line, size}, 1);
             return;
@@ -554,7 +554,7 @@ static void hear_line(struct process *process, const char *line, size_t size)
     }
     if (to != NULL && to[0] == '"' && to[1] == 'c') {
         hear_client(process, line, size);
-    } else if (!service_request(process, line)) {
+    } else if (!maelstrom_services_request(process, line)) {
         env->trace->log(env, "refused, as there is nobody of that name: %.200s", line);
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
         note_undelivered(env, to, line);

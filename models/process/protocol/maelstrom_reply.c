@@ -67,7 +67,7 @@ static const char *transaction_mismatch(const char *request, const char *reply)
     return got != NULL ? "it has too many steps" : NULL;
 }
 
-const char *reply_mismatch(const char *request, const char *reply)
+const char *maelstrom_reply_mismatch(const char *request, const char *reply)
 {
     /* No checker would notice that these results are missing. */
     static const struct {

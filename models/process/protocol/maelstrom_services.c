@@ -15,12 +15,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define NUMBER_MAX (UINT64_C(1) << 61)
-#define KEYS       (UINT64_C(1) << 59)
-#define TEXTS      65536 /* a power of two */
-#define TRIES_MAX  16
+#define NUMBER_MAX  (UINT64_C(1) << 61)
+#define KEYS        (UINT64_C(1) << 59)
+#define TEXTS       65536 /* a power of two */
+#define TRIES_MAX   16
 #define GREETING_NS 10000000 /* until the store is asked again whether it is there */
-#define LINE_SIZE  65536
+#define LINE_SIZE   65536
 
 struct service_call {
     char service[16];
@@ -93,7 +93,7 @@ static void answer(struct sq_env *env, struct service_call *call, const char *bo
                  call->service, env->name, call->id, body);
     maelstrom_deliver(process_of(env), line, (size_t)length);
     env->mem->free(env, call);
-    program_run(process_of(env));
+    run_until_idle(process_of(env));
 }
 
 /* Maelstrom's services have no trouble of their own: who cannot reach the store, or gets no answer,
@@ -208,18 +208,18 @@ static void on_greeted(struct sq_env *env, void *argument, enum sq_status status
     (void)argument, (void)data, (void)size;
     if (status == SQ_OK) {
         maelstrom_greet(process_of(env));
-        program_run(process_of(env));
+        run_until_idle(process_of(env));
     } else {
         env->clock->start(env, GREETING_NS, TIMER_SERVICES);
     }
 }
 
-void service_await(struct sq_env *env)
+void maelstrom_services_await(struct sq_env *env)
 {
     ask_store(env, (struct sq_step){.kind = SQ_STEP_READ}, on_greeted, NULL);
 }
 
-bool service_request(struct process *process, const char *line)
+bool maelstrom_services_request(struct process *process, const char *line)
 {
     static const char *const names[] = {"lin-kv", "seq-kv", "lww-kv", "lin-tso"};
     struct sq_env *env = process->env;

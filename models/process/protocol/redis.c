@@ -94,7 +94,7 @@ static struct clients *clients_of(struct process *process)
         memset(process->clients, 0, size);
         process->clients->count = count;
         for (uint32_t i = 0; i < count; i++) {
-            process->clients->items[i].socket = PAGE_SOCKETS;
+            process->clients->items[i].socket = SHM_SOCKETS;
         }
     }
     return process->clients;
@@ -104,11 +104,11 @@ static struct clients *clients_of(struct process *process)
 static struct client *connect(struct process *process, uint32_t index)
 {
     struct client *client = &clients_of(process)->items[index];
-    if (client->socket == PAGE_SOCKETS) {
+    if (client->socket == SHM_SOCKETS) {
         client->socket = stream_open(process, (uint32_t)process->env->options[OPTION_PORT].number,
-                                     PAGE_CLIENTS + index, client);
+                                     SHM_CLIENTS + index, client);
     }
-    return client->socket == PAGE_SOCKETS ? NULL : client;
+    return client->socket == SHM_SOCKETS ? NULL : client;
 }
 
 static void answer(struct process *process, const struct awaited *awaited, enum sq_status status,
@@ -130,7 +130,7 @@ void redis_closed(struct process *process, void *closed)
 {
     struct sq_env *env = process->env;
     struct client *client = closed;
-    client->socket = PAGE_SOCKETS;
+    client->socket = SHM_SOCKETS;
     client->size = 0;
     while (client->first != NULL) {
         struct awaited *awaited = take_first(client);
@@ -153,12 +153,12 @@ struct writing {
 
 static bool put(const struct writing *writing, const char *data, size_t size)
 {
-    struct page *page = writing->process->page;
+    struct shm *shm = writing->process->shm;
     const uint32_t socket = writing->client->socket;
-    if (size > PAGE_RING - page_waiting(&page->socket[socket])) {
+    if (size > SHM_RING - shm_unread(&shm->socket[socket])) {
         return false;
     }
-    page_put(page, socket, data, (uint32_t)size);
+    shm_put(shm, socket, data, (uint32_t)size);
     return true;
 }
 
@@ -296,8 +296,8 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
                                 key_length, key, size);
     value[size] = '\r';
     value[size + 1] = '\n';
-    const uint32_t waiting = page_waiting(&writing->process->page->socket[writing->client->socket]);
-    if (waiting + size + sizeof(text) > PAGE_RING) {
+    const uint32_t waiting = shm_unread(&writing->process->shm->socket[writing->client->socket]);
+    if (waiting + size + sizeof(text) > SHM_RING) {
         return false;
     }
     put(writing, text, (size_t)length);
