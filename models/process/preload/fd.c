@@ -6,30 +6,12 @@
 #include "preload.h"
 
 #include <fcntl.h>
-#include <sys/epoll.h>
 #include <sys/poll.h>
-#include <sys/select.h>
 #include <sys/stat.h>
 #include <time.h>
 
-#define INTERESTS_MAX 8192
-
-/* What an epoll was told of a descriptor that the kernel knows nothing of. */
-static struct interest {
-    int32_t epoll; /* + 1; 0: free */
-    int32_t file;
-    uint32_t events;
-    uint32_t seen; /* changes of the socket that were told (EPOLLET) */
-    uint64_t data;
-} interests[INTERESTS_MAX];
-static uint32_t interest_count;
-/* Of an epoll: page->system_news when the system last had nothing to tell, + 1. */
-static uint64_t was_quiet[FILES];
-
 static struct descriptor first_descriptors[FILES];
 struct descriptor *descriptors = first_descriptors;
-
-/* --------------------------------------------------------------------------------- descriptors */
 
 enum fd_kind fd_classify(long file)
 {
@@ -60,10 +42,8 @@ void fd_unref(long file)
     struct descriptor *descriptor = fd_of(file);
     const struct descriptor old = *descriptor;
     *descriptor = (struct descriptor){0};
-    for (uint32_t i = 0; old.kind >= FD_SOCKET && i < interest_count; i++) {
-        if (interests[i].file == file || interests[i].epoll == file + 1) {
-            interests[i].epoll = 0;
-        }
+    if (old.kind >= FD_SOCKET) {
+        epoll_forget(file);
     }
     if (old.kind == FD_SOCKET) {
         socket_unref(old.index);
@@ -85,7 +65,7 @@ void fd_ref_sockets(void)
     }
 }
 
-static short fd_ready_in_kernel(long file, short events)
+short fd_ready_in_kernel(long file, short events)
 {
     struct pollfd one = {.fd = (int)file, .events = events};
     const struct timespec now = {0, 0};
@@ -122,7 +102,7 @@ long fd_await(long file, short events)
     return 0;
 }
 
-static bool fd_is_simulated(long file)
+bool fd_is_simulated(long file)
 {
     return fd_of(file)->kind >= FD_SOCKET && fd_of(file)->kind != FD_EPOLL;
 }
@@ -196,252 +176,4 @@ long sys_ioctl(const long *arg)
         shm->socket[descriptor->index].is_blocking = *POINTER(const int, arg[2]) == 0;
     }
     return REAL(SYS_ioctl, arg[0], arg[1], arg[2]);
-}
-
-/* --------------------------------------------------------------------------------------- epoll */
-
-long sys_epoll_create(const long *arg)
-{
-    const long file = REAL(SYS_epoll_create1, arg[0]);
-    if (file >= 0 && file < FILES) {
-        descriptors[file] = (struct descriptor){.kind = FD_EPOLL};
-    }
-    return file;
-}
-
-/* Its argument was a size. */
-long sys_epoll_create_old(const long *arg)
-{
-    (void)arg;
-    return sys_epoll_create((const long[]){0});
-}
-
-static struct interest *find_interest(long epoll, long file)
-{
-    struct interest *unused = NULL;
-    for (uint32_t i = 0; i < interest_count; i++) {
-        if (interests[i].epoll == epoll + 1 && interests[i].file == file) {
-            return &interests[i];
-        }
-        unused = interests[i].epoll == 0 && unused == NULL ? &interests[i] : unused;
-    }
-    if (unused == NULL && interest_count < INTERESTS_MAX) {
-        unused = &interests[interest_count++];
-        unused->epoll = 0;
-    }
-    return unused;
-}
-
-long sys_epoll_ctl(const long *arg)
-{
-    const struct epoll_event *event = POINTER(const struct epoll_event, arg[3]);
-    notify_kernel_event(); /* who waits already hears of it */
-    if (!fd_is_simulated(arg[2])) {
-        const long result = REAL(SYS_epoll_ctl, arg[0], arg[1], arg[2], arg[3]);
-        if (result == 0 && arg[1] != EPOLL_CTL_MOD) {
-            fd_of(arg[0])->index += arg[1] == EPOLL_CTL_ADD ? 1 : -1;
-        }
-        return result;
-    }
-    struct interest *interest = find_interest(arg[0], arg[2]);
-    if (interest == NULL) {
-        return -ENOSPC;
-    }
-    const bool is_there = interest->epoll != 0;
-    if (is_there != (arg[1] != EPOLL_CTL_ADD)) {
-        return is_there ? -EEXIST : -ENOENT;
-    }
-    if (arg[1] == EPOLL_CTL_DEL) {
-        interest->epoll = 0;
-        return 0;
-    }
-    *interest = (struct interest){.epoll = (int32_t)arg[0] + 1,
-                                  .file = (int32_t)arg[2],
-                                  .events = event->events,
-                                  .seen = UINT32_MAX,
-                                  .data = event->data.u64};
-    return 0;
-}
-
-static long collect(long epoll, struct epoll_event *events, long room)
-{
-    long count = 0;
-    for (uint32_t i = 0; i < interest_count && count < room; i++) {
-        struct interest *interest = &interests[i];
-        if (interest->epoll != epoll + 1 || (interest->events & ~(uint32_t)EPOLLET) == 0) {
-            continue;
-        }
-        const struct descriptor *descriptor = fd_of(interest->file);
-        const uint32_t changes = descriptor->kind == FD_SOCKET
-                                     ? shm->socket[descriptor->index].changes
-                                 : descriptor->kind == FD_TIMER ? timerfd_changes(descriptor->index)
-                                                                : 0;
-        const uint32_t ready = (uint32_t)(uint16_t)fd_ready(interest->file, 0) &
-                               (interest->events | EPOLLERR | EPOLLHUP);
-        if (ready == 0 || ((interest->events & EPOLLET) != 0 && interest->seen == changes)) {
-            continue;
-        }
-        interest->seen = changes;
-        interest->events = (interest->events & EPOLLONESHOT) != 0 ? 0 : interest->events;
-        events[count].events = ready;
-        events[count++].data.u64 = interest->data;
-    }
-    if (fd_of(epoll)->index > 0 && count < room && was_quiet[epoll] != shm->kernel_events + 1) {
-        const long more = REAL(SYS_epoll_pwait, epoll, ARG(events + count), room - count, 0, 0, 8);
-        was_quiet[epoll] = more == 0 ? shm->kernel_events + 1 : 0;
-        count += more > 0 ? more : 0;
-    }
-    return count;
-}
-
-/* `until_ns`: 0: it does not wait. */
-static long wait_for_events(const long *arg, int64_t until_ns)
-{
-    struct epoll_event *events = POINTER(struct epoll_event, arg[1]);
-    scheduler_yield();
-    for (;;) {
-        const long count = collect(arg[0], events, arg[2]);
-        if (count > 0) {
-            return count;
-        }
-        if (until_ns == 0) {
-            scheduler_idle();
-            return collect(arg[0], events, arg[2]);
-        }
-        if (until_ns <= shm->now_ns) {
-            return 0;
-        }
-        if (scheduler_wait(until_ns, shm->events) == -EINTR) {
-            return -EINTR;
-        }
-    }
-}
-
-static int64_t time_deadline_ms(long ms)
-{
-    return ms == 0 ? 0 : (int)ms < 0 ? SHM_NEVER : shm->now_ns + (int)ms * INT64_C(1000000);
-}
-
-static int64_t time_deadline(const struct timespec *delay)
-{
-    if (delay == NULL) {
-        return SHM_NEVER;
-    }
-    const int64_t ns = delay->tv_sec * NS_PER_S + delay->tv_nsec;
-    return ns == 0 ? 0 : shm->now_ns + ns;
-}
-
-long sys_epoll_wait(const long *arg)
-{
-    return wait_for_events(arg, time_deadline_ms(arg[3]));
-}
-
-long sys_epoll_pwait2(const long *arg)
-{
-    return wait_for_events(arg, time_deadline(POINTER(const struct timespec, arg[3])));
-}
-
-/* ---------------------------------------------------------------------------------------- poll */
-
-static long look(struct pollfd *files, long count)
-{
-    long ready = 0;
-    bool has_others = false;
-    for (long i = 0; i < count; i++) {
-        files[i].revents = 0;
-        if (files[i].fd >= 0 && fd_is_simulated(files[i].fd)) {
-            files[i].revents =
-                (short)(fd_ready(files[i].fd, 0) & (files[i].events | POLLERR | POLLHUP));
-            ready += files[i].revents != 0 ? 1 : 0;
-        } else {
-            has_others |= files[i].fd >= 0;
-        }
-    }
-    for (long i = 0; has_others && i < count; i++) {
-        if (files[i].fd >= 0 && !fd_is_simulated(files[i].fd)) {
-            files[i].revents = fd_ready_in_kernel(files[i].fd, files[i].events);
-            ready += files[i].revents != 0 ? 1 : 0;
-        }
-    }
-    return ready;
-}
-
-static long poll_until(struct pollfd *files, long count, int64_t until_ns)
-{
-    scheduler_yield();
-    for (;;) {
-        const long ready = look(files, count);
-        if (ready > 0) {
-            return ready;
-        }
-        if (until_ns == 0) {
-            scheduler_idle();
-            return look(files, count);
-        }
-        if (until_ns <= shm->now_ns) {
-            return 0;
-        }
-        if (scheduler_wait(until_ns, count > 0 ? shm->events : NO_DESCRIPTORS) == -EINTR) {
-            return -EINTR;
-        }
-    }
-}
-
-long sys_poll(const long *arg)
-{
-    return poll_until(POINTER(struct pollfd, arg[0]), arg[1], time_deadline_ms(arg[2]));
-}
-
-long sys_ppoll(const long *arg)
-{
-    return poll_until(POINTER(struct pollfd, arg[0]), arg[1],
-                      time_deadline(POINTER(const struct timespec, arg[2])));
-}
-
-static const short select_events[] = {POLLIN | POLLHUP | POLLERR, POLLOUT | POLLERR, POLLPRI};
-
-static long select_until(const long *arg, int64_t until_ns)
-{
-    struct pollfd files[FD_SETSIZE];
-    long count = 0;
-    for (int file = 0; file < arg[0] && file < FD_SETSIZE; file++) {
-        short events = 0;
-        for (int set = 0; set < 3; set++) {
-            const fd_set *asked = POINTER(const fd_set, arg[1 + set]);
-            if (asked != NULL && FD_ISSET(file, asked)) {
-                events = (short)(events | select_events[set]);
-            }
-        }
-        if (events != 0) {
-            files[count++] = (struct pollfd){.fd = file, .events = events};
-        }
-    }
-    const long result = poll_until(files, count, until_ns);
-    if (result < 0) {
-        return result;
-    }
-    long ready = 0;
-    for (int set = 0; set < 3; set++) {
-        fd_set *asked = POINTER(fd_set, arg[1 + set]);
-        for (long i = 0; asked != NULL && i < count; i++) {
-            if (FD_ISSET(files[i].fd, asked) && (files[i].revents & select_events[set]) == 0) {
-                FD_CLR(files[i].fd, asked);
-            } else if (FD_ISSET(files[i].fd, asked)) {
-                ready++;
-            }
-        }
-    }
-    return ready;
-}
-
-long sys_select(const long *arg)
-{
-    const struct timeval *delay = POINTER(const struct timeval, arg[4]);
-    const int64_t ns = delay == NULL ? 1 : delay->tv_sec * NS_PER_S + delay->tv_usec * NS_PER_US;
-    return select_until(arg, delay == NULL ? SHM_NEVER : ns == 0 ? 0 : shm->now_ns + ns);
-}
-
-long sys_pselect(const long *arg)
-{
-    return select_until(arg, time_deadline(POINTER(const struct timespec, arg[4])));
 }

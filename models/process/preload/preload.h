@@ -135,6 +135,12 @@ void fd_unref(long file);
 void fd_ref_sockets(void);
 /* What poll(2) says of it now. */
 short fd_ready(long file, short events);
+/* The same from the kernel, without blocking. */
+short fd_ready_in_kernel(long file, short events);
+/* True if the library decides whether the descriptor is ready, and not the kernel. */
+bool fd_is_simulated(long file);
+/* Removes a descriptor from every epoll instance. If it is one itself, empties it. */
+void epoll_forget(long file);
 
 struct bytes {
     const struct iovec *parts;
@@ -152,33 +158,61 @@ void file_report_input(long directory, const char *path, bool is_listed);
 void file_unref(uint32_t index);
 void file_ref(uint32_t index);
 
+struct timerfd {
+    uint64_t signals; /* that it tells of; 0: it tells of a time */
+    int64_t next_ns;  /* PAGE_NEVER: it is not set */
+    int64_t interval_ns;
+    uint32_t references;
+    bool is_date; /* what it is set to counts from 1970 */
+};
+
+/* Returns a descriptor for a new entry, or -errno. `flags` are those of open(2). */
+long timerfd_open(struct timerfd timerfd, long flags);
+/* NULL: the descriptor is neither a timerfd nor a signalfd. */
+struct timerfd *timerfd_of(long file);
 long timerfd_read(uint32_t index, void *data, size_t size);
 short timerfd_ready(uint32_t index);
 /* Another number when there is more to tell than before. */
 uint32_t timerfd_changes(uint32_t index);
 /* When the next one tells of a time that has not come yet. */
 int64_t timerfd_next(void);
-/* True: the program reads this signal, or waits for it, so it has no handler. */
-bool signal_queue(int signal);
 void timerfd_ref(uint32_t index);
 void timerfd_unref(uint32_t index);
 
 /* Closes what children had open that were ended by a signal. */
 void task_reap(void);
-/* A process was forked and has ended: runs the handler of SIGCHLD, if there is one. */
-bool signal_run_sigchld(void);
-/* What the program wants of the signal; false: it is the kernel's affair. */
-bool keep_handler(long signal, const long *arg);
-/* The program has touched memory that it does not have. */
-void signal_segv(siginfo_t *info, void *context);
 /* What gettid() says in a thread that the C library knows by this number. */
 long task_tid(long tid);
 void task_begin(void);
+/* The pid that programs see for a process of the node. */
+int32_t task_pid(uint32_t process);
+/* The slot of the thread with this real or virtual tid; shm->threads: there is none. */
+uint32_t task_slot_of(long tid);
+/* Applies SIGKILL to the process of a thread. It must not be the calling process. */
+void task_kill(const struct shm_thread *thread);
+
+extern uint64_t signal_pending;
+extern uint32_t signal_arrivals;
+/* Makes the signal pending if the program accepts it with signalfd or sigtimedwait. False: it does
+ * not, so the handler applies. */
+bool signal_queue(int signal);
+int signal_dequeue(uint64_t signals);
+long signal_deliver(void);
+/* Runs the program's SIGSEGV handler, or terminates the process with that signal. */
+void signal_segv(siginfo_t *info, void *context);
+
+/* The context that the current SIGSYS interrupted; NULL outside the handler. */
+extern _Thread_local ucontext_t *seccomp_context;
+
 void libc_begin(void);
 /* Calls of the system are answered here from now on. */
 void seccomp_begin(void);
 
 void random_fill(void *data, size_t size);
 int64_t time_now(void); /* monotonic, and counts who asks */
+
+/* The deadline for a timeout of poll(2) or ppoll(2). 0: do not block; SHM_NEVER: no timeout. */
+int64_t time_deadline_ms(long ms);
+int64_t time_deadline(const struct timespec *delay);
 
 #endif

@@ -21,8 +21,6 @@ struct shm *shm;
 _Thread_local int self = -1;
 uint32_t threads_starting;
 
-/* --------------------------------------------------------------------------------------- turns */
-
 static void give(uint32_t next)
 {
     shm_turn *turn = next == SHM_THREADS ? &shm->squall : &shm->thread[next].turn;
@@ -60,32 +58,6 @@ static void pass(void)
         give(next);
         await();
     }
-}
-
-/* Signals that were sent to this thread while it had no turn. */
-static long signal_deliver(void)
-{
-    struct shm_thread *thread = thread_self();
-    long result = 0;
-    for (int i = 0; thread->signals != 0; i++) {
-        if ((thread->signals >> i & 1) == 0) {
-            continue;
-        }
-        thread->signals &= ~(UINT64_C(1) << i);
-        if (i + 1 == SIGCHLD) {
-            task_reap();
-        }
-        if (signal_queue(i + 1)) {
-            continue;
-        }
-        if (i + 1 == SIGCHLD) {
-            result = signal_run_sigchld() ? -EINTR : result;
-        } else {
-            REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, i + 1);
-            result = -EINTR;
-        }
-    }
-    return result;
 }
 
 long scheduler_wait(int64_t until_ns, uint64_t has_seen)
@@ -219,174 +191,9 @@ void scheduler_begin(struct shm *memory)
     scheduler_enter(0);
 }
 
-/* ---------------------------------------------------------------------------------------- futex */
-
-/* What a futex is known by: those of two processes have the same addresses after a fork. */
-static uint64_t key_of(long address, long operation)
+long sys_yield(const long *arg)
 {
-    const uint64_t process = (operation & FUTEX_PRIVATE_FLAG) != 0 ? thread_self()->process : 0;
-    return (uint64_t)address | process << 48;
-}
-
-/* Wakes who has waited longest. */
-static uint32_t wake(uint64_t address, uint32_t count, uint32_t bits)
-{
-    uint32_t woken = 0;
-    while (woken < count) {
-        struct shm_thread *first = NULL;
-        for (uint32_t i = 0; i < shm->threads; i++) {
-            struct shm_thread *thread = &shm->thread[i];
-            if (thread->state == THREAD_BLOCKED && thread->address == address &&
-                (thread->bits & bits) != 0 && (first == NULL || thread->queued < first->queued)) {
-                first = thread;
-            }
-        }
-        if (first == NULL) {
-            break;
-        }
-        first->address = 0;
-        first->was_woken = 1;
-        woken++;
-    }
-    return woken;
-}
-
-static long futex_wait(const long *arg, uint32_t bits)
-{
-    const uint32_t *value = POINTER(const uint32_t, arg[0]);
-    const struct timespec *until = POINTER(const struct timespec, arg[3]);
-    struct shm_thread *thread = thread_self();
-    int64_t until_ns = SHM_NEVER;
-    if (__atomic_load_n(value, __ATOMIC_SEQ_CST) != (uint32_t)arg[2]) {
-        return -EAGAIN;
-    }
-    if (until != NULL) {
-        until_ns = until->tv_sec > SHM_NEVER / NS_PER_S - 1
-                       ? SHM_NEVER
-                       : until->tv_sec * NS_PER_S + until->tv_nsec;
-        if ((arg[1] & FUTEX_CMD_MASK) == FUTEX_WAIT) {
-            until_ns += until_ns == SHM_NEVER ? 0 : shm->now_ns;
-        } else if ((arg[1] & FUTEX_CLOCK_REALTIME) != 0 && until_ns != SHM_NEVER) {
-            until_ns -= shm->date_ns;
-        }
-    }
-    thread->address = key_of(arg[0], arg[1]);
-    thread->bits = bits;
-    thread->was_woken = 0;
-    /* Of the C library's futexes only that of pthread_join is not private. */
-    thread->joins = (arg[1] & FUTEX_PRIVATE_FLAG) == 0 ? (int32_t)arg[2] : 0;
-    thread->queued = ++shm->queued;
-    const long signal = scheduler_wait(until_ns, NO_DESCRIPTORS);
-    const bool was_woken = thread->was_woken != 0;
-    thread->address = 0;
-    thread->joins = 0;
-    thread->was_woken = 0;
-    return was_woken ? 0 : signal != 0 ? signal : -ETIMEDOUT;
-}
-
-/* Wakes some and lets others wait for another futex. */
-static long requeue(const long *arg, bool is_compared)
-{
-    if (is_compared && *POINTER(const uint32_t, arg[0]) != (uint32_t)arg[5]) {
-        return -EAGAIN;
-    }
-    uint32_t moved = wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
-    for (uint32_t i = 0, left = (uint32_t)arg[3]; i < shm->threads && left > 0; i++) {
-        struct shm_thread *thread = &shm->thread[i];
-        if (thread->state == THREAD_BLOCKED && thread->address == key_of(arg[0], arg[1])) {
-            thread->address = key_of(arg[4], arg[1]);
-            moved++;
-            left--;
-        }
-    }
-    return moved;
-}
-
-static long wake_operation(const long *arg)
-{
-    uint32_t *other = POINTER(uint32_t, arg[4]);
-    const uint32_t code = (uint32_t)arg[5];
-    const uint32_t argument = code >> 12 & 0xfff;
-    const uint32_t old = *other;
-    const uint32_t operand = (code >> 31 & 1) != 0 ? 1U << (argument & 31) : argument;
-    const uint32_t results[] = {operand, old + operand, old | operand, old & ~operand,
-                                old ^ operand};
-    const uint32_t limit = code & 0xfff;
-    const bool holds[] = {
-        old == limit, old != limit,
-        (int32_t)old<(int32_t)limit, (int32_t)old <= (int32_t)limit, (int32_t)old>(int32_t) limit,
-        (int32_t)old >= (int32_t)limit};
-    const uint32_t operation = code >> 28 & 7;
-    const uint32_t comparison = code >> 24 & 15;
-    if (operation > 4 || comparison > 5) {
-        return -ENOSYS;
-    }
-    *other = results[operation];
-    uint32_t woken = wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
-    if (holds[comparison]) {
-        woken += wake(key_of(arg[4], arg[1]), (uint32_t)arg[3], UINT32_MAX);
-    }
-    return woken;
-}
-
-long sys_futex(const long *arg)
-{
-    if (threads_starting > 0 && (arg[1] & FUTEX_CMD_MASK) == FUTEX_WAKE) {
-        REAL(SYS_futex, arg[0], arg[1], arg[2]); /* one that is not here yet may wait for it */
-    }
-    switch (arg[1] & FUTEX_CMD_MASK) {
-    case FUTEX_WAIT:
-        return futex_wait(arg, UINT32_MAX);
-    case FUTEX_WAIT_BITSET:
-        return futex_wait(arg, (uint32_t)arg[5]);
-    case FUTEX_WAKE:
-        return wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
-    case FUTEX_WAKE_BITSET:
-        return wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], (uint32_t)arg[5]);
-    case FUTEX_REQUEUE:
-        return requeue(arg, false);
-    case FUTEX_CMP_REQUEUE:
-        return requeue(arg, true);
-    case FUTEX_WAKE_OP:
-        return wake_operation(arg);
-    default:
-        return outbox_refuse(REFUSAL_UNSUPPORTED, "priority inheritance", ENOSYS);
-    }
-}
-
-/* --------------------------------------------------------------------------------------- outbox */
-
-void outbox_add(const struct shm_record *record, const void *data)
-{
-    const uint32_t size = (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
-    if (shm->outbox_size + size > SHM_OUTBOX) {
-        scheduler_flush_outbox();
-    }
-    uint8_t *at = shm->outbox + shm->outbox_size;
-    memcpy(at, record, sizeof(*record));
-    if (record->size > 0) {
-        memcpy(at + sizeof(*record), data, record->size);
-    }
-    shm->outbox_size += size;
-}
-
-long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
-{
-    outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
-                                    .socket = shm->call,
-                                    .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
-                                    .word = (uint32_t)reason},
-               argument);
-    return -error;
-}
-
-long host_checked(long result)
-{
-    const bool is_shortage = result == -ENOSPC || result == -EDQUOT || result == -EROFS ||
-                             result == -EIO || result == -ENFILE || result == -ENOMEM ||
-                             result == -EFBIG;
-    if (is_shortage && shm != NULL) {
-        shm->host_errno = (int32_t)-result;
-    }
-    return result;
+    (void)arg;
+    scheduler_idle();
+    return 0;
 }

@@ -6,12 +6,10 @@
 #include "preload.h"
 
 #include <fcntl.h>
-#include <link.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -24,11 +22,8 @@
 /* Then another thread may run: some, like those of a JVM that compile, are waited for by nobody. */
 #define CALLS_IN_A_ROW 64
 #define MAPPING_SIZE   7 /* what add_status and add_mapping add */
-#define TRAPS                                                                                      \
-    (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) |                                  \
-     UINT64_C(1) << (SHM_SAMPLE_SIGNAL - 1))
-#define STACK_SIZE    (1U << 18)
-#define FOREIGN_CALLS 0x40000000 /* numbers from here on are those of another convention (x32) */
+#define STACK_SIZE     (1U << 18)
+#define FOREIGN_CALLS  0x40000000 /* numbers from here on are those of another convention (x32) */
 
 syscall_handler *const syscall_handlers[] = {
 #define CALL(name, handler) [SYS_##name] = (handler),
@@ -191,7 +186,7 @@ static long watch_allocation(long number, const struct syscall_args *args)
 
 /* ------------------------------------------------------------------------------------- the trap */
 
-static _Thread_local ucontext_t *interrupted;
+_Thread_local ucontext_t *seccomp_context;
 
 static void on_trap(int signal, siginfo_t *info, void *context)
 {
@@ -208,13 +203,13 @@ static void on_trap(int signal, siginfo_t *info, void *context)
         registers[REG_RAX] = watch_path(info->si_syscall, &args);
         return;
     }
-    ucontext_t *outer = interrupted;
-    interrupted = own;
+    ucontext_t *outer = seccomp_context;
+    seccomp_context = own;
     /* A thread that is not here yet has signals as well. */
     registers[REG_RAX] = info->si_syscall == SYS_rt_sigprocmask
                              ? sys_sigprocmask(args.arg)
                              : syscall_dispatch(info->si_syscall, &args);
-    interrupted = outer;
+    seccomp_context = outer;
 }
 
 /* squall looks at this thread. On a stack of its own, as a collector of garbage may read what is
@@ -250,41 +245,6 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     registers[REG_RDX] = (greg_t)(ns >> 32);
     registers[REG_RCX] = is_long ? 0 : registers[REG_RCX];
     registers[REG_RIP] += is_long ? 3 : 2;
-}
-
-/* What is blocked when the trap ends. The traps themselves cannot be. */
-long sys_sigprocmask(const long *arg)
-{
-    uint64_t mask;
-    if (interrupted == NULL) {
-        return -EINVAL;
-    }
-    memcpy(&mask, &interrupted->uc_sigmask, sizeof(mask));
-    const uint64_t old = mask;
-    if (arg[1] != 0) {
-        const uint64_t set = *POINTER(const uint64_t, arg[1]);
-        mask = arg[0] == SIG_BLOCK ? mask | set : arg[0] == SIG_UNBLOCK ? mask & ~set : set;
-        mask &= ~TRAPS;
-        memcpy(&interrupted->uc_sigmask, &mask, sizeof(mask));
-    }
-    if (arg[2] != 0) {
-        *POINTER(uint64_t, arg[2]) = old;
-    }
-    return 0;
-}
-
-long sys_sigaction(const long *arg)
-{
-    uint64_t handler[4]; /* the last arg is what it blocks */
-    if (arg[0] == SIGSYS || keep_handler(arg[0], arg)) {
-        return 0;
-    }
-    if (arg[1] == 0) {
-        return REAL(SYS_rt_sigaction, arg[0], 0, arg[2], arg[3]);
-    }
-    memcpy(handler, POINTER(void, arg[1]), sizeof(handler));
-    handler[3] &= ~TRAPS;
-    return REAL(SYS_rt_sigaction, arg[0], ARG(handler), arg[2], arg[3]);
 }
 
 /* ----------------------------------------------------------------------------------- the filter */
@@ -391,48 +351,4 @@ void seccomp_begin(void)
         syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &program) != 0) {
         _exit(125);
     }
-}
-
-/* ----------------------------------------------------------------------------------- beginning */
-
-static void learn_console(const struct shm *memory)
-{
-    descriptors[0].kind = memory->has_console != 0 ? FD_SOCKET : FD_EMPTY;
-    descriptors[1].kind = memory->has_console != 0 ? FD_SOCKET : FD_LOG;
-    descriptors[2].kind = FD_LOG;
-}
-
-/* The dynamic linker loaded these before any call was trapped. */
-static int report_library(struct dl_phdr_info *object, size_t size, void *context)
-{
-    (void)size, (void)context;
-    if (object->dlpi_name[0] == '/' && strstr(object->dlpi_name, "/squall-node.so") == NULL) {
-        file_report_input(AT_FDCWD, object->dlpi_name, false);
-    }
-    return 0;
-}
-
-__attribute__((constructor)) static void begin(void)
-{
-    const char *number = getenv(SHM_FILE);
-    if (number == NULL) {
-        return;
-    }
-    const int file = (int)strtol(number, NULL, 10);
-    struct shm *memory = mmap(NULL, sizeof(*memory), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (memory == MAP_FAILED || memory->version != SHM_VERSION) {
-        _exit(125);
-    }
-    dup2(open(memory->folder, O_PATH | O_CLOEXEC), HOME_FILE);
-    syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* nothing else is open */
-    unsetenv(SHM_FILE);
-    unsetenv(SHM_PAD);
-    unsetenv("LD_PRELOAD");
-    learn_console(memory);
-    task_begin();
-    libc_begin();
-    seccomp_begin();
-    memory->has_begun = 1;
-    scheduler_begin(memory);
-    dl_iterate_phdr(report_library, NULL);
 }

@@ -44,18 +44,6 @@ static int32_t own_pid; /* the system's */
 static int child_slot;  /* of the process that is being forked */
 static struct descriptor *child_descriptors;
 
-/* As the kernel has it. */
-struct handler {
-    void (*run)(int signal, siginfo_t *info, void *context);
-    unsigned long flags;
-    void *restorer;
-    uint64_t mask;
-};
-static struct handler on_child; /* of SIGCHLD, which the kernel would send at any time */
-static struct handler on_fault; /* of SIGSEGV, which is also how the kernel tells of a clock */
-
-/* ---------------------------------------------------------------------------------- beginning */
-
 static void *thread_start(void *argument)
 {
     const struct start_args start_args = *(const struct start_args *)argument;
@@ -106,7 +94,7 @@ static void in_child(void)
     }
 }
 
-static int32_t task_pid(uint32_t process)
+int32_t task_pid(uint32_t process)
 {
     return shm->process_first + (int32_t)process - 1;
 }
@@ -150,60 +138,12 @@ void task_begin(void)
     pthread_atfork(before_fork, NULL, in_child);
 }
 
-/* -------------------------------------------------------------------------------------- ending */
-
 long sys_exit(const long *arg)
 {
     if (REAL(SYS_getpid) == own_pid) {
         scheduler_leave(false);
     }
     return REAL(SYS_exit, arg[0]);
-}
-
-static bool is_function(const struct handler *handler)
-{
-    return handler->run != NULL && (uintptr_t)handler->run != 1; /* SIG_DFL, SIG_IGN */
-}
-
-void signal_segv(siginfo_t *info, void *context)
-{
-    static const struct handler usual = {.flags = 0};
-    const struct handler handler = on_fault;
-    if ((handler.flags & SA_RESETHAND) != 0) {
-        on_fault = usual;
-    }
-    if (is_function(&handler)) {
-        handler.run(SIGSEGV, info, context);
-    } else { /* it ends here */
-        REAL(SYS_rt_sigaction, SIGSEGV, ARG(&usual), 0, sizeof(usual.mask));
-        REAL(SYS_tgkill, REAL(SYS_getpid), REAL(SYS_gettid), SIGSEGV);
-    }
-}
-
-bool signal_run_sigchld(void)
-{
-    siginfo_t info = {.si_signo = SIGCHLD};
-    const bool has_handler = is_function(&on_child);
-    if (has_handler) {
-        on_child.run(SIGCHLD, &info, NULL);
-    }
-    return has_handler;
-}
-
-bool keep_handler(long signal, const long *arg)
-{
-    struct handler *kept = signal == SIGCHLD ? &on_child : &on_fault;
-    if (signal != SIGCHLD && signal != SIGSEGV) {
-        return false;
-    }
-    const struct handler old = *kept;
-    if (arg[1] != 0) {
-        *kept = *POINTER(const struct handler, arg[1]);
-    }
-    if (arg[2] != 0) {
-        *POINTER(struct handler, arg[2]) = old;
-    }
-    return true;
 }
 
 /* A child that shares the memory until it runs another program (vfork) is no process of its own. */
@@ -342,10 +282,8 @@ long sys_execve(const long *arg)
     return outbox_refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
 }
 
-/* ------------------------------------------------------------------------------------- signals */
-
 /* It waits for its turn, which it will not get. */
-static void task_kill(const struct shm_thread *thread)
+void task_kill(const struct shm_thread *thread)
 {
     const uint32_t process = thread->process;
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
@@ -358,35 +296,6 @@ static void task_kill(const struct shm_thread *thread)
     shm_notify_parent(shm, thread->parent);
 }
 
-static long send_to(struct shm_thread *thread, long signal)
-{
-    if (signal == 0) {
-        return 0;
-    }
-    shm->raised |= UINT64_C(1) << ((signal - 1) & 63);
-    if (signal == SIGKILL && thread->process != thread_self()->process) {
-        task_kill(thread);
-        return 0;
-    }
-    if (thread != thread_self()) {
-        thread->signals |= UINT64_C(1) << (signal - 1);
-        return 0;
-    }
-    return signal_queue((int)signal) ? 0 : REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, signal);
-}
-
-long sys_kill(const long *arg)
-{
-    const long pid = (int)arg[0] > 0 ? arg[0] : shm->process_first;
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        struct shm_thread *thread = &shm->thread[i];
-        if (thread->state != THREAD_FREE && task_pid(thread->process) == pid) {
-            return send_to(thread, arg[1]);
-        }
-    }
-    return -ESRCH;
-}
-
 /* What gettid() says in a slot. Of the first thread of a process it is what getpid() says. */
 static int32_t virtual_tid(uint32_t slot)
 {
@@ -395,7 +304,7 @@ static int32_t virtual_tid(uint32_t slot)
 }
 
 /* The C library knows threads by the numbers of the system, and programs by those of gettid(). */
-static uint32_t task_slot_of(long tid)
+uint32_t task_slot_of(long tid)
 {
     uint32_t i = 0;
     while (i < shm->threads && (shm->thread[i].state == THREAD_FREE ||
@@ -409,29 +318,6 @@ long task_tid(long tid)
 {
     const uint32_t slot = task_slot_of(tid);
     return slot < shm->threads ? virtual_tid(slot) : tid;
-}
-
-static long send_to_thread(long tid, long signal)
-{
-    const uint32_t slot = task_slot_of(tid);
-    return slot < shm->threads ? send_to(&shm->thread[slot], signal) : -ESRCH;
-}
-
-long sys_tkill(const long *arg)
-{
-    return send_to_thread(arg[0], arg[1]);
-}
-
-long sys_tgkill(const long *arg)
-{
-    return send_to_thread(arg[1], arg[2]);
-}
-
-/* pause, sigsuspend: only a thread of this node can send one. */
-long sys_pause(const long *arg)
-{
-    (void)arg;
-    return scheduler_wait(SHM_NEVER, NO_DESCRIPTORS);
 }
 
 long sys_getpid(const long *arg)

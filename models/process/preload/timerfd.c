@@ -13,18 +13,8 @@
 
 #define TIMERFDS_MAX 256
 
-static struct timerfd {
-    uint64_t signals; /* that it tells of; 0: it tells of a time */
-    int64_t next_ns;  /* PAGE_NEVER: it is not set */
-    int64_t interval_ns;
-    uint32_t references;
-    bool is_date; /* what it is set to counts from 1970 */
-} timerfds[TIMERFDS_MAX];
+static struct timerfd timerfds[TIMERFDS_MAX];
 static uint32_t timerfd_count; /* those above were never used */
-
-static uint64_t wanted;         /* signals that were asked for in one of these ways */
-static uint64_t signal_pending; /* of those, the ones that have come and nobody has taken */
-static uint32_t signal_arrivals;
 
 void timerfd_ref(uint32_t index)
 {
@@ -36,8 +26,7 @@ void timerfd_unref(uint32_t index)
     timerfds[index].references--;
 }
 
-/* Its flags are those of open(2). */
-static long timerfd_open(struct timerfd timerfd, long flags)
+long timerfd_open(struct timerfd timerfd, long flags)
 {
     uint32_t index = 0;
     while (index < TIMERFDS_MAX && timerfds[index].references > 0) {
@@ -53,13 +42,11 @@ static long timerfd_open(struct timerfd timerfd, long flags)
     return file;
 }
 
-static struct timerfd *timerfd_of(long file)
+struct timerfd *timerfd_of(long file)
 {
     const struct descriptor *descriptor = fd_of(file);
     return descriptor->kind == FD_TIMER ? &timerfds[descriptor->index] : NULL;
 }
-
-/* ------------------------------------------------------------------------------------ readiness */
 
 /* How often its time has come since somebody read it. */
 static uint64_t expirations_of(const struct timerfd *timerfd)
@@ -99,26 +86,6 @@ uint32_t timerfd_changes(uint32_t index)
                                  : (uint32_t)(timerfd->next_ns + (int64_t)expirations_of(timerfd));
 }
 
-bool signal_queue(int signal)
-{
-    const uint64_t bit = UINT64_C(1) << (signal - 1);
-    if ((wanted & bit) == 0) {
-        return false;
-    }
-    signal_pending |= bit;
-    signal_arrivals++;
-    shm->events++;
-    return true;
-}
-
-/* The first of these signals that has come; 0: none has. */
-static int signal_dequeue(uint64_t signals)
-{
-    const int signal = __builtin_ffsl((long)(signal_pending & signals));
-    signal_pending &= signal != 0 ? ~(UINT64_C(1) << (signal - 1)) : signal_pending;
-    return signal;
-}
-
 long timerfd_read(uint32_t index, void *data, size_t size)
 {
     struct timerfd *timerfd = &timerfds[index];
@@ -138,8 +105,6 @@ long timerfd_read(uint32_t index, void *data, size_t size)
     memcpy(data, &times, sizeof(times));
     return sizeof(times);
 }
-
-/* ---------------------------------------------------------------------------------------- times */
 
 static int64_t ns_of(const struct timespec *time)
 {
@@ -189,48 +154,4 @@ long sys_timerfd_settime(const long *arg)
                                                            : ns;
     shm->events++; /* who waits already hears of it */
     return 0;
-}
-
-/* -------------------------------------------------------------------------------------- signals */
-
-long sys_signalfd4(const long *arg)
-{
-    const uint64_t signals = *POINTER(const uint64_t, arg[1]);
-    struct timerfd *timerfd = timerfd_of(arg[0]);
-    wanted |= signals;
-    if ((int)arg[0] == -1) {
-        return timerfd_open((struct timerfd){.next_ns = SHM_NEVER, .signals = signals}, arg[3]);
-    }
-    if (timerfd == NULL) {
-        return -EINVAL;
-    }
-    timerfd->signals = signals;
-    return arg[0];
-}
-
-/* It had no flags. */
-long sys_signalfd(const long *arg)
-{
-    return sys_signalfd4((const long[]){arg[0], arg[1], arg[2], 0});
-}
-
-long sys_sigtimedwait(const long *arg)
-{
-    const uint64_t signals = *POINTER(const uint64_t, arg[0]);
-    const struct timespec *delay = POINTER(const struct timespec, arg[2]);
-    const int64_t until_ns = delay == NULL ? SHM_NEVER : shm->now_ns + ns_of(delay);
-    wanted |= signals;
-    while ((signal_pending & signals) == 0) {
-        if (until_ns <= shm->now_ns) {
-            return -EAGAIN;
-        }
-        if (scheduler_wait(until_ns, shm->events) == -EINTR) {
-            return -EINTR;
-        }
-    }
-    const int signal = signal_dequeue(signals);
-    if (POINTER(siginfo_t, arg[1]) != NULL) {
-        *POINTER(siginfo_t, arg[1]) = (siginfo_t){.si_signo = signal};
-    }
-    return signal;
 }

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Appends records to the outbox (shm.h), and reports refused calls and host errors. */
+#include "preload.h"
+
+void outbox_add(const struct shm_record *record, const void *data)
+{
+    const uint32_t size = (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+    if (shm->outbox_size + size > SHM_OUTBOX) {
+        scheduler_flush_outbox();
+    }
+    uint8_t *at = shm->outbox + shm->outbox_size;
+    memcpy(at, record, sizeof(*record));
+    if (record->size > 0) {
+        memcpy(at + sizeof(*record), data, record->size);
+    }
+    shm->outbox_size += size;
+}
+
+long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
+{
+    outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
+                                    .socket = shm->call,
+                                    .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
+                                    .word = (uint32_t)reason},
+               argument);
+    return -error;
+}
+
+long host_checked(long result)
+{
+    const bool is_shortage = result == -ENOSPC || result == -EDQUOT || result == -EROFS ||
+                             result == -EIO || result == -ENFILE || result == -ENOMEM ||
+                             result == -EFBIG;
+    if (is_shortage && shm != NULL) {
+        shm->host_errno = (int32_t)-result;
+    }
+    return result;
+}
