@@ -7,6 +7,7 @@
  * ends, for any reason (PR_SET_PDEATHSIG). Its other processes check periodically that squall still
  * exists. */
 #include "process.h"
+#include "protocol/protocol.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -233,11 +234,11 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->processes = 1;
     shm->thread[0] = (struct shm_thread){
         .state = THREAD_READY, .process = 1, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
-    if (speaks(process, PROTOCOL_MAELSTROM)) {
+    if (process->protocol->transport == TRANSPORT_STDIO) {
         shm->has_console = 1;
-        shm->socket[0] = (struct shm_socket){
+        shm->socket[CONSOLE] = (struct shm_socket){
             .state = SOCKET_OPEN, .references = 2, .is_blocking = 1, .window = SHM_RING};
-        process->streams[0].kind = STREAM_CONSOLE;
+        process->streams[CONSOLE].kind = STREAM_CONSOLE;
     }
     snprintf(shm->folder, sizeof(shm->folder), "%s", process->folder);
     for (uint32_t i = 0; i < env->group_size; i++) {

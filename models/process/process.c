@@ -13,9 +13,17 @@
  * WHAT IT DOES NOT. To see what a program does without system calls: the time that it computes, and
  * memory that it shares with others. */
 #include "process.h"
+#include "protocol/protocol.h"
 
 #include <stdio.h>
 #include <string.h>
+
+/* "|first|second|...": the choices begin after the first bar. */
+static const char protocol_names[] =
+#define PROTOCOL(name) "|" #name
+#include "protocol/protocols.def"
+    ;
+#define PROTOCOL_CHOICES (&protocol_names[1])
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_COMMAND] = {"command", SQ_OPTION_LIST, NULL, NULL,
@@ -29,39 +37,19 @@ static const struct sq_option options[OPTION_COUNT] = {
                             "and TZ"},
     [OPTION_FILES] = {"files", SQ_OPTION_MAP, "{}", NULL,
                       "names and contents of files that are on each disk from the beginning"},
-    [OPTION_PROTOCOL] = {"protocol", SQ_OPTION_CHOICE, "redis", "redis|maelstrom|none",
-                         "what clients speak with it; maelstrom: lines of JSON on its standard "
-                         "input and output"},
-    [OPTION_WORKLOAD] = {"workload", SQ_OPTION_CHOICE, "lin-kv",
-                         "lin-kv|txn|broadcast|g-set|g-counter|unique-ids|kafka|echo",
-                         "maelstrom: which of its workloads the node knows"},
-    [OPTION_SERVICES] = {"services", SQ_OPTION_GROUP, "", NULL,
-                         "maelstrom: the group that keeps what nodes put into lin-kv, seq-kv and "
-                         "lww-kv, and that counts for lin-tso: any store that does operations of "
-                         "several steps"},
-    [OPTION_PORT] = {"port", SQ_OPTION_COUNT, "6379", "1..65535", "on which clients find it"},
-    [OPTION_CONNECTIONS] = {"connections", SQ_OPTION_COUNT, "50", "1..500",
-                            "that clients have to a node; requests beyond that share them"},
-    [OPTION_WAIT] = {"wait", SQ_OPTION_COUNT, "0", "0..nodes",
-                     "replicas that must have a write before it counts as done (WAIT)"},
-    [OPTION_WAIT_TIMEOUT] = {"waitTimeout", SQ_OPTION_DURATION, "1s", "1ms..",
-                             "after which too few of them have it, and nobody knows"},
-    [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "primary", "primary|any",
-                      "who answers reads: a replica refuses them when they are asked for by GETEX, "
-                      "or also answers, with what it has"},
-    [OPTION_TELL] = {"tell", SQ_OPTION_LIST, "[]", NULL,
-                     "commands for the signal 'tell', as 'REPLICAOF NO ONE'"},
+#define PROTOCOL_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
+#include "protocol/protocols.def"
 };
 
 static const struct sq_signal signals[] = {
-    {"tell", "sends it one of the commands of the option 'tell': the value says which, from 1",
-     NULL, NULL},
+#define PROTOCOL_SIGNAL(...) {__VA_ARGS__},
+#include "protocol/protocols.def"
 };
 
 static const struct sq_name names[] = {
     {SQ_NAME_INVARIANT, "process.runs", "no program ends by itself, or stops to answer squall"},
-    {SQ_NAME_INVARIANT, "process.echoes", "maelstrom: an echo is what was sent"},
-    {SQ_NAME_INVARIANT, "process.replies", "maelstrom: each reply matches its request"},
+#define PROTOCOL_NAME(...) {__VA_ARGS__},
+#include "protocol/protocols.def"
     {SQ_NAME_COUNTER, "process.calls", "calls of the system that squall has answered"},
     {SQ_NAME_COUNTER, "process.refused",
      "calls that would have left the simulation, and were refused"},
@@ -72,12 +60,13 @@ static enum sq_status boot(struct sq_env *env)
     struct process *process = env->mem->alloc(env, sizeof(*process));
     memset(process, 0, sizeof(*process));
     process->env = env;
+    process->protocol = protocol_of(env);
     env->state = process;
     if (!disk_restore(process) || !launch_start(process)) {
         return SQ_E_IO;
     }
-    if (speaks(process, PROTOCOL_MAELSTROM)) {
-        maelstrom_begin(process);
+    if (process->protocol->start != NULL) {
+        process->protocol->start(process);
     }
     /* The program has started. program.c reports any later failure under the same name. */
     env->trace->always(env, true, "process.runs", NULL);
@@ -92,12 +81,13 @@ static void end(struct sq_env *env)
 
 static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
 {
-    if (speaks(process_of(env), PROTOCOL_MAELSTROM)) {
-        maelstrom_deliver(process_of(env), data, size);
+    struct process *process = process_of(env);
+    if (process->protocol->deliver != NULL) {
+        process->protocol->deliver(process, data, size);
     } else {
-        stream_deliver(process_of(env), from, data, size);
+        stream_deliver(process, from, data, size);
     }
-    run_until_idle(process_of(env));
+    run_until_idle(process);
 }
 
 static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
@@ -108,30 +98,30 @@ static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
 
 static void request(struct sq_env *env, const struct sq_request *request)
 {
-    if (speaks(process_of(env), PROTOCOL_MAELSTROM)) {
-        maelstrom_request(process_of(env), request);
-    } else if (speaks(process_of(env), PROTOCOL_REDIS)) {
-        redis_request(process_of(env), request);
+    struct process *process = process_of(env);
+    if (process->protocol->request != NULL) {
+        process->protocol->request(process, request);
     } else {
         env->call->reply(env, request->reply_to, SQ_E_NOT_SUPPORTED, SQ_NODE_NONE, NULL, 0);
     }
-    run_until_idle(process_of(env));
+    run_until_idle(process);
 }
 
 static void timer(struct sq_env *env, uint64_t tag)
 {
-    if (tag == TIMER_SERVICES) {
-        maelstrom_services_await(env);
-        return;
+    struct process *process = process_of(env);
+    if (tag == TIMER_PROGRAM) {
+        process->timer = 0;
+        run_until_idle(process);
+    } else if (process->protocol->timer != NULL) {
+        process->protocol->timer(process, tag);
     }
-    process_of(env)->timer = 0;
-    run_until_idle(process_of(env));
 }
 
 static void on_signal(struct sq_env *env, const char *name, int64_t value)
 {
     (void)name;
-    redis_tell(process_of(env), value);
+    protocol_signal(process_of(env), value);
     run_until_idle(process_of(env));
 }
 

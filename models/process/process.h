@@ -11,26 +11,19 @@
 
 #include <sys/types.h>
 
-#define PATH_SIZE 4096
+#define PATH_SIZE     4096
+#define TIMER_PROGRAM 0 /* tag of the timer for the next deadline of a thread */
+#define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
 
 enum process_option {
     OPTION_COMMAND,
     OPTION_ARGUMENTS,
     OPTION_ENVIRONMENT,
     OPTION_FILES,
-    OPTION_PROTOCOL,
-    OPTION_WORKLOAD,
-    OPTION_SERVICES,
-    OPTION_PORT,
-    OPTION_CONNECTIONS,
-    OPTION_WAIT,
-    OPTION_WAIT_TIMEOUT,
-    OPTION_READS,
-    OPTION_TELL,
+#define PROTOCOL_OPTION(id, ...) OPTION_##id,
+#include "protocol/protocols.def"
     OPTION_COUNT,
 };
-
-enum process_protocol { PROTOCOL_REDIS, PROTOCOL_MAELSTROM, PROTOCOL_NONE };
 
 enum stream_kind {
     STREAM_NONE,
@@ -47,7 +40,7 @@ struct stream {
     uint64_t peer_id; /* 0: not known yet */
     uint32_t sent;    /* messages that this end has sent, and heard from the other one */
     uint32_t heard;
-    void *client;
+    struct connection *client;
 };
 
 struct process {
@@ -59,21 +52,16 @@ struct process {
     uint64_t streams_made;
     sq_timer timer;
     sq_time timer_at;
-    struct clients *clients; /* redis.c */
-    struct console *console; /* maelstrom.c */
-    uint32_t services_asked; /* how often */
-    char line[256];          /* that it is printing */
+    const struct protocol_ops *protocol;
+    void *protocol_state;           /* owned by the protocol; NULL at boot */
+    struct connection *connections; /* of the clients; NULL until the first one is needed */
+    char line[256];                 /* that it is printing */
     size_t line_length;
     char last_line[256]; /* the latest one that was not empty */
     bool is_running;
     char script_directory[PATH_SIZE]; /* of a Python script, until it is first listed; else "" */
     char end[96];                     /* how it ended; "": it runs */
 };
-
-static inline bool speaks(const struct process *process, enum process_protocol protocol)
-{
-    return process->env->options[OPTION_PROTOCOL].number == (int64_t)protocol;
-}
 
 static inline struct process *process_of(const struct sq_env *env)
 {
@@ -131,9 +119,8 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash);
  */
 
 /* A client of squall connects to the port; PAGE_SOCKETS: nobody listens. */
-uint32_t stream_open(struct process *process, uint32_t port, uint32_t address, void *client);
-/* The client has hung up. */
-void stream_close(struct process *process, uint32_t socket);
+uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
+                     struct connection *client);
 /* What the program did with a socket. */
 void stream_record(struct process *process, const struct shm_record *record, const void *data);
 void stream_deliver(struct process *process, sq_node from, const void *data, size_t size);
@@ -153,44 +140,5 @@ void disk_clean_own(void);
 void disk_release(struct process *process);
 /* A thread has asked. */
 void disk_record(struct process *process, uint32_t thread);
-
-/* --------------------------------------------------------------------------------------- redis.c
- */
-
-void redis_request(struct process *process, const struct sq_request *request);
-void redis_receive(struct process *process, void *receiver, const void *data, size_t size);
-/* The program has closed the connection. */
-void redis_closed(struct process *process, void *closed);
-void redis_tell(struct process *process, int64_t which);
-
-/* ----------------------------------------------------------------------------------- maelstrom.c
- */
-
-/* The node gets its first message when there are the services that it may ask. */
-void maelstrom_begin(struct process *process);
-/* Tells the node who it is. */
-void maelstrom_greet(struct process *process);
-void maelstrom_request(struct process *process, const struct sq_request *request);
-/* From another node. */
-void maelstrom_deliver(struct process *process, const void *data, size_t size);
-/* What the node has written. */
-void maelstrom_receive(struct process *process, const void *data, size_t size);
-
-/* --------------------------------------------------------------------------------------- reply.c
- */
-
-/* Compares the bodies of a Maelstrom request and of a reply that is no error. Returns NULL if they
- * match, else the difference. The text is valid until the next call. */
-const char *maelstrom_reply_mismatch(const char *request, const char *reply);
-
-/* ------------------------------------------------------------------------------------ services.c
- */
-
-#define TIMER_SERVICES 1 /* tag of a timer; that of the program has 0 */
-
-/* Greets the node (maelstrom_greet) as soon as they answer. */
-void maelstrom_services_await(struct sq_env *env);
-/* A message to one of Maelstrom's services; false: it is to nobody that is there. */
-bool maelstrom_services_request(struct process *process, const char *line);
 
 #endif

@@ -237,7 +237,7 @@ static void set_timer(struct process *process)
     }
     if (process->timer == 0 && next != SHM_NEVER) {
         const sq_time now = env->clock->monotonic(env);
-        process->timer = env->clock->start(env, next > now ? next - now : 0, 0);
+        process->timer = env->clock->start(env, next > now ? next - now : 0, TIMER_PROGRAM);
         process->timer_at = next;
     }
 }

@@ -9,6 +9,7 @@
  * Clients of squall are at the node already when they ask (their way is the request's), so what
  * they send is there at once. */
 #include "process.h"
+#include "protocol/protocol.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -101,7 +102,8 @@ static uint32_t add_accepted(struct process *process, const struct shm_socket *e
     return index;
 }
 
-uint32_t stream_open(struct process *process, uint32_t port, uint32_t address, void *client)
+uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
+                     struct connection *client)
 {
     const struct shm_socket ends = {
         .port = port, .peer_address = address, .peer_port = CLIENT_PORT};
@@ -122,12 +124,6 @@ static void hang_up(struct process *process, uint32_t socket, int error)
     own->is_ended = 1;
     own->is_shut = error != 0 ? 1 : own->is_shut;
     tell(process, socket);
-}
-
-void stream_close(struct process *process, uint32_t socket)
-{
-    process->streams[socket].kind = STREAM_NONE;
-    hang_up(process, socket, 0);
 }
 
 /* ------------------------------------------------------------------------------ from the program
@@ -161,7 +157,7 @@ static void on_close(struct process *process, uint32_t index)
     socket->state = SOCKET_FREE;
     process->streams[index].kind = STREAM_NONE;
     if (stream.kind == STREAM_CLIENT) {
-        redis_closed(process, stream.client);
+        connection_closed(process, stream.client);
     }
 }
 
@@ -175,10 +171,10 @@ void stream_record(struct process *process, const struct shm_record *record, con
         on_close(process, socket);
     } else if (record->kind == RECORD_SEND && stream->kind == STREAM_CLIENT) {
         socket_at(process, socket)->window += record->size;
-        redis_receive(process, stream->client, data, record->size);
+        connection_received(process, stream->client, data, record->size);
     } else if (record->kind == RECORD_SEND && stream->kind == STREAM_CONSOLE) {
         socket_at(process, socket)->window += record->size;
-        maelstrom_receive(process, data, record->size);
+        protocol_console_received(process, data, record->size);
     } else if (record->kind == RECORD_SEND && stream->kind == STREAM_NODE) {
         send(process, stream->peer,
              &(struct message){MESSAGE_DATA, 0, stream->id, stream->peer_id, stream->sent++},
@@ -298,7 +294,7 @@ void stream_describe(const void *data, size_t size, char *text, size_t room)
     static const char *const words[] = {"connects to port", "accepted",    "data",
                                         "has taken",        "end of data", "reset"};
     struct message message;
-    if (size > 0 && *(const char *)data == '{') { /* of Maelstrom */
+    if (size > 0 && *(const char *)data == '{') { /* a line of JSON */
         snprintf(text, room, "%.*s", (int)(size < 160 ? size : 160), (const char *)data);
         return;
     }

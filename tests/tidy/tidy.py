@@ -85,6 +85,7 @@ WRITERS = {
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
     'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote
 }
+PROTOCOLS = 'models/process/protocol/protocols.def'
 WORDS = re.compile(r'\b(TODO|FIXME|XXX)\b')
 
 
@@ -118,6 +119,21 @@ def check_includes(name, text):
             for header, places in LIBRARIES.items():
                 if match.group(1).startswith(header) and not any(name.startswith(place) for place in places):
                     yield f'{name}:{number}: <{match.group(1)}> may be included only in {places}'
+
+
+def check_protocols(texts):
+    """Outside models/process/protocol/, the model names no client protocol and includes only the interface."""
+    protocols = re.findall(r'^PROTOCOL\((\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
+    if not protocols:
+        yield f'{PROTOCOLS}: no protocol found'
+    # "none" is also an ordinary word, and redis-server is a program.
+    words = '|'.join('protocol_none' if word == 'none' else word for word in protocols)
+    named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h|protocols\.def)\w+\.h', re.I)
+    for name, text in texts.items():
+        if name.startswith('models/process/') and not name.startswith(os.path.dirname(PROTOCOLS)):
+            for number, line in enumerate(text.split('\n'), 1):
+                for found in named.findall(line):
+                    yield f'{name}:{number}: names {found}: use struct protocol_ops'
 
 
 def check_sizes(name, text):
@@ -178,6 +194,7 @@ def check_names(texts):
     literal = r'"([a-z-]+\.[a-z-]+|harvest)"'
     showing = re.compile(r'(?:sometimes\(|always\(|SQ_SEE_GAUGE,|SQ_SEE_COUNTER,|\b(?:[a-z]+_)?(?:show|count)\()[^;{]*;')
     said, shown = set(), set()
+    said |= set(re.findall(r'SQ_NAME_\w+,\s*' + literal, open(PROTOCOLS, encoding='utf-8').read()))
     for name, text in texts.items():
         if name.startswith('models/') and not name.startswith('models/example/'):
             said |= set(re.findall(r'SQ_NAME_\w+,[\s\\]*' + literal, text))
@@ -201,7 +218,8 @@ def main():
     names = files()
     texts = {name: open(name, encoding='utf-8').read() for name in names}
     checks = {
-        'layers': lambda: [found for name in names for found in check_includes(name, texts[name])],
+        'layers': lambda: [found for name in names for found in check_includes(name, texts[name])] +
+        list(check_protocols(texts)),
         'sizes': lambda: [found for name in names for found in check_sizes(name, texts[name])],
         'writes': lambda: [found for name in names for found in check_writes(name, texts[name])],
         'symbols': lambda: list(check_symbols(build)),

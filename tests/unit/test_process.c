@@ -3,6 +3,7 @@
  * The parts of model `process` that need no program: message parsing and scheduling. The scenarios
  * of tests/process run real programs. */
 #include "models/process/protocol/json.h"
+#include "models/process/protocol/protocol.h"
 #include "models/process/shm.h"
 #include "tests/unit/harness.h"
 
@@ -61,4 +62,10 @@ TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
     CHECK(turns[3] > 10);
     CHECK_EQUAL(turns[0] + turns[4], 0);
     free(shm);
+}
+
+TEST(process, each_protocol_has_the_name_of_its_row)
+{
+#define PROTOCOL(row) CHECK(strcmp(protocol_##row.name, #row) == 0);
+#include "models/process/protocol/protocols.def"
 }

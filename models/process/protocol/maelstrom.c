@@ -10,7 +10,7 @@
  * had. A node may hand a request on, and another one answers the client, as a leader does: that
  * answer takes the way back through the node that was asked. */
 #include "json.h"
-#include "../process.h"
+#include "maelstrom.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,7 +21,6 @@
 #define WORDS_MAX     65536
 #define SHOWN_MAX     180 /* bytes of a request or reply in a message */
 #define ECHO_TEXT     "Please echo %" PRIu64
-#define CONSOLE       0 /* the socket that stands for standard input and output */
 
 #define INIT_ID     1 /* messages that a node gets before any request */
 #define TOPOLOGY_ID 2
@@ -36,15 +35,6 @@ struct asked {
     uint32_t steps; /* 0: a plain read or update */
     bool is_read;
     struct sq_step step[SQ_STEPS_MAX];
-};
-
-struct console {
-    struct asked *first;
-    uint64_t ids;
-    char *line; /* what there is of the one that the node writes */
-    size_t size;
-    size_t room;
-    bool is_ready; /* it has answered what comes before requests */
 };
 
 static enum workload workload_of(const struct process *process)
@@ -99,12 +89,12 @@ static int add_names(const struct shm *shm, char *text, size_t room, const char 
     return length;
 }
 
-void maelstrom_begin(struct process *process)
+static void maelstrom_start(struct process *process)
 {
     struct sq_env *env = process->env;
-    struct console *console = env->mem->alloc(env, sizeof(*console));
-    *console = (struct console){.ids = TOPOLOGY_ID};
-    process->console = console;
+    struct maelstrom *maelstrom = env->mem->alloc(env, sizeof(*maelstrom));
+    *maelstrom = (struct maelstrom){.ids = TOPOLOGY_ID};
+    process->protocol_state = maelstrom;
     if (env->options[OPTION_SERVICES].text[0] != '\0') {
         maelstrom_services_await(env);
     } else {
@@ -242,31 +232,31 @@ static void read_steps(const struct sq_request *request, const struct sq_kv_requ
     }
 }
 
-void maelstrom_request(struct process *process, const struct sq_request *request)
+static void maelstrom_request(struct process *process, const struct sq_request *request)
 {
     static char body[BODY_SIZE];
     struct sq_env *env = process->env;
-    struct console *console = process->console;
+    struct maelstrom *maelstrom = maelstrom_of(process);
     struct sq_kv_request plain = {.kind = 0};
     const uint32_t steps = sq_steps_count(request->data, request->size, &plain);
     enum sq_status status = SQ_E_NOT_SUPPORTED;
     if (steps > 0 || sq_kv_decode(request->data, request->size, &plain)) {
         struct asked *asked = env->mem->alloc(env, sizeof(*asked));
-        *asked = (struct asked){.next = console->first,
-                                .id = ++console->ids,
+        *asked = (struct asked){.next = maelstrom->first,
+                                .id = ++maelstrom->ids,
                                 .reply_to = request->reply_to,
                                 .steps = steps};
         read_steps(request, &plain, asked);
         if (workload_of(process) == ECHO) {
             asked->step[0].value = payload_of(env, asked->id);
         }
-        if (console->is_ready && write_request(process, asked, body) > 0) {
-            console->first = asked;
+        if (maelstrom->is_ready && write_request(process, asked, body) > 0) {
+            maelstrom->first = asked;
             write_message(process, asked->id, body);
             return;
         }
         env->mem->free(env, asked);
-        status = console->is_ready ? SQ_E_NOT_SUPPORTED : SQ_E_UNAVAILABLE;
+        status = maelstrom->is_ready ? SQ_E_NOT_SUPPORTED : SQ_E_UNAVAILABLE;
     }
     env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
 }
@@ -490,19 +480,19 @@ static void hear_beginning(struct process *process, uint64_t id, const char *bod
     } else if (id == INIT_ID && workload_of(process) == BROADCAST) {
         tell_topology(process);
     } else {
-        process->console->is_ready = true;
+        maelstrom_of(process)->is_ready = true;
     }
 }
 
 static void hear_answer(struct process *process, const char *body)
 {
-    struct console *console = process->console;
+    struct maelstrom *maelstrom = maelstrom_of(process);
     const uint64_t id = json_number(json_find(body, "in_reply_to"));
     if (id == INIT_ID || id == TOPOLOGY_ID) {
         hear_beginning(process, id, body);
         return;
     }
-    for (struct asked **at = &console->first; *at != NULL; at = &(*at)->next) {
+    for (struct asked **at = &maelstrom->first; *at != NULL; at = &(*at)->next) {
         struct asked *asked = *at;
         if (asked->id == id) {
             *at = asked->next;
@@ -571,22 +561,40 @@ void maelstrom_deliver(struct process *process, const void *data, size_t size)
     }
 }
 
-void maelstrom_receive(struct process *process, const void *data, size_t size)
+static size_t maelstrom_receive(struct process *process, struct connection *connection,
+                                const char *data, size_t size)
 {
     struct sq_env *env = process->env;
-    struct console *console = process->console;
-    const char *at = data;
-    if (console->size + size + 1 > console->room) {
-        console->room = 2 * (console->size + size) + 4096;
-        console->line = env->mem->realloc(env, console->line, console->room);
+    struct maelstrom *maelstrom = maelstrom_of(process);
+    (void)connection;
+    if (maelstrom->size + size + 1 > maelstrom->room) {
+        maelstrom->room = 2 * (maelstrom->size + size) + 4096;
+        maelstrom->line = env->mem->realloc(env, maelstrom->line, maelstrom->room);
     }
     for (size_t i = 0; i < size; i++) {
-        if (at[i] != '\n') {
-            console->line[console->size++] = at[i];
+        if (data[i] != '\n') {
+            maelstrom->line[maelstrom->size++] = data[i];
             continue;
         }
-        console->line[console->size] = '\0';
-        hear_line(process, console->line, console->size);
-        console->size = 0;
+        maelstrom->line[maelstrom->size] = '\0';
+        hear_line(process, maelstrom->line, maelstrom->size);
+        maelstrom->size = 0;
     }
+    return size;
 }
+
+static void maelstrom_timer(struct process *process, uint64_t tag)
+{
+    (void)tag;
+    maelstrom_services_await(process->env);
+}
+
+const struct protocol_ops protocol_maelstrom = {
+    .name = "maelstrom",
+    .transport = TRANSPORT_STDIO,
+    .start = maelstrom_start,
+    .request = maelstrom_request,
+    .deliver = maelstrom_deliver,
+    .receive = maelstrom_receive,
+    .timer = maelstrom_timer,
+};

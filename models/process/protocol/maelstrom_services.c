@@ -9,18 +9,19 @@
  * the texts are kept here by their hashes. They are the same in every run, so none learns from
  * another. */
 #include "json.h"
-#include "../process.h"
+#include "maelstrom.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define NUMBER_MAX  (UINT64_C(1) << 61)
-#define KEYS        (UINT64_C(1) << 59)
-#define TEXTS       65536 /* a power of two */
-#define TRIES_MAX   16
-#define GREETING_NS 10000000 /* until the store is asked again whether it is there */
-#define LINE_SIZE   65536
+#define TIMER_SERVICES 1 /* tag of the timer for GREETING_NS */
+#define NUMBER_MAX     (UINT64_C(1) << 61)
+#define KEYS           (UINT64_C(1) << 59)
+#define TEXTS          65536 /* a power of two */
+#define TRIES_MAX      16
+#define GREETING_NS    10000000 /* until the store is asked again whether it is there */
+#define LINE_SIZE      65536
 
 struct service_call {
     char service[16];
@@ -187,7 +188,7 @@ static void ask_store(struct sq_env *env, struct sq_step step,
                     .key = step.key,
                     .session = (UINT64_C(1) << 63) | (uint64_t)env->self << 48 |
                                (uint64_t)(env->incarnation & 0xffff) << 32 |
-                               ++process_of(env)->services_asked,
+                               ++maelstrom_of(process_of(env))->services_asked,
                     .sequence = 1},
         .step = step,
     };

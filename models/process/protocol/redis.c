@@ -5,7 +5,7 @@
  * `k7`, its list `l7`; what must happen together is a script in Lua, which Redis runs as one
  * command. With the option `wait` each write is followed by WAIT, and one that too few replicas
  * have by then is answered as unknown: it is there, and may be lost. */
-#include "../process.h"
+#include "protocol.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -31,28 +31,17 @@ enum expected {
 
 /* An answer that is to come. */
 struct awaited {
-    struct awaited *next;
+    struct pending pending;
     enum expected expected;
-    bool is_followed; /* by how many replicas have it, which decides */
-    struct sq_reply_to reply_to;
+    bool is_followed;    /* by how many replicas have it, which decides */
     const char *command; /* EXPECT_WORDS: that of the option `tell` */
 };
 
-struct client {
-    uint32_t socket; /* PAGE_SOCKETS: it has none */
-    struct awaited *first;
-    struct awaited *last;
-    char *data; /* an answer of which a part is there */
-    size_t size;
-    size_t room;
-    enum sq_status status; /* of the write that is followed */
+/* The state of a connection: the outcome of the last write, until its WAIT returns. */
+struct last_write {
+    enum sq_status status;
     char *result;
     size_t result_size;
-};
-
-struct clients {
-    uint32_t count;
-    struct client items[];
 };
 
 /* The steps of a request (squall.h), from ARGV: kind, key, value and other of each. First all that
@@ -81,64 +70,12 @@ static const char script[] =
     "elseif s=='10' then r={tostring(redis.call('INCR','id'))} end "
     "out[#out+1]=tostring(#r) for _,x in ipairs(r) do out[#out+1]=x end end return out";
 
-/* ------------------------------------------------------------------------------------- connections
- */
-
-static struct clients *clients_of(struct process *process)
-{
-    struct sq_env *env = process->env;
-    if (process->clients == NULL) {
-        const uint32_t count = (uint32_t)env->options[OPTION_CONNECTIONS].number + 1;
-        const size_t size = sizeof(struct clients) + count * sizeof(struct client);
-        process->clients = env->mem->alloc(env, size);
-        memset(process->clients, 0, size);
-        process->clients->count = count;
-        for (uint32_t i = 0; i < count; i++) {
-            process->clients->items[i].socket = SHM_SOCKETS;
-        }
-    }
-    return process->clients;
-}
-
-/* The connection; NULL: nobody listens. */
-static struct client *connect(struct process *process, uint32_t index)
-{
-    struct client *client = &clients_of(process)->items[index];
-    if (client->socket == SHM_SOCKETS) {
-        client->socket = stream_open(process, (uint32_t)process->env->options[OPTION_PORT].number,
-                                     SHM_CLIENTS + index, client);
-    }
-    return client->socket == SHM_SOCKETS ? NULL : client;
-}
-
 static void answer(struct process *process, const struct awaited *awaited, enum sq_status status,
                    const struct sq_buffer *result)
 {
     struct sq_env *env = process->env;
-    env->call->reply(env, awaited->reply_to, status, SQ_NODE_NONE, result->data, result->size);
-}
-
-static struct awaited *take_first(struct client *client)
-{
-    struct awaited *awaited = client->first;
-    client->first = awaited->next;
-    client->last = client->first == NULL ? NULL : client->last;
-    return awaited;
-}
-
-void redis_closed(struct process *process, void *closed)
-{
-    struct sq_env *env = process->env;
-    struct client *client = closed;
-    client->socket = SHM_SOCKETS;
-    client->size = 0;
-    while (client->first != NULL) {
-        struct awaited *awaited = take_first(client);
-        if (awaited->expected != EXPECT_WORDS && !awaited->is_followed) {
-            answer(process, awaited, SQ_E_CRASH, &(struct sq_buffer){NULL, 0});
-        }
-        env->mem->free(env, awaited);
-    }
+    env->call->reply(env, awaited->pending.reply_to, status, SQ_NODE_NONE, result->data,
+                     result->size);
 }
 
 /* ----------------------------------------------------------------------------------------- asking
@@ -147,34 +84,26 @@ void redis_closed(struct process *process, void *closed)
 /* Commands, as they are written. */
 struct writing {
     struct process *process;
-    struct client *client;
+    struct connection *connection;
     struct sq_reply_to reply_to;
 };
 
 static bool put(const struct writing *writing, const char *data, size_t size)
 {
-    struct shm *shm = writing->process->shm;
-    const uint32_t socket = writing->client->socket;
-    if (size > SHM_RING - shm_unread(&shm->socket[socket])) {
-        return false;
-    }
-    shm_put(shm, socket, data, (uint32_t)size);
-    return true;
+    return connection_send(writing->process, writing->connection, data, size);
 }
 
-static void expect(const struct writing *writing, enum expected expected, bool is_followed)
+static struct awaited *expect(const struct writing *writing, enum expected expected,
+                              bool is_followed)
 {
     struct sq_env *env = writing->process->env;
-    struct client *client = writing->client;
     struct awaited *awaited = env->mem->alloc(env, sizeof(*awaited));
-    *awaited = (struct awaited){
-        .expected = expected, .is_followed = is_followed, .reply_to = writing->reply_to};
-    if (client->last == NULL) {
-        client->first = awaited;
-    } else {
-        client->last->next = awaited;
-    }
-    client->last = awaited;
+    *awaited = (struct awaited){.pending = {.reply_to = writing->reply_to,
+                                            .owes_reply = expected != EXPECT_WORDS && !is_followed},
+                                .expected = expected,
+                                .is_followed = is_followed};
+    connection_push(writing->connection, &awaited->pending);
+    return awaited;
 }
 
 /* A value: its number, and behind a space as many bytes as the workload wants. */
@@ -296,8 +225,7 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
                                 key_length, key, size);
     value[size] = '\r';
     value[size + 1] = '\n';
-    const uint32_t waiting = shm_unread(&writing->process->shm->socket[writing->client->socket]);
-    if (waiting + size + sizeof(text) > SHM_RING) {
+    if (size + sizeof(text) > connection_room(writing->process, writing->connection)) {
         return false;
     }
     put(writing, text, (size_t)length);
@@ -326,19 +254,18 @@ static void send_wait(const struct writing *writing)
     expect(writing, EXPECT_COPIES, false);
 }
 
-void redis_request(struct process *process, const struct sq_request *request)
+static void redis_request(struct process *process, const struct sq_request *request)
 {
     struct sq_env *env = process->env;
     struct sq_kv_request asked = {.kind = 0};
     const uint32_t steps = sq_steps_count(request->data, request->size, &asked);
     const bool is_known = steps > 0 || sq_kv_decode(request->data, request->size, &asked);
-    const uint32_t connections = clients_of(process)->count - 1;
     struct writing writing = {.process = process, .reply_to = request->reply_to};
     enum sq_status status = is_known ? SQ_E_REFUSED : SQ_E_NOT_SUPPORTED;
     if (is_known) {
-        writing.client = connect(process, (uint32_t)(asked.session % connections));
+        writing.connection = connection_for_session(process, &protocol_redis, asked.session);
     }
-    if (writing.client != NULL) {
+    if (writing.connection != NULL) {
         const bool waits =
             env->options[OPTION_WAIT].number > 0 && changes(request->data, asked.kind, steps);
         const bool is_sent = steps > 0 ? send_steps(&writing, request, steps, waits)
@@ -353,7 +280,7 @@ void redis_request(struct process *process, const struct sq_request *request)
     }
 }
 
-void redis_tell(struct process *process, int64_t which)
+static void redis_tell(struct process *process, int64_t which)
 {
     struct sq_env *env = process->env;
     const struct sq_value *commands = &env->options[OPTION_TELL];
@@ -366,14 +293,13 @@ void redis_tell(struct process *process, int64_t which)
     for (int64_t i = 1; i < which; i++) {
         command += strlen(command) + 1;
     }
-    writing.client = connect(process, clients_of(process)->count - 1);
-    if (writing.client == NULL || !put(&writing, command, strlen(command))) {
+    writing.connection = connection_for_signals(process, &protocol_redis);
+    if (writing.connection == NULL || !put(&writing, command, strlen(command))) {
         env->trace->refuse(env);
         return;
     }
     put(&writing, "\r\n", 2);
-    expect(&writing, EXPECT_WORDS, false);
-    writing.client->last->command = command;
+    expect(&writing, EXPECT_WORDS, false)->command = command;
 }
 
 /* --------------------------------------------------------------------------------------- answers
@@ -506,12 +432,22 @@ static void note_error(struct process *process, const struct answer *answered, c
                      text);
 }
 
-static void on_answer(struct process *process, struct client *client, const struct answer *answered,
-                      const uint64_t *words)
+static struct last_write *last_write_of(struct sq_env *env, struct connection *connection)
+{
+    if (connection->state == NULL) {
+        connection->state = env->mem->alloc(env, sizeof(struct last_write));
+        memset(connection->state, 0, sizeof(struct last_write));
+    }
+    return connection->state;
+}
+
+static void on_answer(struct process *process, struct connection *connection,
+                      const struct answer *answered, const uint64_t *words)
 {
     static uint64_t out[ITEMS_MAX + 2];
     struct sq_env *env = process->env;
-    struct awaited *awaited = take_first(client);
+    struct awaited *awaited = (struct awaited *)connection_pop(connection);
+    struct last_write *last = last_write_of(env, connection);
     const bool is_error = answered->kind == '-';
     enum sq_status status = is_error ? status_of(answered) : SQ_OK;
     struct sq_buffer result = {out, sizeof(struct sq_kv_reply)};
@@ -527,10 +463,10 @@ static void on_answer(struct process *process, struct client *client, const stru
         return;
     }
     if (awaited->expected == EXPECT_COPIES) { /* of what was done before */
-        status = client->status != SQ_OK                                           ? client->status
+        status = last->status != SQ_OK                                             ? last->status
                  : is_error || answered->number < env->options[OPTION_WAIT].number ? SQ_E_TIMEOUT
                                                                                    : SQ_OK;
-        result = (struct sq_buffer){client->result, client->result_size};
+        result = (struct sq_buffer){last->result, last->result_size};
     } else if (is_error) {
         result.size = 0;
     } else if (awaited->expected == EXPECT_VALUE) {
@@ -542,43 +478,37 @@ static void on_answer(struct process *process, struct client *client, const stru
     }
     set_role(process, awaited, status);
     if (awaited->is_followed) {
-        client->status = status;
-        client->result = env->mem->realloc(env, client->result, result.size + 1);
-        client->result_size = result.size;
-        memcpy(client->result, result.data, result.size);
+        last->status = status;
+        last->result = env->mem->realloc(env, last->result, result.size + 1);
+        last->result_size = result.size;
+        memcpy(last->result, result.data, result.size);
     } else {
         answer(process, awaited, status, &result);
     }
     env->mem->free(env, awaited);
 }
 
-static void keep(struct process *process, struct client *client, const void *data, size_t size)
-{
-    struct sq_env *env = process->env;
-    if (client->size + size + 1 > client->room) {
-        client->room = 2 * (client->size + size) + 4096;
-        client->data = env->mem->realloc(env, client->data, client->room);
-    }
-    memcpy(client->data + client->size, data, size);
-    client->size += size;
-    client->data[client->size] = '\0'; /* for strtoll */
-}
-
-void redis_receive(struct process *process, void *receiver, const void *data, size_t size)
+static size_t redis_receive(struct process *process, struct connection *connection,
+                            const char *data, size_t size)
 {
     static uint64_t words[ITEMS_MAX];
-    struct client *client = receiver;
     struct answer answered = {.kind = 0};
     size_t used = 0;
-    keep(process, client, data, size);
-    while (client->first != NULL) {
-        const size_t more = read_all(client->data + used, client->size - used, &answered, words);
+    while (connection->first != NULL) {
+        const size_t more = read_all(data + used, size - used, &answered, words);
         if (more == 0) {
             break;
         }
-        on_answer(process, client, &answered, words);
+        on_answer(process, connection, &answered, words);
         used += more;
     }
-    memmove(client->data, client->data + used, client->size - used);
-    client->size -= used;
+    return used;
 }
+
+const struct protocol_ops protocol_redis = {
+    .name = "redis",
+    .transport = TRANSPORT_TCP,
+    .request = redis_request,
+    .receive = redis_receive,
+    .signal = redis_tell,
+};

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Selects the client protocol and applies the defaults for callbacks that it omits. */
+#include "protocol.h"
+
+static const struct protocol_ops *const protocols[] = {
+#define PROTOCOL(name) &protocol_##name,
+#include "protocols.def"
+};
+
+const struct protocol_ops *protocol_of(const struct sq_env *env)
+{
+    const uint64_t index = (uint64_t)env->options[OPTION_PROTOCOL].number;
+    return protocols[index];
+}
+
+void protocol_signal(struct process *process, int64_t value)
+{
+    const struct protocol_ops *protocol =
+        process->protocol->signal != NULL ? process->protocol : protocols[0];
+    protocol->signal(process, value);
+}
+
+void protocol_console_received(struct process *process, const void *data, size_t size)
+{
+    const struct protocol_ops *protocol = process->protocol;
+    if (protocol->receive != NULL) {
+        protocol->receive(process, NULL, data, size);
+    }
+}
