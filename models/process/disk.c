@@ -286,6 +286,7 @@ static int32_t use(struct sq_env *env, struct shm_disk *disk)
 
 static int32_t serve(struct sq_env *env, struct shm_disk *disk)
 {
+    SHM_ASSERT(disk->size <= SHM_CHUNK);
     switch ((enum shm_disk_request)disk->request) {
     case DISK_NONE:
         return 0;
@@ -323,5 +324,6 @@ static void ask(struct sq_env *env, void *argument)
 
 void disk_record(struct process *process, uint32_t thread)
 {
+    SHM_ASSERT(thread < process->shm->threads);
     process->env->fiber->spawn(process->env, ask, &process->shm->thread[thread]);
 }

@@ -231,6 +231,7 @@ static void fill_shm(struct process *process, struct shm *shm)
     shm->address = SHM_NODES + env->self;
     shm->first = SHM_NODES + env->group_first;
     shm->threads = 1;
+    shm->holder = SHM_THREADS;
     shm->processes = 1;
     shm->thread[0] = (struct shm_thread){
         .state = THREAD_READY, .process = 1, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
@@ -258,6 +259,7 @@ static void fill_shm(struct process *process, struct shm *shm)
 
 bool launch_start(struct process *process)
 {
+    SHM_ASSERT(process->shm == NULL && process->pid == 0);
     struct sq_env *env = process->env;
     static struct executable program; /* for a moment */
     struct start start = {.size = 0};

@@ -98,3 +98,27 @@ void note_host_error(struct process *process, const char *what, const char *why)
     process->env->trace->host_error(process->env, text);
     abort();
 }
+
+void note_assertion(struct process *process, const struct shm_assertion *failed)
+{
+    char text[256];
+    (void)snprintf(text, sizeof(text), "%.63s:%u: assertion `%.127s` failed", failed->file,
+                   failed->line, failed->condition);
+    note_host_error(process, "bug in squall, not in the program", text);
+}
+
+void shm_assert_failed(const char *condition, const char *file, uint32_t line)
+{
+    const struct sq_env *env = sq_env_current();
+    struct process *process = env != NULL ? process_of(env) : NULL;
+    struct shm_assertion failed = {.line = line};
+    if (process == NULL) { /* outside a run, as in unit tests */
+        (void)fprintf(stderr, "%s:%u: assertion `%s` failed\n", file, line, condition);
+        abort();
+    }
+    if (process->shm == NULL || process->shm->is_untracked == 0) {
+        (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
+        (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
+        note_assertion(process, &failed);
+    }
+}

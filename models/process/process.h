@@ -92,6 +92,8 @@ void note_input(struct process *process, const struct shm_record *record, const 
 void note_command(struct process *process, const char *program, char *const *words);
 /* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
 _Noreturn void note_host_error(struct process *process, const char *what, const char *why);
+/* The same for a failed assertion. */
+_Noreturn void note_assertion(struct process *process, const struct shm_assertion *failed);
 
 /* ---------------------------------------------------------------------------------------- find.c
  */

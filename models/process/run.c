@@ -25,6 +25,10 @@ static void check_host(struct process *process)
 {
     const struct shm *shm = process->shm;
     char text[64];
+    if (shm->assertion.line != 0) {
+        const struct shm_assertion failed = shm->assertion; /* the memory is about to be unmapped */
+        note_assertion(process, &failed);
+    }
     if (shm->host_errno != 0) {
         note_host_error(process, "the host failed a system call of the program",
                         strerror(shm->host_errno));
@@ -76,6 +80,12 @@ static bool has_lost_child(struct shm *shm)
         const struct shm_thread thread = shm->thread[i];
         if (thread.state != THREAD_FREE && thread.parent != 0 && thread.tid != 0 &&
             is_gone(thread.tid)) {
+            /* If another process has the turn, it now runs at the same time as squall. */
+            const uint32_t holder = shm->holder;
+            if (holder == SHM_THREADS || shm->thread[holder].process != thread.process) {
+                shm->is_untracked = 1;
+            }
+            shm->holder = SHM_THREADS;
             shm_reap(shm, thread.process);
             shm_notify_parent(shm, thread.parent);
             return true;
@@ -87,6 +97,7 @@ static bool has_lost_child(struct shm *shm)
 /* It may wait for another thread without a call, which needs the turn for that (turn_look). */
 static void sample_thread(const struct process *process)
 {
+    SHM_ASSERT(process->shm->running <= SHM_THREADS);
     const uint32_t running = process->shm->running;
     if (running != 0 && process->shm->threads > 1 &&
         process->shm->thread[running - 1].process == 1) {
@@ -99,6 +110,9 @@ static bool give_turn(struct process *process, uint32_t thread)
 {
     struct shm *shm = process->shm;
     struct timespec patience = {0, PATIENCE_MS * 1000000L};
+    SHM_ASSERT(shm->holder == SHM_THREADS);
+    SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
+    shm->holder = thread;
     if (shm_give(&shm->thread[thread].turn)) {
         syscall(SYS_futex, &shm->thread[thread].turn, FUTEX_WAKE, 1, NULL, NULL, 0);
     }
@@ -127,6 +141,7 @@ static bool give_turn(struct process *process, uint32_t thread)
 /* A line of what it prints, or a part of one. */
 static void log_output(struct process *process, const char *data, size_t size)
 {
+    SHM_ASSERT(process->line_length < sizeof(process->line));
     const struct sq_env *env = process->env;
     for (size_t i = 0; i < size; i++) {
         if (data[i] == '\n' || process->line_length + 1 == sizeof(process->line)) {
@@ -159,6 +174,7 @@ static void trace_call(struct process *process, uint32_t number, const void *dat
     struct shm_call traced;
     char text[320];
     memcpy(&traced, data, sizeof(traced));
+    SHM_ASSERT(traced.size <= sizeof(traced.text));
     for (uint32_t i = 0; i < traced.size; i++) {
         if (traced.text[i] < ' ' || traced.text[i] > '~') {
             traced.text[i] = '.';
@@ -205,9 +221,13 @@ static void read_record(struct process *process, const struct shm_record *record
 static void read_outbox(struct process *process)
 {
     struct shm *shm = process->shm;
+    SHM_ASSERT(shm->holder == SHM_THREADS);
+    SHM_ASSERT(shm->outbox_size <= SHM_OUTBOX);
     for (uint32_t at = 0; at + sizeof(struct shm_record) <= shm->outbox_size;) {
         struct shm_record record;
         memcpy(&record, shm->outbox + at, sizeof(record));
+        SHM_ASSERT(record.kind <= RECORD_EXIT);
+        SHM_ASSERT(record.size <= shm->outbox_size - at - sizeof(record));
         read_record(process, &record, shm->outbox + at + sizeof(record));
         at += (uint32_t)sizeof(record) + ((record.size + 7) & ~7U);
     }
@@ -273,6 +293,9 @@ void run_until_idle(struct process *process)
     for (uint32_t next = pick(shm); next != SHM_THREADS; next = pick(shm)) {
         const bool is_alive = give_turn(process, next);
         check_host(process);
+        if (!is_alive) { /* its last outbox is read although it has not returned the turn */
+            shm->is_untracked = 1;
+        }
         read_outbox(process);
         if (!is_alive || process->end[0] != '\0') {
             report_exit(process);

@@ -18,7 +18,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#define SHM_VERSION       3
+#define SHM_VERSION       4
 #define SHM_FILE          "SQUALL_NODE" /* the variable that names the descriptor of the memory */
 #define SHM_PAD           "SQUALL_PAD"  /* fills the environment up, so that stacks begin alike */
 #define SHM_THREADS       256
@@ -32,6 +32,16 @@
 #define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD among the signals of a thread */
 #define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, which nobody sends: squall looks at the thread */
 #define SHM_NEVER         INT64_MAX
+
+/* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
+ * squall exits with status 5 and prints the file and line. Never assert a condition that a program
+ * can violate. Where one can, set shm->is_untracked first. */
+#define SHM_ASSERT(condition)                                                                      \
+    (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
+                                        : shm_assert_failed(#condition, __FILE__, __LINE__))
+/* Defined in notes.c for the model and in preload/preload.c for the library. Returns only if
+ * shm->is_untracked is set. */
+void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
 /* Whose turn it is: TURN_HERE in one of these; a futex. */
 typedef uint32_t shm_turn;
@@ -87,6 +97,7 @@ struct shm_thread {
     uint64_t signals;  /* bit i: signal i + 1 is to be delivered */
     uint32_t awaits_disk; /* the disk: no answer yet */
     int32_t joins;        /* the tid of the thread whose end it waits for; 0: of none */
+    uint32_t is_parked;   /* it has passed the turn on, and waits to get it back */
     uint64_t queued;      /* when it began to wait for the futex: the first is woken first */
 };
 
@@ -167,6 +178,13 @@ struct shm_call {
     char text[100]; /* the beginning of what it read or wrote, or the name of its file */
 };
 
+/* An assertion that failed in the library. */
+struct shm_assertion {
+    uint32_t line; /* 0: none has failed */
+    char file[64];
+    char condition[128];
+};
+
 struct shm {
     uint32_t version;
     shm_turn squall;
@@ -198,9 +216,14 @@ struct shm {
     uint32_t has_console; /* the first socket is standard input and output */
     uint32_t call;        /* the number of the system call that was trapped last */
     uint32_t has_begun;   /* the library has been set up in the program */
-    int32_t host_errno;   /* the host failed a call for lack of a resource; 0: it has not */
-    int32_t host_signal;  /* a signal from outside ended a child of the program; 0: none */
-    uint64_t raised;      /* bit i: a program of this node has sent signal i + 1 */
+    uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
+    /* The program did something that the bookkeeping here cannot follow, such as a raw clone(2) or
+     * a system call in the handler of an external signal. Assertions are then ignored. */
+    uint32_t is_untracked;
+    struct shm_assertion assertion;
+    int32_t host_errno;  /* the host failed a call for lack of a resource; 0: it has not */
+    int32_t host_signal; /* a signal from outside ended a child of the program; 0: none */
+    uint64_t raised;     /* bit i: a program of this node has sent signal i + 1 */
     char folder[SHM_NAME];
     char names[4096]; /* of all nodes, each with its NUL, in the order of their addresses */
     struct shm_thread thread[SHM_THREADS];
@@ -263,6 +286,7 @@ static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *t
 /* A thread that can run; PAGE_THREADS: the node is quiet. */
 static inline uint32_t shm_pick(struct shm *shm)
 {
+    SHM_ASSERT(shm->threads <= SHM_THREADS);
     uint32_t found[SHM_THREADS];
     uint32_t count = 0;
     for (uint32_t i = 0; i < shm->threads; i++) {
@@ -289,6 +313,7 @@ static inline void shm_notify_parent(struct shm *shm, uint32_t parent)
 /* The threads of a process that has ended. */
 static inline void shm_reap(struct shm *shm, uint32_t process)
 {
+    SHM_ASSERT(process > 0);
     for (uint32_t i = 0; i < shm->threads; i++) {
         if (shm->thread[i].process == process) {
             shm->thread[i].state = THREAD_FREE;
@@ -314,13 +339,16 @@ static inline int64_t shm_next_time(const struct shm *shm)
 
 static inline uint32_t shm_unread(const struct shm_socket *socket)
 {
+    SHM_ASSERT(socket->last - socket->first <= SHM_RING);
     return socket->last - socket->first;
 }
 
 /* Puts bytes into what a socket has to read; there must be room. */
 static inline void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 {
+    SHM_ASSERT(index < SHM_SOCKETS);
     struct shm_socket *socket = &shm->socket[index];
+    SHM_ASSERT(size <= SHM_RING - shm_unread(socket));
     if (socket->first == socket->last) {
         socket->first = socket->last = 0; /* the same memory again */
     }
@@ -336,6 +364,7 @@ static inline void shm_put(struct shm *shm, uint32_t index, const void *data, ui
 /* Looks at, and does not take, up to `size` bytes. */
 static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *data, uint32_t size)
 {
+    SHM_ASSERT(index < SHM_SOCKETS);
     const struct shm_socket *socket = &shm->socket[index];
     const uint32_t count = shm_unread(socket) < size ? shm_unread(socket) : size;
     const uint32_t at = socket->first % SHM_RING;
@@ -348,6 +377,7 @@ static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *dat
 /* A socket that nobody has yet, as new; PAGE_SOCKETS: there are too many. */
 static inline uint32_t shm_socket_new(struct shm *shm, enum shm_socket_state state)
 {
+    SHM_ASSERT(state == SOCKET_NEW || state == SOCKET_OPEN);
     uint32_t index = 0;
     while (index < SHM_SOCKETS && shm->socket[index].state != SOCKET_FREE) {
         index++;

@@ -51,6 +51,7 @@ static void send(struct process *process, sq_node peer, const struct message *me
 static void send_word(struct process *process, uint32_t socket, enum message_kind kind,
                       uint32_t word)
 {
+    SHM_ASSERT(process->streams[socket].kind == STREAM_NODE);
     struct stream *stream = &process->streams[socket];
     send(process, stream->peer,
          &(struct message){(uint32_t)kind, word, stream->id, stream->peer_id, stream->sent++},
@@ -59,6 +60,7 @@ static void send_word(struct process *process, uint32_t socket, enum message_kin
 
 static struct shm_socket *socket_at(const struct process *process, uint32_t index)
 {
+    SHM_ASSERT(index < SHM_SOCKETS);
     return &process->shm->socket[index];
 }
 
@@ -81,6 +83,7 @@ static uint32_t find_listener(const struct process *process, uint32_t port)
 /* A socket that waits to be accepted; PAGE_SOCKETS: nobody listens, or there are too many. */
 static uint32_t add_accepted(struct process *process, const struct shm_socket *ends)
 {
+    SHM_ASSERT(process->shm->holder == SHM_THREADS);
     struct shm *shm = process->shm;
     const uint32_t listener = find_listener(process, ends->port);
     const uint32_t index = listener == SHM_SOCKETS ? SHM_SOCKETS : shm_socket_new(shm, SOCKET_OPEN);
@@ -119,6 +122,7 @@ uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
 static void hang_up(struct process *process, uint32_t socket, int error)
 {
     struct shm_socket *own = socket_at(process, socket);
+    SHM_ASSERT(own->state != SOCKET_FREE && own->state != SOCKET_CLOSED);
     own->error = own->state == SOCKET_CONNECTING && error == ECONNRESET ? ECONNREFUSED : error;
     own->state = own->state == SOCKET_CONNECTING ? SOCKET_NEW : own->state;
     own->is_ended = 1;
@@ -163,6 +167,9 @@ static void on_close(struct process *process, uint32_t index)
 
 void stream_record(struct process *process, const struct shm_record *record, const void *data)
 {
+    SHM_ASSERT(record->socket < SHM_SOCKETS);
+    SHM_ASSERT(record->kind != RECORD_CLOSE ||
+               socket_at(process, record->socket)->state == SOCKET_CLOSED);
     const uint32_t socket = record->socket;
     struct stream *stream = &process->streams[socket];
     if (record->kind == RECORD_CONNECT) {
@@ -257,6 +264,7 @@ static void on_message(struct process *process, uint32_t socket, const struct me
 
 void stream_deliver(struct process *process, sq_node from, const void *data, size_t size)
 {
+    SHM_ASSERT(process->shm->holder == SHM_THREADS);
     struct message message;
     if (size < sizeof(message)) {
         return;

@@ -49,6 +49,7 @@ long sys_epoll_create_old(const long *arg)
 
 static struct interest *find_interest(long epoll, long file)
 {
+    SHM_ASSERT(interest_count <= INTERESTS_MAX);
     struct interest *unused = NULL;
     for (uint32_t i = 0; i < interest_count; i++) {
         if (interests[i].epoll == epoll + 1 && interests[i].file == file) {

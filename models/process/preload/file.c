@@ -26,11 +26,13 @@ static struct name {
 
 void file_ref(uint32_t index)
 {
+    SHM_ASSERT(index < NAMES_MAX && names[index].references > 0);
     names[index].references++;
 }
 
 void file_unref(uint32_t index)
 {
+    SHM_ASSERT(index < NAMES_MAX && names[index].references > 0);
     names[index].references--;
 }
 
@@ -141,6 +143,8 @@ void file_report_input(long directory, const char *path, bool is_listed)
 
 static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
 {
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(length_of(name) < SHM_NAME);
     struct shm_disk *disk = &shm->disk[self];
     disk->request = (uint32_t)request;
     disk->size = 0;
@@ -154,6 +158,7 @@ static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
 /* Other threads go on meanwhile. A signal waits until the disk has answered. */
 static long ask(const struct shm_disk *disk)
 {
+    SHM_ASSERT(disk->size <= SHM_CHUNK);
     thread_self()->awaits_disk = 1;
     outbox_add(&(struct shm_record){.kind = RECORD_DISK, .socket = (uint32_t)self}, NULL);
     while (thread_self()->awaits_disk != 0) {

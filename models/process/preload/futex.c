@@ -17,6 +17,7 @@ static uint64_t key_of(long address, long operation)
 /* Wakes who has waited longest. */
 static uint32_t wake(uint64_t address, uint32_t count, uint32_t bits)
 {
+    SHM_ASSERT(has_turn());
     uint32_t woken = 0;
     while (woken < count) {
         struct shm_thread *first = NULL;

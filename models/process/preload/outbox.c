@@ -6,9 +6,12 @@
 void outbox_add(const struct shm_record *record, const void *data)
 {
     const uint32_t size = (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(size <= SHM_OUTBOX);
     if (shm->outbox_size + size > SHM_OUTBOX) {
         scheduler_flush_outbox();
     }
+    SHM_ASSERT(shm->outbox_size + size <= SHM_OUTBOX);
     uint8_t *at = shm->outbox + shm->outbox_size;
     memcpy(at, record, sizeof(*record));
     if (record->size > 0) {

@@ -6,9 +6,38 @@
 
 #include <fcntl.h>
 #include <link.h>
+#include <linux/futex.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <unistd.h>
+
+/* The shared memory. Unlike `shm`, it is set before the library is initialized. */
+static struct shm *mapped;
+
+/* `to` is volatile so that the compiler cannot turn the loop into a call of libc. */
+static void copy_text(volatile char *to, size_t size, const char *from)
+{
+    size_t i = 0;
+    for (; i + 1 < size && from[i] != '\0'; i++) {
+        to[i] = from[i];
+    }
+    to[i] = '\0';
+}
+
+/* Records the failure, wakes squall and exits. It neither allocates nor calls libc. */
+void shm_assert_failed(const char *condition, const char *file, uint32_t line)
+{
+    scheduler_check_caller();
+    if (mapped == NULL || mapped->is_untracked != 0) {
+        return;
+    }
+    copy_text(mapped->assertion.file, sizeof(mapped->assertion.file), file);
+    copy_text(mapped->assertion.condition, sizeof(mapped->assertion.condition), condition);
+    mapped->assertion.line = line;
+    shm_give(&mapped->squall);
+    REAL(SYS_futex, ARG(&mapped->squall), FUTEX_WAKE, 1);
+    REAL(SYS_exit_group, 125);
+}
 
 static void learn_console(const struct shm *memory)
 {
@@ -38,6 +67,7 @@ __attribute__((constructor)) static void begin(void)
     if (memory == MAP_FAILED || memory->version != SHM_VERSION) {
         _exit(125);
     }
+    mapped = memory;
     dup2(open(memory->folder, O_PATH | O_CLOEXEC), HOME_FILE);
     syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* nothing else is open */
     unsetenv(SHM_FILE);

@@ -83,6 +83,16 @@ int scheduler_new_slot(uint32_t process);
 void scheduler_enter(int slot);
 /* The program begins, in the first slot, which squall has made; `memory`: what both share. */
 void scheduler_begin(struct shm *memory);
+/* Sets shm->is_untracked if the caller is not the thread that the scheduler expects: a child of a
+ * raw clone(2) or fork(2), or a signal handler that interrupted a parked thread. */
+void scheduler_check_caller(void);
+
+/* Only the thread that has the turn may change the shared memory. */
+static inline bool has_turn(void)
+{
+    return self >= 0 && shm->holder == (uint32_t)self;
+}
+
 /* Adds to what squall reads; all of `data` or nothing. */
 void outbox_add(const struct shm_record *record, const void *data);
 /* Reports that the present call is refused, and returns -error. `argument` may be "". */

@@ -21,8 +21,20 @@ struct shm *shm;
 _Thread_local int self = -1;
 uint32_t threads_starting;
 
+void scheduler_check_caller(void)
+{
+    if (self >= 0 && (thread_self()->is_parked != 0 || REAL(SYS_gettid) != thread_self()->tid)) {
+        shm->is_untracked = 1;
+    }
+}
+
 static void give(uint32_t next)
 {
+    scheduler_check_caller();
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(next == SHM_THREADS || shm_can_run(shm, &shm->thread[next]));
+    thread_self()->is_parked = 1;
+    shm->holder = next;
     shm_turn *turn = next == SHM_THREADS ? &shm->squall : &shm->thread[next].turn;
     if (shm_give(turn)) {
         REAL(SYS_futex, ARG(turn), FUTEX_WAKE, 1);
@@ -48,11 +60,15 @@ static void await(void)
             REAL(SYS_exit_group, 1);
         }
     }
+    thread_self()->is_parked = 0;
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(thread_self()->state != THREAD_FREE);
     await_end();
 }
 
 static void pass(void)
 {
+    SHM_ASSERT(has_turn());
     const uint32_t next = shm_pick(shm);
     if (next != (uint32_t)self) {
         give(next);
@@ -65,6 +81,7 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
     struct shm_thread *thread = thread_self();
     const int64_t event_ns = has_seen == NO_DESCRIPTORS ? SHM_NEVER : timerfd_next();
     long result = 0;
+    SHM_ASSERT(thread->state == THREAD_READY);
     thread->until_ns = until_ns < event_ns ? until_ns : event_ns;
     thread->has_seen = has_seen;
     do {
@@ -135,6 +152,7 @@ void scheduler_sample(uint64_t state)
 
 void scheduler_flush_outbox(void)
 {
+    SHM_ASSERT(shm->reporting == 0);
     shm->reporting = (uint32_t)self + 1;
     give(SHM_THREADS);
     await();
@@ -142,6 +160,8 @@ void scheduler_flush_outbox(void)
 
 void scheduler_leave(bool is_process)
 {
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(thread_self()->state == THREAD_READY);
     const uint32_t process = thread_self()->process;
     for (uint32_t i = 0; i < shm->threads; i++) {
         struct shm_thread *thread = &shm->thread[i];
@@ -159,6 +179,10 @@ void scheduler_leave(bool is_process)
 
 int scheduler_new_slot(uint32_t process)
 {
+    if (self < 0) { /* a thread that libc created itself is forking */
+        shm->is_untracked = 1;
+    }
+    SHM_ASSERT(has_turn());
     uint32_t slot = 0;
     while (slot < SHM_THREADS && shm->thread[slot].state != THREAD_FREE) {
         slot++;
@@ -179,6 +203,8 @@ int scheduler_new_slot(uint32_t process)
 
 void scheduler_enter(int slot)
 {
+    SHM_ASSERT(slot >= 0 && slot < SHM_THREADS);
+    shm->thread[slot].is_parked = 1;
     shm->thread[slot].tid = (int32_t)REAL(SYS_gettid);
     self = slot;
     await();

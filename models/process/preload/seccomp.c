@@ -114,6 +114,7 @@ long syscall_dispatch(long number, const struct syscall_args *args)
         syscall_handlers[number] == NULL) {
         return real_syscall(number, args);
     }
+    SHM_ASSERT(has_turn());
     const uint32_t running = shm->running;
     shm->running = 0;
     shm->call = (uint32_t)number;
@@ -256,6 +257,7 @@ struct code {
 
 static void add(struct code *code, struct sock_filter item)
 {
+    SHM_ASSERT(code->count < CODE_MAX);
     code->items[code->count++] = item;
 }
 
@@ -297,6 +299,7 @@ static void build(struct code *code)
     for (uint32_t number = 0; number < NUMBERS_MAX; number++) {
         left += is_trapped(number) ? 1 : 0;
     }
+    SHM_ASSERT(left + MAPPING_SIZE <= UINT8_MAX);
     add(code, (struct sock_filter)LOAD(arch));
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0));
     add(code, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS));

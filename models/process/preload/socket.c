@@ -18,10 +18,20 @@
 #define TAKEN_MIN  (SHM_RING / 4)
 #define PART_MAX   (1U << 16)
 
+/* The socket behind an open descriptor. */
+static struct shm_socket *socket_at(uint32_t index)
+{
+    SHM_ASSERT(index < SHM_SOCKETS);
+    struct shm_socket *socket = &shm->socket[index];
+    SHM_ASSERT(socket->references > 0);
+    SHM_ASSERT(socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED);
+    return socket;
+}
+
 static struct shm_socket *socket_of(long file)
 {
     const struct descriptor *descriptor = fd_of(file);
-    return descriptor->kind == FD_SOCKET ? &shm->socket[descriptor->index] : NULL;
+    return descriptor->kind == FD_SOCKET ? socket_at(descriptor->index) : NULL;
 }
 
 static uint32_t index_of(const struct shm_socket *socket)
@@ -194,10 +204,16 @@ static long accept_one(const long *arg, long flags)
         }
     }
     const uint32_t index = listener->backlog - 1;
+    if (listener->state != SOCKET_LISTENING) { /* another thread closed it during the wait */
+        shm->is_untracked = 1;
+    }
+    SHM_ASSERT(index < SHM_SOCKETS && shm->socket[index].references == 0);
     const long file = describe(index, flags);
     if (file >= 0) {
         listener->backlog = shm->socket[index].next;
         say_address(shm->socket[index].peer_address, shm->socket[index].peer_port, arg);
+    } else { /* the backlog still links the socket, which is now free */
+        shm->is_untracked = 1;
     }
     return file;
 }
@@ -224,7 +240,7 @@ static uint32_t room_of(const struct shm_socket *socket, const struct iovec *par
 
 long socket_send(uint32_t index, const struct bytes *bytes)
 {
-    struct shm_socket *socket = &shm->socket[index];
+    struct shm_socket *socket = socket_at(index);
     const bool may_wait = socket->is_blocking && (bytes->flags & MSG_DONTWAIT) == 0;
     long sent = 0;
     for (int i = 0; i < bytes->count; i++) {
@@ -257,6 +273,7 @@ long socket_send(uint32_t index, const struct bytes *bytes)
 /* The sender may send more, and hears so now and then. */
 static void take(struct shm_socket *socket, uint32_t size)
 {
+    SHM_ASSERT(size <= shm_unread(socket));
     socket->first += size;
     socket->taken += size;
     if (socket->taken >= TAKEN_MIN) {
@@ -270,7 +287,7 @@ static void take(struct shm_socket *socket, uint32_t size)
 
 long socket_receive(uint32_t index, const struct bytes *bytes)
 {
-    struct shm_socket *socket = &shm->socket[index];
+    struct shm_socket *socket = socket_at(index);
     const bool may_wait = socket->is_blocking && (bytes->flags & MSG_DONTWAIT) == 0;
     long got = 0;
     while (shm_unread(socket) == 0) {
@@ -362,7 +379,7 @@ long sys_recvmsg(const long *arg)
 
 short socket_ready(uint32_t index)
 {
-    const struct shm_socket *socket = &shm->socket[index];
+    const struct shm_socket *socket = socket_at(index);
     short ready = 0;
     if (socket->state == SOCKET_LISTENING) {
         return socket->backlog != 0 ? POLLIN | POLLRDNORM : 0;
@@ -385,7 +402,8 @@ short socket_ready(uint32_t index)
 
 void socket_unref(uint32_t index)
 {
-    struct shm_socket *socket = &shm->socket[index];
+    scheduler_check_caller();
+    struct shm_socket *socket = socket_at(index);
     if (--socket->references > 0) {
         return;
     }

@@ -43,11 +43,13 @@ static struct child {
 static int32_t own_pid; /* the system's */
 static int child_slot;  /* of the process that is being forked */
 static struct descriptor *child_descriptors;
+static bool is_forking; /* inside own_fork, which counts the references to sockets */
 
 static void *thread_start(void *argument)
 {
     const struct start_args start_args = *(const struct start_args *)argument;
     scheduler_enter(start_args.slot);
+    SHM_ASSERT(threads_starting > 0);
     threads_starting--;
     return start_args.run(start_args.argument);
 }
@@ -80,6 +82,9 @@ int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict at
 
 static void before_fork(void)
 {
+    if (shm != NULL && !is_forking) { /* libc forks by itself, as in daemon(3) */
+        shm->is_untracked = 1;
+    }
     child_slot = shm == NULL ? -1 : scheduler_new_slot(++shm->processes);
 }
 
@@ -89,6 +94,10 @@ static void in_child(void)
         own_pid = (int32_t)REAL(SYS_getpid);
         REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
         memset(children, 0, sizeof(children));
+        if (child_descriptors != NULL &&
+            memcmp(child_descriptors, descriptors, DESCRIPTORS_SIZE) != 0) {
+            shm->is_untracked = 1; /* another thread changed the table during the fork */
+        }
         descriptors = child_descriptors != NULL ? child_descriptors : descriptors;
         scheduler_enter(child_slot);
     }
@@ -118,7 +127,9 @@ pid_t own_fork(void)
     fd_ref_sockets(); /* the child has them too, before it runs */
     child_descriptors = POINTER(struct descriptor, copy);
     memcpy(child_descriptors, descriptors, DESCRIPTORS_SIZE);
+    is_forking = true;
     const pid_t pid = real();
+    is_forking = false;
     if (pid <= 0) {
         shm->host_errno = pid < 0 ? errno : shm->host_errno;
         return pid;
@@ -285,6 +296,7 @@ long sys_execve(const long *arg)
 /* It waits for its turn, which it will not get. */
 void task_kill(const struct shm_thread *thread)
 {
+    SHM_ASSERT(thread->state != THREAD_FREE && thread->process != thread_self()->process);
     const uint32_t process = thread->process;
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
         if (children[i].pid != 0 && children[i].process == process) {

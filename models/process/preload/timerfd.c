@@ -18,11 +18,13 @@ static uint32_t timerfd_count; /* those above were never used */
 
 void timerfd_ref(uint32_t index)
 {
+    SHM_ASSERT(index < timerfd_count && timerfds[index].references > 0);
     timerfds[index].references++;
 }
 
 void timerfd_unref(uint32_t index)
 {
+    SHM_ASSERT(index < timerfd_count && timerfds[index].references > 0);
     timerfds[index].references--;
 }
 

@@ -14,6 +14,7 @@ static struct connection *connect_at(struct process *process, const struct proto
 {
     struct sq_env *env = process->env;
     const uint32_t count = session_connections(process) + 1;
+    SHM_ASSERT(index < count);
     if (process->connections == NULL) {
         process->connections = env->mem->alloc(env, count * sizeof(struct connection));
         for (uint32_t i = 0; i < count; i++) {
@@ -43,6 +44,7 @@ struct connection *connection_for_signals(struct process *process,
 
 uint32_t connection_room(const struct process *process, const struct connection *connection)
 {
+    SHM_ASSERT(connection->socket < SHM_SOCKETS);
     return SHM_RING - shm_unread(&process->shm->socket[connection->socket]);
 }
 
@@ -52,12 +54,14 @@ bool connection_send(struct process *process, struct connection *connection, con
     if (size > connection_room(process, connection)) {
         return false;
     }
+    SHM_ASSERT(process->shm->socket[connection->socket].state != SOCKET_FREE);
     shm_put(process->shm, connection->socket, data, (uint32_t)size);
     return true;
 }
 
 void connection_push(struct connection *connection, struct pending *pending)
 {
+    SHM_ASSERT((connection->first == NULL) == (connection->last == NULL));
     pending->next = NULL;
     if (connection->last == NULL) {
         connection->first = pending;
@@ -69,6 +73,7 @@ void connection_push(struct connection *connection, struct pending *pending)
 
 struct pending *connection_pop(struct connection *connection)
 {
+    SHM_ASSERT(connection->first != NULL);
     struct pending *pending = connection->first;
     connection->first = pending->next;
     connection->last = connection->first == NULL ? NULL : connection->last;
@@ -91,12 +96,14 @@ void connection_received(struct process *process, struct connection *connection,
     connection->data[connection->size] = '\0';
     const size_t used =
         connection->protocol->receive(process, connection, connection->data, connection->size);
+    SHM_ASSERT(used <= connection->size);
     memmove(connection->data, connection->data + used, connection->size - used);
     connection->size -= used;
 }
 
 void connection_closed(struct process *process, struct connection *connection)
 {
+    SHM_ASSERT(connection->socket < SHM_SOCKETS);
     struct sq_env *env = process->env;
     connection->socket = SHM_SOCKETS;
     connection->size = 0;

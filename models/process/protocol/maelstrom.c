@@ -566,7 +566,7 @@ static size_t maelstrom_receive(struct process *process, struct connection *conn
 {
     struct sq_env *env = process->env;
     struct maelstrom *maelstrom = maelstrom_of(process);
-    (void)connection;
+    SHM_ASSERT(connection == NULL);
     if (maelstrom->size + size + 1 > maelstrom->room) {
         maelstrom->room = 2 * (maelstrom->size + size) + 4096;
         maelstrom->line = env->mem->realloc(env, maelstrom->line, maelstrom->room);

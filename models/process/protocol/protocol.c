@@ -11,6 +11,7 @@ static const struct protocol_ops *const protocols[] = {
 const struct protocol_ops *protocol_of(const struct sq_env *env)
 {
     const uint64_t index = (uint64_t)env->options[OPTION_PROTOCOL].number;
+    SHM_ASSERT(index < sizeof(protocols) / sizeof(protocols[0]));
     return protocols[index];
 }
 
@@ -24,7 +25,9 @@ void protocol_signal(struct process *process, int64_t value)
 void protocol_console_received(struct process *process, const void *data, size_t size)
 {
     const struct protocol_ops *protocol = process->protocol;
+    SHM_ASSERT(protocol->transport == TRANSPORT_STDIO);
     if (protocol->receive != NULL) {
-        protocol->receive(process, NULL, data, size);
+        const size_t used = protocol->receive(process, NULL, data, size);
+        SHM_ASSERT(used == size);
     }
 }
