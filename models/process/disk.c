@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The disk of a node. Its content is that of the simulated one, under the same names; what the
- * program reads lies in a folder of the real machine that is filled anew with each process. Changes
- * are asked for one by one, each on a fiber of its own, so threads wait for the disk while others
- * go on. */
+ * The disk of a node. The simulated disk holds the files, under the same names. The program
+ * opens them in a host directory, which is refilled at every boot. Each disk request runs on its
+ * own fiber, so one thread can block on the disk while the others run. */
 #include "process.h"
 
 #include <dirent.h>
@@ -19,10 +18,10 @@
 #include <unistd.h>
 
 #define FOLDERS_OPEN 16
-#define PATH_LENGTH  160 /* of a node's directory */
+#define PATH_LENGTH  160 /* length of the path of a node's directory */
 #define REMOVALS_MAX 3   /* a program that is being killed may still create a file */
 
-/* As the system says it. */
+/* Returns 0 or -errno. */
 static int32_t error_of(enum sq_status status)
 {
     return status == SQ_OK          ? 0
@@ -33,8 +32,7 @@ static int32_t error_of(enum sq_status status)
                                     : -EIO;
 }
 
-/* --------------------------------------------------------------------------------- the real folder
- */
+/* -------------------------------------------------------------------------- the host directory */
 
 static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *place)
 {
@@ -52,13 +50,13 @@ static void remove_tree(const char *folder)
     }
 }
 
-/* Removes the directories of dead processes, and those of `own` unless it is 0. */
+/* Removes the directories of dead processes, and those of the pid `own` unless it is 0. */
 static void clean(long own)
 {
     DIR *folder = opendir(temporary_directory());
     const struct dirent *entry = folder == NULL ? NULL : readdir(folder);
     while (entry != NULL) {
-        static const char stem[] = "squall."; /* then ten digits of its process, and five more */
+        static const char stem[] = "squall."; /* then a pid of ten digits and a node of five */
         char path[PATH_SIZE + SHM_NAME];
         const char *name = entry->d_name;
         const size_t start = strlen(stem);
@@ -128,13 +126,13 @@ void disk_release(struct process *process)
     }
 }
 
-/* Is the error caused by the names on the simulated disk, and not by the host? */
+/* True if the names on the simulated disk caused the error, and not the host. */
 static bool is_bad_name(int error)
 {
     return error == ENOTDIR || error == EISDIR || error == ENAMETOOLONG;
 }
 
-/* Makes the folders above a file. */
+/* Creates the parent directories of a file. */
 static void make_parents(struct process *process, char *path, size_t from)
 {
     for (char *at = path + from; *at != '\0'; at++) {
@@ -164,7 +162,7 @@ static void copy_out(struct process *process, const char *name, int target)
     }
     uint64_t size = 0;
     if (file != 0 && env->disk->size(env, file, &size) == SQ_OK) {
-        /* What cannot be read has its place: the program hears so when it tries. */
+        /* Unreadable data keeps its size. The program gets the error when it reads. */
         (void)syscall(SYS_ftruncate, target, size);
     }
     if (file != 0) {
@@ -172,7 +170,7 @@ static void copy_out(struct process *process, const char *name, int target)
     }
 }
 
-/* As of the start of this process. */
+/* Sets the timestamps of a file to the virtual time of this boot. */
 static void date(const struct process *process, const char *path)
 {
     const sq_time now = process->env->clock->realtime(process->env);
@@ -202,8 +200,7 @@ static bool restore_file(struct process *process, const char *name)
     return target >= 0;
 }
 
-/* -------------------------------------------------------------------------------- the simulated
- * one */
+/* -------------------------------------------------------------------------- the simulated disk */
 
 static void put_file(struct sq_env *env, const char *name, const char *content)
 {
@@ -259,7 +256,7 @@ static int32_t read_chunk(struct sq_env *env, sq_file file, struct shm_disk *dis
     return status == SQ_OK ? (int32_t)got : error_of(status);
 }
 
-/* What needs the file open. */
+/* Serves a request that needs the file open. */
 static int32_t use(struct sq_env *env, struct shm_disk *disk)
 {
     const bool is_open = disk->request == DISK_OPEN;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The libraries that a program begins with, as the dynamic linker finds them: by its own search
- * path, then where the system has them. What it opens later is not seen. */
+ * Finds and hashes the shared libraries that a program needs at startup (DT_NEEDED). Like
+ * ld.so(8), it searches the program's own run path and then the system directories. It does not
+ * see libraries loaded with dlopen(3). */
 #include "process.h"
 
 #include <elf.h>
@@ -19,13 +20,13 @@ struct libraries {
     uint64_t hash;
 };
 
-/* A file in memory. */
+/* A mapped file. */
 struct object {
     const char *data;
     size_t size;
 };
 
-/* `size` bytes at `at`, or NULL when the file is shorter. */
+/* Returns `size` bytes at offset `at`, or NULL if the file is shorter. */
 static const void *look(const struct object *object, uint64_t at, uint64_t size)
 {
     return at <= object->size && size <= object->size - at ? object->data + at : NULL;
@@ -39,7 +40,7 @@ static const Elf64_Phdr *segment_at(const struct object *object, uint32_t index)
                : look(object, header->e_phoff + index * sizeof(Elf64_Phdr), sizeof(Elf64_Phdr));
 }
 
-/* Where the file has what will be at this address. */
+/* Converts a virtual address to a file offset. */
 static uint64_t offset_of(const struct object *object, uint64_t address)
 {
     const Elf64_Phdr *segment = segment_at(object, 0);
@@ -63,7 +64,7 @@ static void add(struct libraries *libraries, const char *path)
     }
 }
 
-/* `search`: folders between colons, with $ORIGIN for that of the object. */
+/* `search` lists directories, separated by colons. $ORIGIN is the directory of the object. */
 static bool find_by_path(struct libraries *libraries, const char *search, const char *origin,
                          const char *name)
 {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Which file a command means, and whether the library can be loaded into it. What a script names in
- * its first line is looked up here and not by env(1), as no program can run another one here. */
+ * Resolves a command to an executable, and checks that the library can be preloaded into it. The
+ * interpreter of a script is resolved here and not by env(1), because programs may not call
+ * execve(2). */
 #include "process.h"
 
 #include <elf.h>
@@ -27,8 +28,8 @@ static bool find_below(const char *folders, const char *name, char path[PATH_SIZ
     return false;
 }
 
-/* PATH comes last: what it has before the system's folders is often a script that runs the program
- * meant, which none can do here. */
+/* PATH is searched last. Its entries before the system directories often hold wrapper scripts,
+ * which would need execve(2). */
 static bool find_file(const char *name, char path[PATH_SIZE])
 {
     static const char usual[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -46,8 +47,8 @@ const char *temporary_directory(void)
     return directory != NULL && directory[0] != '\0' ? directory : "/tmp";
 }
 
-/* Go's linker leaves a note of its name, and a C linker that comes after it puts others beside it.
- */
+/* Go's linker writes an ELF note named "Go". An external linker may add other notes to the
+ * segment. */
 static bool is_of_go(int file, const Elf64_Phdr *segment)
 {
     const size_t step = segment->p_align == 8 ? 8 : 4;
@@ -69,7 +70,7 @@ static bool is_of_go(int file, const Elf64_Phdr *segment)
     return false;
 }
 
-/* The headers of an ELF file that say how it is loaded. */
+/* Checks the program headers. Returns NULL, or the reason why the program cannot run. */
 static const char *look_at_segments(int file, const Elf64_Ehdr *header)
 {
     bool has_interpreter = false;
@@ -105,7 +106,7 @@ static const char *look_at_program(int file)
     return look_at_segments(file, &header);
 }
 
-/* Reads '#!INTERPRETER [ARGUMENT]'; `line` is changed. */
+/* Parses '#!INTERPRETER [ARGUMENT]' in place. */
 static const char *split_line(char *line, char **argument)
 {
     line += strspn(line, " \t");
@@ -152,7 +153,7 @@ const char *executable_find(const char *name, struct executable *program)
             return wrong != NULL ? reason : NULL;
         }
         close(file);
-        memcpy(program->words[0], program->path, PATH_SIZE); /* what the interpreter will read */
+        memcpy(program->words[0], program->path, PATH_SIZE); /* the script for the interpreter */
         const char *interpreter = split_line(line + 2, &argument);
         const bool is_env = strcmp(interpreter, "/usr/bin/env") == 0 && *argument != '\0';
         if (!is_env && *argument != '\0') {
@@ -163,8 +164,7 @@ const char *executable_find(const char *name, struct executable *program)
     return "command: the script is run by a script that is run by a script";
 }
 
-/* ----------------------------------------------------------------------------------------- hashes
- */
+/* -------------------------------------------------------------------------------------- hashes */
 
 uint64_t executable_hash(const struct sq_value *command)
 {

@@ -23,14 +23,14 @@
 #include <unistd.h>
 
 #define LIBRARY          "squall-node.so"
-#define DESCRIPTOR       3 /* of the shared memory, in the program */
+#define DESCRIPTOR       3 /* descriptor of the shared memory in the program */
 #define DESCRIPTORS      4096
-#define PROCESS_FIRST    1000 /* what the first program gets from getpid() */
+#define PROCESS_FIRST    1000 /* virtual pid of the first process */
 #define ENVIRONMENT_SIZE 16384
-#define STACK_SIZE       65536  /* of a process that is no program yet */
-#define SLICE_NS         100000 /* the shortest that the system has */
+#define STACK_SIZE       65536  /* stack of the child until execve */
+#define SLICE_NS         100000 /* the kernel's shortest time slice */
 
-/* Beside squall, or where `make install` puts it. */
+/* Looks next to squall, then where `make install` puts the library. */
 const char *launch_library(void)
 {
     static char path[PATH_SIZE + 64];
@@ -49,13 +49,13 @@ const char *launch_library(void)
     return NULL;
 }
 
-/* What execve gets. */
+/* The argv and envp for execve(2). */
 struct start {
     char *words[256];
     char *variables[128];
     uint32_t word_count;
     uint32_t variable_count;
-    size_t size; /* of all texts */
+    size_t size; /* bytes of all strings and pointers */
 };
 
 static void add_word(struct start *start, const char *text)
@@ -78,7 +78,7 @@ static void add_variable(struct process *process, struct start *start, const cha
     }
 }
 
-/* The text behind this one in the value of a list or map. */
+/* The next string in the value of a list or map option. */
 static const char *after(const char *text)
 {
     return text + strlen(text) + 1;
@@ -105,8 +105,9 @@ static void add_words(struct process *process, struct start *start,
     }
 }
 
-/* Stacks begin where the environment ends, and some programs take chance from their addresses: so
- * it has the same size wherever squall and the program are. */
+/* The stack starts below the environment, and some programs derive randomness from stack
+ * addresses. Padding gives the environment the same size wherever squall and the program are
+ * installed. */
 static void add_variables(struct process *process, struct start *start, const char *library)
 {
     static char fill[ENVIRONMENT_SIZE];
@@ -131,9 +132,9 @@ static void add_variables(struct process *process, struct start *start, const ch
     add_variable(process, start, SHM_PAD, fill);
 }
 
-/* A turn takes three times as long when another processor has to be woken for it: squall and its
- * programs, of which one runs at a time, stay on one. Workers, which are made one after the other,
- * have different ones. */
+/* Passing the turn takes three times as long if it has to wake another CPU. Only one of squall
+ * and its programs runs at a time, so all are pinned to one CPU. Workers have consecutive pids
+ * and therefore get different CPUs. */
 static void pin_to_cpu(void)
 {
     cpu_set_t allowed;
@@ -151,11 +152,11 @@ static void pin_to_cpu(void)
     sched_setaffinity(0, sizeof(one), &one);
 }
 
-/* A program that gets the turn runs at once instead of when squall waits for it, which saves both
- * of them a sleep. Systems that do not know this take no notice. */
+/* With a short time slice, a program that gets the turn preempts squall immediately, which saves
+ * both a sleep. Older kernels ignore the setting. */
 static void shorten_time_slice(void)
 {
-    struct { /* sched_attr(2); its header and that of the C library exclude each other */
+    struct { /* struct sched_attr; its header conflicts with that of libc */
         uint32_t size;
         uint32_t policy;
         uint64_t flags;
@@ -172,7 +173,7 @@ static void shorten_time_slice(void)
     }
 }
 
-/* What a new process needs to know. */
+/* The argument of exec_child. */
 struct launch {
     const struct process *process;
     const struct executable *program;
@@ -180,7 +181,8 @@ struct launch {
     int memory;
 };
 
-/* In the new process, which has the memory of squall, and stops it, until it is another program. */
+/* Runs in the child, which shares squall's memory and suspends squall until execve
+ * (CLONE_VFORK). */
 static int exec_child(void *argument)
 {
     const struct launch *launch = argument;
@@ -191,7 +193,7 @@ static int exec_child(void *argument)
     int ends[2];
     sigset_t nothing;
     sigemptyset(&nothing);
-    for (int i = 1; i < NSIG; i++) { /* a worker ignores some, and programs look */
+    for (int i = 1; i < NSIG; i++) { /* workers ignore some signals, and programs check */
         sigaction(i, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
     }
     if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 ||
@@ -209,7 +211,7 @@ static int exec_child(void *argument)
     for (int i = 0; i < DESCRIPTOR; i++) {
         dup2(nowhere, i);
     }
-    if (process->shm->has_console != 0 && pipe(ends) == 0) { /* some programs look */
+    if (process->shm->has_console != 0 && pipe(ends) == 0) { /* some programs check the file type */
         dup2(ends[0], 0);
         dup2(ends[1], 1);
     }
@@ -261,7 +263,7 @@ bool launch_start(struct process *process)
 {
     SHM_ASSERT(process->shm == NULL && process->pid == 0);
     struct sq_env *env = process->env;
-    static struct executable program; /* for a moment */
+    static struct executable program; /* used only during this call */
     struct start start = {.size = 0};
     const char *library = launch_library();
     const char *wrong = library == NULL

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Passes on what the library saw a program do outside the simulation: refused calls, the files that
- * it read, and failures of the host. */
+ * Reports what the library saw a program do outside the simulation: refused calls and input
+ * files. Also reports host errors and failed assertions. */
 #include "process.h"
 
 #include <stdio.h>
@@ -10,7 +10,7 @@
 static const struct {
     const char *action; /* for the trace: "refused ACTION ARGUMENT" */
     const char *reason; /* for the summary */
-    bool is_counted;    /* by process.refused, which is part of the digest */
+    bool is_counted;    /* counted by process.refused, which is part of the digest */
 } refusals[REFUSAL_COUNT] = {
     [REFUSAL_CONNECT] = {"to connect to", NULL, true},
     [REFUSAL_LOOKUP] = {"to find the machine", NULL, true},

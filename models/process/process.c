@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Model `process`: each node is a program of this machine, unmodified, in virtual time.
+ * Model `process`: each node is an unmodified program of the host, run in virtual time.
  *
- * Whatever happens to the node (data, a timer, an answer of the disk) is put where the program will
- * find it, then the program runs until it is quiet, and what it did is read (program.c). In the
- * simulation this takes what the host's processor takes for a message or a timer.
+ * Each event of the node (data, a timer, a disk response) is written to the shared memory. The
+ * program then runs until it is idle, and squall reads its output (run.c). In virtual time, this
+ * costs the simulated host's CPU time for one message or timer.
  *
- * WHAT IT PROMISES. The same run for the same seed, program and libraries. The program reaches
- * nothing but the nodes of the scenario and its own folder, and ends when squall ends. What it has
- * not synced is lost in a power loss.
+ * Guarantees: the same seed, program and libraries give the same run. The program reaches only
+ * the nodes of the scenario and its own directory, and ends when squall ends. A power loss
+ * discards the data that it has not synced.
  *
- * WHAT IT DOES NOT. To see what a program does without system calls: the time that it computes, and
- * memory that it shares with others. */
+ * Limits: squall does not see what a program does without system calls, that is, its computation
+ * time and its accesses to shared memory. */
 #include "process.h"
 #include "protocol/protocol.h"
 
@@ -68,7 +68,7 @@ static enum sq_status boot(struct sq_env *env)
     if (process->protocol->start != NULL) {
         process->protocol->start(process);
     }
-    /* The program has started. program.c reports any later failure under the same name. */
+    /* The program has started. run.c reports any later failure under the same name. */
     env->trace->always(env, true, "process.runs", NULL);
     run_until_idle(process);
     return SQ_OK;

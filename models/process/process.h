@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A node that is a program of this machine: what the files of the model share. The program lives in
- * processes of its own, which have a piece of memory (page.h) with squall in common, and of the
- * world it sees what the library in preload/ shows it. */
+ * Declarations that the files of the model share. The program of a node runs in its own
+ * processes, which share memory (shm.h) with squall. It sees only what the library in preload/
+ * simulates. */
 #ifndef SQUALL_MODELS_PROCESS_PROCESS_H
 #define SQUALL_MODELS_PROCESS_PROCESS_H
 
@@ -27,18 +27,18 @@ enum process_option {
 
 enum stream_kind {
     STREAM_NONE,
-    STREAM_NODE,   /* to another node, or to this one */
-    STREAM_CLIENT, /* to a client of squall, which `client` is */
+    STREAM_NODE,   /* to another node or to this one */
+    STREAM_CLIENT, /* to a simulated client */
     STREAM_CONSOLE,
 };
 
-/* What is at the other end of a socket of the program. */
+/* The peer of one of the program's sockets. */
 struct stream {
     enum stream_kind kind;
     sq_node peer;
-    uint64_t id;      /* of this end, unique among all that this node ever has */
+    uint64_t id;      /* id of this end, unique across all boots of the node */
     uint64_t peer_id; /* 0: not known yet */
-    uint32_t sent;    /* messages that this end has sent, and heard from the other one */
+    uint32_t sent;    /* messages sent by this end; `heard` counts those received */
     uint32_t heard;
     struct connection *client;
 };
@@ -46,7 +46,7 @@ struct stream {
 struct process {
     struct sq_env *env;
     struct shm *shm;
-    pid_t pid; /* 0: there is none */
+    pid_t pid; /* 0: no process */
     char folder[SHM_NAME];
     struct stream streams[SHM_SOCKETS];
     uint64_t streams_made;
@@ -55,12 +55,12 @@ struct process {
     const struct protocol_ops *protocol;
     void *protocol_state;           /* owned by the protocol; NULL at boot */
     struct connection *connections; /* of the clients; NULL until the first one is needed */
-    char line[256];                 /* that it is printing */
+    char line[256];                 /* the incomplete line of its log output */
     size_t line_length;
-    char last_line[256]; /* the latest one that was not empty */
+    char last_line[256]; /* the last nonempty line */
     bool is_running;
-    char script_directory[PATH_SIZE]; /* of a Python script, until it is first listed; else "" */
-    char end[96];                     /* how it ended; "": it runs */
+    char script_directory[PATH_SIZE]; /* of a Python script until first listed; else "" */
+    char end[96];                     /* how the program ended; "": it is running */
 };
 
 static inline struct process *process_of(const struct sq_env *env)
@@ -68,79 +68,76 @@ static inline struct process *process_of(const struct sq_env *env)
     return env->state;
 }
 
-/* ------------------------------------------------------------------------------------- program.c
- */
+/* -------------------------------------------------------------------------- launch.c and run.c */
 
-/* The library that is loaded into programs; NULL: it is not there. */
+/* The path of the preload library, or NULL if it is missing. */
 const char *launch_library(void);
-/* Starts the program. False: why is in the trace. */
+/* Starts the program and returns true. A failure is a host error, which does not return. */
 bool launch_start(struct process *process);
-/* Lets it run until it is quiet, and does what it wants of the world. May end the process. */
+/* Runs the program until no thread is runnable, and processes its outbox. Fails the run if the
+ * program ends. */
 void run_until_idle(struct process *process);
 void launch_stop(struct process *process);
 
-/* The name of a system call that the library answers. */
+/* The name of an intercepted system call. */
 const char *run_syscall_name(uint32_t number);
 
-/* --------------------------------------------------------------------------------------- notes.c
- */
+/* ------------------------------------------------------------------------------------- notes.c */
 
 /* Handle a RECORD_REFUSED and a RECORD_INPUT. */
 void note_refusal(struct process *process, const struct shm_record *record, const char *data);
 void note_input(struct process *process, const struct shm_record *record, const char *path);
-/* Prepares note_input for the words of a command line, which end with NULL. */
+/* Prepares note_input for a command line. `words` ends with NULL. */
 void note_command(struct process *process, const char *program, char *const *words);
 /* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
 _Noreturn void note_host_error(struct process *process, const char *what, const char *why);
 /* The same for a failed assertion. */
 _Noreturn void note_assertion(struct process *process, const struct shm_assertion *failed);
 
-/* ---------------------------------------------------------------------------------------- find.c
- */
+/* -------------------------------------------------------------------------------- executable.c */
 
-/* A program as it will be run: the file, and before it the interpreters that it names. */
+/* A resolved command: the file, preceded by the interpreters that it names. */
 struct executable {
-    char path[PATH_SIZE]; /* of what the kernel runs */
+    char path[PATH_SIZE]; /* the file for execve(2) */
     char words[4][PATH_SIZE];
-    uint32_t word_count; /* what stands before the arguments, with the program itself */
+    uint32_t word_count; /* words before the arguments, including the program */
 };
 
-/* NULL: it can be run; else why not. The text is good until the next call. */
+/* Returns NULL if the program can run, else the reason. The text is valid until the next call. */
 const char *executable_find(const char *name, struct executable *program);
 /* TMPDIR, or /tmp. */
 const char *temporary_directory(void);
-/* Of the program, its interpreter, their libraries, and files that the command names. */
+/* Hashes the program, its interpreter, their libraries, and the files that the command names. */
 uint64_t executable_hash(const struct sq_value *command);
 
-/* --------------------------------------------------------------------------------- libraries.c */
+/* ---------------------------------------------------------------------------------- elf_deps.c */
 
-/* Continues the hash with the file and, if it is a program, the libraries that it begins with. */
+/* Adds the file to the hash and, for an ELF file, the shared libraries that it needs at startup. */
 uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
-/* -------------------------------------------------------------------------------------- stream.c
- */
+/* ------------------------------------------------------------------------------------ stream.c */
 
-/* A client of squall connects to the port; PAGE_SOCKETS: nobody listens. */
+/* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
 uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
                      struct connection *client);
-/* What the program did with a socket. */
+/* Handles an outbox record about a socket. */
 void stream_record(struct process *process, const struct shm_record *record, const void *data);
 void stream_deliver(struct process *process, sq_node from, const void *data, size_t size);
 void stream_broken(struct process *process, sq_node peer, enum sq_status how);
 void stream_describe(const void *data, size_t size, char *text, size_t room);
 
-/* ---------------------------------------------------------------------------------------- disk.c
- */
+/* -------------------------------------------------------------------------------------- disk.c */
 
-/* Fills the folder with what is on the disk, after putting there what the scenario wants. */
+/* Fills the host directory from the simulated disk. At the first boot, writes the option `files`
+ * to the disk first. */
 bool disk_restore(struct process *process);
-/* Takes away the folders of squalls that are gone. */
+/* Removes the directories left by squall processes that no longer exist. */
 void disk_clean(void);
-/* Removes the directories of this process's nodes as well, before it ends. */
+/* Also removes the directories of this process's nodes, before it exits. */
 void disk_clean_own(void);
-/* Takes the folder away. */
+/* Removes the host directory of the node. */
 void disk_release(struct process *process);
-/* A thread has asked. */
+/* Starts the disk request of a thread. */
 void disk_record(struct process *process, uint32_t thread);
 
 #endif

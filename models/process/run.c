@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The processes of a node: how they begin, get their turns and end.
- *
- * They have a process group of their own, no new privileges, an environment that is the same on all
- * machines, and addresses that are not randomised. The first one is killed by the kernel when the
- * thread that started it ends, however that ends; the others look for squall now and then. */
+ * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
+ * watches for a dead or stuck process, and processes the outbox. */
 #include "process.h"
 
 #include <errno.h>
@@ -18,9 +15,10 @@
 #include <unistd.h>
 
 #define PATIENCE_MS    10
-#define PATIENCE_TURNS 6900 /* the first 1000 take a millisecond: a minute */
+#define PATIENCE_TURNS 6900 /* waits in one minute; the first 1000 last 1 ms each */
 
-/* Does not return if the host has failed the program: what it did since then is no finding. */
+/* Does not return after a failed assertion or a host error. The program's later behavior is not
+ * a finding. */
 static void check_host(struct process *process)
 {
     const struct shm *shm = process->shm;
@@ -39,7 +37,7 @@ static void check_host(struct process *process)
     }
 }
 
-/* Has the program gone without a word? A signal has ended it. */
+/* True if the first process terminated without reporting its exit, usually by a signal. */
 static bool has_died(struct process *process)
 {
     siginfo_t info = {.si_pid = 0};
@@ -60,7 +58,7 @@ static bool has_died(struct process *process)
     return true;
 }
 
-/* Has the system no such thread any more, or one that waits to be reaped? */
+/* True if the thread no longer exists or is a zombie. */
 static bool is_gone(int32_t tid)
 {
     char path[32];
@@ -73,7 +71,8 @@ static bool is_gone(int32_t tid)
     return name_end == NULL || name_end[2] == 'Z' || name_end[2] == 'X';
 }
 
-/* A forked process was ended by a signal while it had the turn: its parent hears of it. */
+/* Detects a forked process that a signal terminated while it had the turn, and notifies its
+ * parent. */
 static bool has_lost_child(struct shm *shm)
 {
     for (uint32_t i = 0; i < shm->threads; i++) {
@@ -94,7 +93,8 @@ static bool has_lost_child(struct shm *shm)
     return false;
 }
 
-/* It may wait for another thread without a call, which needs the turn for that (turn_look). */
+/* Samples the running thread. It may be spinning on another thread, which needs the turn
+ * (scheduler_sample). */
 static void sample_thread(const struct process *process)
 {
     SHM_ASSERT(process->shm->running <= SHM_THREADS);
@@ -105,7 +105,7 @@ static void sample_thread(const struct process *process)
     }
 }
 
-/* Gives a thread the turn and waits until squall has it again. False: it never will. */
+/* Gives a thread the turn and waits until it returns to squall. False: it never will. */
 static bool give_turn(struct process *process, uint32_t thread)
 {
     struct shm *shm = process->shm;
@@ -138,7 +138,7 @@ static bool give_turn(struct process *process, uint32_t thread)
     return true;
 }
 
-/* A line of what it prints, or a part of one. */
+/* Adds log output of the program to the trace, line by line. */
 static void log_output(struct process *process, const char *data, size_t size)
 {
     SHM_ASSERT(process->line_length < sizeof(process->line));
@@ -168,7 +168,7 @@ const char *run_syscall_name(uint32_t number)
     return number < sizeof(names) / sizeof(names[0]) && names[number] != NULL ? names[number] : "?";
 }
 
-/* As strace(1) would have it. */
+/* Adds a system call to the trace, in the style of strace(1). */
 static void trace_call(struct process *process, uint32_t number, const void *data)
 {
     struct shm_call traced;
@@ -262,7 +262,7 @@ static void set_timer(struct process *process)
     }
 }
 
-/* No server ends by itself. */
+/* A server must not exit, so any exit violates process.runs. */
 static void report_exit(struct process *process)
 {
     char text[512];
@@ -271,7 +271,7 @@ static void report_exit(struct process *process)
     process->env->fiber->fail(process->env, "process.runs", text);
 }
 
-/* The next thread: who waits for the outbox to be read goes on. */
+/* Chooses the next thread. One that flushed the outbox continues first. */
 static uint32_t pick(struct shm *shm)
 {
     const uint32_t reporting = shm->reporting;
@@ -284,7 +284,7 @@ void run_until_idle(struct process *process)
     struct sq_env *env = process->env;
     struct shm *shm = process->shm;
     const uint64_t calls = shm->calls;
-    if (process->is_running) { /* an answer that came at once: whoever runs it sees the news */
+    if (process->is_running) { /* reentered by an immediate response; the outer call sees it */
         return;
     }
     process->is_running = true;
@@ -301,7 +301,7 @@ void run_until_idle(struct process *process)
             report_exit(process);
         }
     }
-    if (shm->calls != calls) { /* the digest of the run covers them */
+    if (shm->calls != calls) { /* adds the calls to the digest */
         env->trace->see(env, SQ_SEE_COUNTER, shm->calls - calls, shm->history, 0, "process.calls");
     }
     set_timer(process);

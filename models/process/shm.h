@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * What squall and the programs of one node share: a piece of memory that both have. Of all the
- * threads of these programs, and squall itself, only one runs at a time: the one that has the turn.
- * So nothing here needs a lock, and what is done has an order.
+ * The memory that squall shares with the processes of one node. Only the holder of the turn (see
+ * shm_turn) uses it, so it needs no locks and all changes have one order.
  *
- * A thread that cannot go on looks for another one that can (page_pick), which chance decides, and
- * gives it the turn; when there is none the node is quiet, and squall has the turn until there is
- * news: data for a socket, a time that has come, an answer of the disk.
- *
- * What the programs want of the world stands in the outbox, in order, and squall reads it when it
- * has the turn. */
+ * The program appends its effects on the simulation to the outbox. squall reads the records in
+ * order whenever it has the turn. */
 #ifndef SQUALL_MODELS_PROCESS_SHM_H
 #define SQUALL_MODELS_PROCESS_SHM_H
 
@@ -19,18 +14,18 @@
 #include <string.h>
 
 #define SHM_VERSION       4
-#define SHM_FILE          "SQUALL_NODE" /* the variable that names the descriptor of the memory */
-#define SHM_PAD           "SQUALL_PAD"  /* fills the environment up, so that stacks begin alike */
+#define SHM_FILE          "SQUALL_NODE" /* environment variable with the descriptor of this memory */
+#define SHM_PAD           "SQUALL_PAD"  /* pads the environment, so that stack addresses repeat */
 #define SHM_THREADS       256
 #define SHM_SOCKETS       1024
-#define SHM_RING          (1U << 18) /* bytes that wait in a socket */
+#define SHM_RING          (1U << 18) /* receive buffer of a socket, in bytes */
 #define SHM_OUTBOX        (1U << 20)
 #define SHM_NAME          256
-#define SHM_CHUNK         (1U << 16)          /* bytes of one request to the disk */
+#define SHM_CHUNK         (1U << 16)          /* maximum bytes per disk request */
 #define SHM_NODES         0x0a000001          /* 10.0.0.1 is the first node */
-#define SHM_CLIENTS       0x0a800001          /* 10.128.0.1 the first client */
-#define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD among the signals of a thread */
-#define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, which nobody sends: squall looks at the thread */
+#define SHM_CLIENTS       0x0a800001          /* 10.128.0.1 is the first client */
+#define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD in shm_thread.signals */
+#define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, otherwise unused: squall samples a thread */
 #define SHM_NEVER         INT64_MAX
 
 /* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
@@ -43,26 +38,44 @@
  * shm->is_untracked is set. */
 void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
-/* Whose turn it is: TURN_HERE in one of these; a futex. */
+/* The scheduler. The threads of a node are kernel threads, but only one of them, or squall, runs
+ * at a time: the holder of the turn. Each thread has a slot with one futex word of this type,
+ * and squall has one too. To pass the turn, the holder sets `holder`, writes TURN_HERE to the
+ * other word (shm_give), and parks on its own (shm_take).
+ *
+ * A thread passes the turn inside an intercepted system call: when it blocks, yields, polls or
+ * exits, and after every 64 calls of the node. A blocked thread records its wake conditions in
+ * its slot: a deadline, a futex, a descriptor event, a signal or a disk response. shm_pick
+ * chooses among the runnable threads with `sched_rng`, so the seed determines the interleaving.
+ *
+ * If no thread is runnable, the node is idle and the turn goes to squall. squall reads the
+ * outbox, sets a timer for the earliest deadline, and simulates other nodes. Socket data, that
+ * timer or a disk response makes a thread runnable again. A thread that fills the outbox also
+ * passes the turn to squall, and is the next to run.
+ *
+ * Virtual time advances while the node is idle, and by small steps during a busy-wait on the
+ * clock (preload/time.c). A thread that spins on memory makes no system call. squall samples it
+ * with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating (scheduler_sample). A
+ * node that keeps the turn for a minute of real time fails the run. */
 typedef uint32_t shm_turn;
 
 enum shm_turn_state {
     TURN_AWAY,
     TURN_HERE,
-    TURN_AWAITED, /* whose it is sleeps until it comes */
+    TURN_AWAITED, /* the owner sleeps in futex(2) and needs a wake */
 };
 
 enum shm_thread_state {
     THREAD_FREE,
-    THREAD_READY, /* it can run */
+    THREAD_READY, /* running or runnable */
     THREAD_BLOCKED,
 };
 
 enum shm_disk_request {
     DISK_NONE,
-    DISK_OPEN,  /* word: flags as of open(2) */
+    DISK_OPEN,  /* word: flags of open(2) */
     DISK_WRITE, /* at `offset` */
-    DISK_READ,  /* the same */
+    DISK_READ,  /* at `offset` */
     DISK_SYNC,
     DISK_RESIZE, /* to `offset` */
     DISK_REMOVE,
@@ -70,10 +83,10 @@ enum shm_disk_request {
     DISK_SYNC_NAMES,
 };
 
-/* What a thread asks the disk of the node. */
+/* The disk request of one thread. */
 struct shm_disk {
-    uint32_t request; /* enum page_request */
-    int32_t result;   /* bytes or 0; -errno */
+    uint32_t request; /* enum shm_disk_request */
+    int32_t result;   /* a byte count, 0 or -errno */
     uint64_t offset;
     uint32_t word;
     uint32_t size;
@@ -84,21 +97,20 @@ struct shm_disk {
 
 struct shm_thread {
     shm_turn turn;
-    uint32_t state;   /* enum page_thread_state */
-    uint32_t process; /* its number among those of the node, from 1 */
-    uint32_t parent;  /* the process that has forked that one; 0: squall */
-    int32_t tid;      /* the system's */
-    uint64_t address; /* it waits for this futex; 0: for none */
+    uint32_t state;   /* enum shm_thread_state */
+    uint32_t process; /* number of its process in the node, from 1 */
+    uint32_t parent;  /* number of the parent process; 0: squall */
+    int32_t tid;      /* real tid */
+    uint64_t address; /* key of the futex that it waits on; 0: none */
     uint32_t bits;
-    uint32_t was_woken; /* by another thread */
+    uint32_t was_woken; /* another thread woke it */
     int64_t until_ns;
-    uint64_t has_seen; /* page->news when it last looked at its descriptors; UINT64_MAX: it has none
-                        */
-    uint64_t signals;  /* bit i: signal i + 1 is to be delivered */
-    uint32_t awaits_disk; /* the disk: no answer yet */
-    int32_t joins;        /* the tid of the thread whose end it waits for; 0: of none */
+    uint64_t has_seen;    /* shm->events when it last polled; UINT64_MAX: it awaits no descriptor */
+    uint64_t signals;     /* bit i: signal i + 1 is queued */
+    uint32_t awaits_disk; /* a disk request is in flight */
+    int32_t joins;        /* tid of the thread that it joins; 0: none */
     uint32_t is_parked;   /* it has passed the turn on, and waits to get it back */
-    uint64_t queued;      /* when it began to wait for the futex: the first is woken first */
+    uint64_t queued;      /* position in the futex queue: the lowest wakes first */
 };
 
 enum shm_socket_state {
@@ -111,22 +123,22 @@ enum shm_socket_state {
 };
 
 struct shm_socket {
-    uint32_t state; /* enum page_socket_state */
+    uint32_t state; /* enum shm_socket_state */
     uint32_t references;
     int32_t error;
     uint32_t is_blocking;
-    uint32_t is_ended; /* nothing comes any more */
-    uint32_t is_shut;  /* nothing is sent any more */
+    uint32_t is_ended; /* no more data will arrive */
+    uint32_t is_shut;  /* no more data can be sent */
     uint32_t address;
     uint32_t peer_address;
     uint32_t port;
     uint32_t peer_port;
-    uint32_t first; /* bytes taken out of the ring, and put into it */
+    uint32_t first; /* bytes read from the ring; `last` counts bytes written */
     uint32_t last;
-    uint32_t taken;  /* of which the sender does not know yet */
-    uint32_t window; /* bytes that may be sent */
+    uint32_t taken;  /* bytes read since the last window update */
+    uint32_t window; /* send window in bytes */
     uint32_t changes;
-    uint32_t backlog; /* sockets that wait for accept, linked: their number + 1 */
+    uint32_t backlog; /* accept queue, linked by `next`: socket index + 1 */
     uint32_t next;
     uint32_t waiting;
 };
@@ -135,25 +147,25 @@ enum shm_record_kind {
     RECORD_CONNECT, /* address, port */
     RECORD_LISTEN,  /* port */
     RECORD_SEND,    /* data */
-    RECORD_TAKEN,   /* word: bytes */
-    RECORD_END,     /* nothing more is sent */
-    RECORD_CLOSE,   /* nobody has the socket any more */
-    RECORD_DISK,    /* the thread asks the disk */
-    RECORD_LOG,     /* data: a text that a program prints */
-    RECORD_REFUSED, /* socket: the call's number; word: enum page_refusal; data: its argument */
+    RECORD_TAKEN,   /* window update; word: bytes */
+    RECORD_END,     /* shutdown for writing */
+    RECORD_CLOSE,   /* the last descriptor was closed */
+    RECORD_DISK,    /* socket: the thread with a disk request */
+    RECORD_LOG,     /* data: log output */
+    RECORD_REFUSED, /* socket: system call number; word: enum shm_refusal; data: argument */
     RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
-    RECORD_CALL,    /* socket: its number; data: struct page_call */
-    RECORD_EXIT,    /* the first program has ended; word: its status */
+    RECORD_CALL,    /* socket: system call number; data: struct shm_call */
+    RECORD_EXIT,    /* the first process exited; word: its status */
 };
 
 /* Why a call was refused. */
 enum shm_refusal {
-    REFUSAL_CONNECT, /* to an address outside the group */
-    REFUSAL_LOOKUP,  /* of a name outside the group */
-    REFUSAL_RESOLVE, /* by gethostbyname, which knows no node */
+    REFUSAL_CONNECT, /* connection to an address outside the group */
+    REFUSAL_LOOKUP,  /* lookup of a name outside the group */
+    REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
     REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
     REFUSAL_PROGRAM,
-    REFUSAL_WRITE,  /* to a file outside the node's directory */
+    REFUSAL_WRITE,  /* write to a file outside the node's directory */
     REFUSAL_MAP,    /* a writable shared mapping of a file */
     REFUSAL_CHANGE, /* any other change outside the node's directory */
     REFUSAL_HIDDEN, /* a file in /proc or /sys */
@@ -162,20 +174,20 @@ enum shm_refusal {
 };
 
 struct shm_record {
-    uint32_t kind;   /* enum page_record_kind */
-    uint32_t socket; /* or thread */
-    uint32_t size;   /* of the data behind it, which end at a multiple of 8 */
+    uint32_t kind;   /* enum shm_record_kind */
+    uint32_t socket; /* or a thread or system call number, by kind */
+    uint32_t size;   /* bytes of data that follow, before padding to a multiple of 8 */
     uint32_t word;
     uint32_t address;
     uint32_t port;
 };
 
-/* A call of the system that was answered, for whoever wants to see them all. */
+/* An intercepted system call, for the detailed trace. */
 struct shm_call {
     int64_t arg[3];
     int64_t result;
     uint32_t size;
-    char text[100]; /* the beginning of what it read or wrote, or the name of its file */
+    char text[100]; /* the start of the data read or written, or the path */
 };
 
 /* An assertion that failed in the library. */
@@ -189,43 +201,42 @@ struct shm {
     uint32_t version;
     shm_turn squall;
     int32_t squall_pid;
-    int32_t process_first;  /* what getpid() says in the first program */
-    int64_t now_ns;         /* of the node's monotonic clock */
-    int64_t date_ns;        /* added to that: ns since 1970 */
-    uint64_t sched_rng;     /* decides who is next */
-    uint64_t entropy;       /* what programs get when they ask for random numbers */
-    uint64_t events;        /* how often something happened to a descriptor */
-    uint64_t kernel_events; /* the same for descriptors of the system, such as pipes */
+    int32_t process_first;  /* virtual pid of the first process */
+    int64_t now_ns;         /* CLOCK_MONOTONIC of the node */
+    int64_t date_ns;        /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
+    uint64_t sched_rng;     /* generator state for choosing the next thread */
+    uint64_t entropy;       /* generator state for the program's random bytes */
+    uint64_t events;        /* count of events on descriptors */
+    uint64_t kernel_events; /* the same for kernel descriptors, such as pipes */
     uint64_t queued;
-    uint64_t calls; /* that were answered */
-    uint64_t
-        history;    /* a hash of them and their answers: two runs are alike while it is the same */
-    uint32_t reads; /* of the clock since it moved */
-    uint32_t polls; /* that found nothing since then */
-    uint32_t threads; /* slots above are free */
+    uint64_t calls;   /* count of intercepted calls */
+    uint64_t history; /* hash of the calls and results; equal in identical runs */
+    uint32_t reads;   /* clock reads since squall last advanced the clock */
+    uint32_t polls;   /* empty polls since then */
+    uint32_t threads; /* higher slots are free */
     uint32_t processes;
-    uint32_t running; /* the thread that runs, + 1; 0: it is in a call that is answered here */
-    int32_t dying;    /* a thread that has given its turn away and is about to end */
+    uint32_t running; /* slot + 1 of the thread in program code; 0: it is in a handler */
+    int32_t dying;    /* tid of a thread that passed the turn on and is exiting */
     int32_t dying_process;
     uint32_t outbox_size;
-    uint32_t address; /* of the node */
-    uint32_t first;   /* that of the first node of its group */
+    uint32_t address; /* IPv4 address of the node */
+    uint32_t first;   /* address of the first node of its group */
     uint32_t nodes;
-    uint32_t is_tracing;  /* squall wants to hear of each call */
-    uint32_t reporting;   /* the thread that goes on when squall has read the outbox, + 1 */
-    uint32_t has_console; /* the first socket is standard input and output */
-    uint32_t call;        /* the number of the system call that was trapped last */
-    uint32_t has_begun;   /* the library has been set up in the program */
+    uint32_t is_tracing;  /* report every call with RECORD_CALL */
+    uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
+    uint32_t has_console; /* socket 0 is standard input and output */
+    uint32_t call;        /* number of the last intercepted system call */
+    uint32_t has_begun;   /* the library is initialized */
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     /* The program did something that the bookkeeping here cannot follow, such as a raw clone(2) or
      * a system call in the handler of an external signal. Assertions are then ignored. */
     uint32_t is_untracked;
     struct shm_assertion assertion;
-    int32_t host_errno;  /* the host failed a call for lack of a resource; 0: it has not */
-    int32_t host_signal; /* a signal from outside ended a child of the program; 0: none */
+    int32_t host_errno;  /* a host call failed for lack of a resource; 0: none */
+    int32_t host_signal; /* an external signal terminated a child; 0: none */
     uint64_t raised;     /* bit i: a program of this node has sent signal i + 1 */
     char folder[SHM_NAME];
-    char names[4096]; /* of all nodes, each with its NUL, in the order of their addresses */
+    char names[4096]; /* node names, each with its NUL, in address order */
     struct shm_thread thread[SHM_THREADS];
     struct shm_socket socket[SHM_SOCKETS];
     uint8_t outbox[SHM_OUTBOX];
@@ -233,13 +244,13 @@ struct shm {
     uint8_t ring[SHM_SOCKETS][SHM_RING];
 };
 
-/* True: the one who gets the turn sleeps, and has to be woken. */
+/* Passes the turn. True: the receiver is asleep, and the caller must wake it. */
 static inline bool shm_give(shm_turn *turn)
 {
     return __atomic_exchange_n(turn, TURN_HERE, __ATOMIC_SEQ_CST) == TURN_AWAITED;
 }
 
-/* False: the turn is away, and who waits for it may sleep while the word is TURN_AWAITED. */
+/* Takes the turn if it has arrived. False: the caller may sleep while the word is TURN_AWAITED. */
 static inline bool shm_take(shm_turn *turn)
 {
     uint32_t found = TURN_HERE;
@@ -252,7 +263,7 @@ static inline bool shm_take(shm_turn *turn)
     return false;
 }
 
-/* Did the host or an operator send the signal that ended a process? */
+/* True if the host or an operator sent the signal that terminated a process. */
 static inline bool shm_is_host_signal(const struct shm *shm, int signal)
 {
     const bool is_external = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
@@ -269,7 +280,7 @@ static inline uint64_t shm_random(uint64_t *state)
     return word ^ (word >> 31);
 }
 
-/* Has come what the thread waits for? */
+/* True if a wake condition of the thread is met. */
 static inline bool shm_is_due(const struct shm *shm, const struct shm_thread *thread)
 {
     return thread->awaits_disk == 0 &&
@@ -283,7 +294,7 @@ static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *t
                                            : thread->state == THREAD_READY;
 }
 
-/* A thread that can run; PAGE_THREADS: the node is quiet. */
+/* Chooses a runnable thread at random; SHM_THREADS: the node is idle. */
 static inline uint32_t shm_pick(struct shm *shm)
 {
     SHM_ASSERT(shm->threads <= SHM_THREADS);
@@ -299,7 +310,7 @@ static inline uint32_t shm_pick(struct shm *shm)
                         : found[shm_random(&shm->sched_rng) % count];
 }
 
-/* The first thread of the process hears that a child has ended. */
+/* Queues SIGCHLD for the first thread of the parent process. */
 static inline void shm_notify_parent(struct shm *shm, uint32_t parent)
 {
     for (uint32_t i = 0; i < shm->threads; i++) {
@@ -310,7 +321,7 @@ static inline void shm_notify_parent(struct shm *shm, uint32_t parent)
     }
 }
 
-/* The threads of a process that has ended. */
+/* Frees the slots of a terminated process. */
 static inline void shm_reap(struct shm *shm, uint32_t process)
 {
     SHM_ASSERT(process > 0);
@@ -323,7 +334,7 @@ static inline void shm_reap(struct shm *shm, uint32_t process)
     shm->kernel_events++;
 }
 
-/* When a thread can go on without any news; PAGE_NEVER: none can. */
+/* The earliest deadline of a blocked thread, or SHM_NEVER. */
 static inline int64_t shm_next_time(const struct shm *shm)
 {
     int64_t next = SHM_NEVER;
@@ -343,14 +354,14 @@ static inline uint32_t shm_unread(const struct shm_socket *socket)
     return socket->last - socket->first;
 }
 
-/* Puts bytes into what a socket has to read; there must be room. */
+/* Appends to the receive ring of a socket. The data must fit. */
 static inline void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 {
     SHM_ASSERT(index < SHM_SOCKETS);
     struct shm_socket *socket = &shm->socket[index];
     SHM_ASSERT(size <= SHM_RING - shm_unread(socket));
     if (socket->first == socket->last) {
-        socket->first = socket->last = 0; /* the same memory again */
+        socket->first = socket->last = 0; /* reuse the same pages */
     }
     const uint32_t at = socket->last % SHM_RING;
     const uint32_t until_end = SHM_RING - at < size ? SHM_RING - at : size;
@@ -361,7 +372,7 @@ static inline void shm_put(struct shm *shm, uint32_t index, const void *data, ui
     shm->events++;
 }
 
-/* Looks at, and does not take, up to `size` bytes. */
+/* Copies up to `size` received bytes without consuming them. */
 static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *data, uint32_t size)
 {
     SHM_ASSERT(index < SHM_SOCKETS);
@@ -374,7 +385,7 @@ static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *dat
     return count;
 }
 
-/* A socket that nobody has yet, as new; PAGE_SOCKETS: there are too many. */
+/* Allocates and initializes a socket; SHM_SOCKETS: none is free. */
 static inline uint32_t shm_socket_new(struct shm *shm, enum shm_socket_state state)
 {
     SHM_ASSERT(state == SOCKET_NEW || state == SOCKET_OPEN);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Connections between programs. Each is two sockets, one at either node, that know each other by
- * number; what goes between them are messages over squall's link, whose connections (`transport:
- * tcp`) keep the order and lose nothing while they live. When that of a link breaks, all that went
- * over it break. Over datagrams a lost message breaks the connection that it was of. A sender may
- * have as much under way as the ring of the receiver holds.
+ * TCP connections between programs. A connection is a socket on each node, and each knows the id
+ * of the other. They exchange messages over squall's link. With `transport: tcp`, the link keeps
+ * order and loses nothing until it breaks, which breaks every connection on it. Over datagrams,
+ * a lost message resets its connection. A sender may have as many bytes in flight as the
+ * receiver's ring holds.
  *
- * Clients of squall are at the node already when they ask (their way is the request's), so what
- * they send is there at once. */
+ * The request of a simulated client has already crossed the network, so its data arrives without
+ * further delay. */
 #include "process.h"
 #include "protocol/protocol.h"
 
@@ -30,10 +30,10 @@ struct message {
     uint32_t word;
     uint64_t from;   /* stream->id of the sender */
     uint64_t to;     /* 0: not known yet */
-    uint64_t number; /* of those that this end has sent */
+    uint64_t number; /* sequence number */
 };
 
-/* Tells where the socket is, and that it is not an earlier one there. */
+/* An id holds the socket index, and differs from those of earlier sockets at that index. */
 static uint64_t new_id(struct process *process, uint32_t socket)
 {
     return (uint64_t)process->env->incarnation << 48 | ++process->streams_made * SHM_SOCKETS |
@@ -80,7 +80,7 @@ static uint32_t find_listener(const struct process *process, uint32_t port)
     return index;
 }
 
-/* A socket that waits to be accepted; PAGE_SOCKETS: nobody listens, or there are too many. */
+/* Adds a socket to the accept queue of the port; SHM_SOCKETS: nothing listens, or none is free. */
 static uint32_t add_accepted(struct process *process, const struct shm_socket *ends)
 {
     SHM_ASSERT(process->shm->holder == SHM_THREADS);
@@ -118,7 +118,7 @@ uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
     return socket;
 }
 
-/* The other end is gone: what has arrived can still be read, unless there is an error. */
+/* The peer has closed. Received data stays readable unless there is an error. */
 static void hang_up(struct process *process, uint32_t socket, int error)
 {
     struct shm_socket *own = socket_at(process, socket);
@@ -130,8 +130,7 @@ static void hang_up(struct process *process, uint32_t socket, int error)
     tell(process, socket);
 }
 
-/* ------------------------------------------------------------------------------ from the program
- */
+/* ---------------------------------------------------------------------------- from the program */
 
 static void on_connect(struct process *process, const struct shm_record *record)
 {
@@ -142,7 +141,7 @@ static void on_connect(struct process *process, const struct shm_record *record)
     send_word(process, record->socket, MESSAGE_OPEN, record->port);
 }
 
-/* Nobody has the socket any more. Those that it had not accepted go with it. */
+/* Handles the last close of a socket. A listener also closes its accept queue. */
 static void on_close(struct process *process, uint32_t index)
 {
     struct shm_socket *socket = socket_at(process, index);
@@ -192,8 +191,7 @@ void stream_record(struct process *process, const struct shm_record *record, con
     }
 }
 
-/* ------------------------------------------------------------------------------- from other nodes
- */
+/* ---------------------------------------------------------------------------- from other nodes */
 
 static uint32_t find_stream(const struct process *process, uint64_t id)
 {
@@ -226,7 +224,7 @@ static void on_message(struct process *process, uint32_t socket, const struct me
     struct shm_socket *own = socket_at(process, socket);
     struct stream *stream = &process->streams[socket];
     if (message->kind != MESSAGE_RESET && message->number < stream->heard) {
-        return; /* again */
+        return; /* a duplicate */
     }
     if (message->kind != MESSAGE_RESET && message->number > stream->heard) {
         send_word(process, socket, MESSAGE_RESET, 0);
@@ -288,7 +286,7 @@ void stream_broken(struct process *process, sq_node peer, enum sq_status how)
     for (uint32_t i = 0; i < SHM_SOCKETS; i++) {
         struct stream *stream = &process->streams[i];
         if (stream->kind == STREAM_NODE && stream->peer == peer) {
-            if (stream->peer_id != 0) { /* it may be there and know nothing of this */
+            if (stream->peer_id != 0) { /* the peer may not have noticed the break */
                 send_word(process, i, MESSAGE_RESET, 0);
             }
             stream->kind = STREAM_NONE;

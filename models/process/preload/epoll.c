@@ -10,16 +10,16 @@
 
 #define INTERESTS_MAX 8192
 
-/* What an epoll was told of a descriptor that the kernel knows nothing of. */
+/* Interest list entries for simulated descriptors, which the kernel cannot watch. */
 static struct interest {
-    int32_t epoll; /* + 1; 0: free */
+    int32_t epoll; /* the epoll descriptor + 1; 0: free */
     int32_t file;
     uint32_t events;
-    uint32_t seen; /* changes of the socket that were told (EPOLLET) */
+    uint32_t seen; /* change count at the last report (EPOLLET) */
     uint64_t data;
 } interests[INTERESTS_MAX];
 static uint32_t interest_count;
-/* Of an epoll: page->system_news when the system last had nothing to tell, + 1. */
+/* By epoll descriptor: shm->kernel_events + 1 when the kernel last reported nothing ready. */
 static uint64_t was_quiet[FILES];
 
 void epoll_forget(long file)
@@ -40,7 +40,7 @@ long sys_epoll_create(const long *arg)
     return file;
 }
 
-/* Its argument was a size. */
+/* epoll_create(2) ignores its size argument. */
 long sys_epoll_create_old(const long *arg)
 {
     (void)arg;
@@ -67,7 +67,7 @@ static struct interest *find_interest(long epoll, long file)
 long sys_epoll_ctl(const long *arg)
 {
     const struct epoll_event *event = POINTER(const struct epoll_event, arg[3]);
-    notify_kernel_event(); /* who waits already hears of it */
+    notify_kernel_event(); /* blocked threads check again */
     if (!fd_is_simulated(arg[2])) {
         const long result = REAL(SYS_epoll_ctl, arg[0], arg[1], arg[2], arg[3]);
         if (result == 0 && arg[1] != EPOLL_CTL_MOD) {
@@ -126,7 +126,7 @@ static long collect(long epoll, struct epoll_event *events, long room)
     return count;
 }
 
-/* `until_ns`: 0: it does not wait. */
+/* An `until_ns` of 0 means that the call does not block. */
 static long wait_for_events(const long *arg, int64_t until_ns)
 {
     struct epoll_event *events = POINTER(struct epoll_event, arg[1]);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Descriptors, and waiting for several of them: epoll, poll, select. Sockets of the simulation are
- * looked at in its memory; pipes and the like between threads of the node are the system's, which
- * is asked without waiting. Whoever finds nothing waits until there is news, and looks again. */
+ * The descriptor table: kinds, reference counts and readiness, with close(2), dup(2), fcntl(2)
+ * and ioctl(2). The readiness of simulated sockets is in the shared memory. Pipes and similar
+ * descriptors between threads of the node belong to the kernel, which is polled without
+ * blocking. */
 #include "preload.h"
 
 #include <fcntl.h>
@@ -52,7 +53,7 @@ void fd_unref(long file)
     } else if (old.kind == FD_TIMER) {
         timerfd_unref(old.index);
     } else if (old.kind == FD_UNKNOWN || old.kind == FD_PIPE) {
-        notify_kernel_event(); /* the other end of a pipe may see it */
+        notify_kernel_event(); /* the other end of a pipe may see end-of-file */
     }
 }
 
@@ -126,7 +127,7 @@ long sys_close_range(const long *arg)
     return arg[0] > (long)last ? 0 : REAL(SYS_close_range, arg[0], (long)last, arg[2]);
 }
 
-/* `file` is another descriptor for what `from` stands for. */
+/* Records that `file` is a duplicate of `from`. */
 static long copied(long from, long file)
 {
     if (file >= 0 && file < FILES && file != from) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Files. Those in the folder of the node are on its simulated disk: the folder has what the program
- * would read, and each change is also asked of squall first, which lets it take its time, or fail.
- * So after a power loss squall can put into the folder what was left. Files elsewhere can be read
- * and not written. */
+ * File system calls. Files in the node's directory are on its simulated disk. The host directory
+ * holds a copy for the program, and each change also goes to squall, which can delay it or fail
+ * it. After a power loss, squall refills the directory with the data that survived. Files
+ * elsewhere are read-only. */
 #include "preload.h"
 
 #include <fcntl.h>
@@ -16,11 +16,11 @@
 
 #define NAMES_MAX 1024
 
-/* Of open files on the disk of the node. */
+/* Open files on the simulated disk. */
 static struct name {
-    char text[SHM_NAME]; /* below the folder */
+    char text[SHM_NAME]; /* path relative to the node's directory */
     uint32_t references;
-    bool is_gone; /* removed while it is open */
+    bool is_gone; /* unlinked while open */
     bool appends;
 } names[NAMES_MAX];
 
@@ -36,8 +36,7 @@ void file_unref(uint32_t index)
     names[index].references--;
 }
 
-/* ----------------------------------------------------------------------------------------- names
- */
+/* --------------------------------------------------------------------------------------- paths */
 
 static size_t length_of(const char *text)
 {
@@ -48,7 +47,7 @@ static size_t length_of(const char *text)
     return length;
 }
 
-/* The path that a descriptor was opened by, or that the program stands in. */
+/* Gets the path of a descriptor, or the working directory for AT_FDCWD. Returns its length. */
 static size_t place_of(long directory, char *path, size_t room)
 {
     char link[32] = "/proc/self/cwd";
@@ -77,7 +76,7 @@ static bool begins(const char *path, const char *with)
     return *with == '\0';
 }
 
-/* The name of a file below the folder of the node; false: it is elsewhere. */
+/* Resolves a path relative to the node's directory. False: it is outside. */
 static bool find_name(long directory, const char *path, char name[SHM_NAME])
 {
     char whole[4096];
@@ -139,7 +138,7 @@ void file_report_input(long directory, const char *path, bool is_listed)
     }
 }
 
-/* ------------------------------------------------------------------------------------- the disk */
+/* ------------------------------------------------------------------------------- disk requests */
 
 static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
 {
@@ -155,7 +154,7 @@ static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
     return disk;
 }
 
-/* Other threads go on meanwhile. A signal waits until the disk has answered. */
+/* Blocks until the disk responds, while other threads run. Signals are delayed until then. */
 static long ask(const struct shm_disk *disk)
 {
     SHM_ASSERT(disk->size <= SHM_CHUNK);
@@ -172,9 +171,9 @@ static long ask_plainly(enum shm_disk_request request, const char *name)
     return ask(ask_of(request, name));
 }
 
-/* ---------------------------------------------------------------------------------------- dates */
+/* ---------------------------------------------------------------------------------- timestamps */
 
-/* The system has dated a file by the real clock; `path` NULL: the open one. */
+/* Replaces the host's timestamps of a file with virtual time. A NULL `path` means `file` itself. */
 static void date(long file, const char *path)
 {
     const int64_t now = shm->now_ns + shm->date_ns;
@@ -183,7 +182,7 @@ static void date(long file, const char *path)
     REAL(SYS_utimensat, file, ARG(path), ARG(times));
 }
 
-/* The folder in which a name has come or gone. */
+/* Updates the timestamps of the directory in which `name` was created or removed. */
 static void date_folder_of(const char *name)
 {
     char path[2 * SHM_NAME + 1];
@@ -198,7 +197,7 @@ static void date_folder_of(const char *name)
     date(AT_FDCWD, path);
 }
 
-/* ------------------------------------------------------------------------------------- content */
+/* ------------------------------------------------------------------------------ read and write */
 
 static int64_t end_of(long file)
 {
@@ -206,7 +205,7 @@ static int64_t end_of(long file)
     return REAL(SYS_fstat, file, ARG(&status)) == 0 ? status.st_size : 0;
 }
 
-/* At `offset`; -1: where the descriptor stands. */
+/* Writes one chunk at `offset`, or at the file offset if that is -1. */
 static long write_part(long file, const char *data, size_t size, int64_t offset)
 {
     struct name *name = &names[fd_of(file)->index];
@@ -232,7 +231,7 @@ static long write_part(long file, const char *data, size_t size, int64_t offset)
     return wrote;
 }
 
-/* Up to `size` bytes, fewer only at the end of the file. */
+/* Reads `size` bytes, or fewer at the end of the file. */
 static long read_part(long file, char *data, size_t size, int64_t at)
 {
     const struct name *name = &names[fd_of(file)->index];
@@ -256,7 +255,7 @@ static long read_part(long file, char *data, size_t size, int64_t at)
     return got;
 }
 
-/* At `offset`; -1: where the descriptor stands, which moves. */
+/* Reads at `offset`. If that is -1, reads at the file offset and advances it. */
 static long file_read(long file, const struct iovec *parts, int count, int64_t offset)
 {
     int64_t at = offset >= 0 ? offset : REAL(SYS_lseek, file, 0, SEEK_CUR);
@@ -413,7 +412,7 @@ long sys_preadv(const long *arg)
                : REAL(SYS_preadv, arg[0], arg[1], arg[2], arg[3], arg[4]);
 }
 
-/* Like the calls without a 2, which have no flags, and where -1 is no place. */
+/* preadv2 and pwritev2 are supported without flags. An offset of -1 means the file offset. */
 long sys_preadv2(const long *arg)
 {
     return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
@@ -428,7 +427,7 @@ long sys_pwritev2(const long *arg)
                           : sys_pwritev(arg);
 }
 
-/* From a file into a socket. */
+/* Copies from a file to a socket. */
 long sys_sendfile(const long *arg)
 {
     char data[16384];
@@ -446,7 +445,7 @@ long sys_sendfile(const long *arg)
     return sent;
 }
 
-/* Nobody would see what is written there. */
+/* Stores to a writable shared mapping would bypass the simulated disk. */
 long sys_mmap(const long *arg)
 {
     if (fd_of(arg[4])->kind == FD_DISK && (arg[2] & PROT_WRITE) != 0) {
@@ -455,7 +454,7 @@ long sys_mmap(const long *arg)
     return host_checked(REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]));
 }
 
-/* ------------------------------------------------------------------------------------- opening */
+/* ---------------------------------------------------------------------------------------- open */
 
 static bool is_text(const char *left, const char *right)
 {
@@ -466,7 +465,7 @@ static bool is_text(const char *left, const char *right)
     return *left == *right;
 }
 
-/* A file on the disk of the node is open. */
+/* Registers a newly opened file of the simulated disk. */
 static long keep_name(long file, const char *text, long flags)
 {
     uint32_t index = 0;
@@ -495,7 +494,7 @@ static long keep_name(long file, const char *text, long flags)
     return file;
 }
 
-/* A folder is read as the system has it. */
+/* The kernel serves directories. Only regular files are read from the simulated disk. */
 static long open_to_read(long file, const char *name)
 {
     struct stat status;
@@ -504,8 +503,8 @@ static long open_to_read(long file, const char *name)
     return is_file ? keep_name(file, name, 0) : file;
 }
 
-/* What the machine is and does differs from one run to the next, and programs can do without. What
- * they read of themselves they may have. */
+/* /proc and /sys differ between runs, and programs work without them. Some files that describe
+ * the process itself are allowed. */
 static bool is_of_machine(const char *path)
 {
     static const char *const own[] = {"/proc/self/maps",    "/proc/self/exe",  "/proc/self/fd",
@@ -577,8 +576,7 @@ long sys_creat(const long *arg)
     return open_file(AT_FDCWD, POINTER(const char, arg[0]), O_CREAT | O_WRONLY | O_TRUNC, arg[1]);
 }
 
-/* ------------------------------------------------------------------------------------- durability
- */
+/* ---------------------------------------------------------------------------------- durability */
 
 long sys_fsync(const long *arg)
 {
@@ -636,9 +634,9 @@ long sys_fallocate(const long *arg)
     return size > end_of(arg[0]) ? sys_ftruncate((const long[]){arg[0], size}) : 0;
 }
 
-/* ------------------------------------------------------------------------------------- folders */
+/* --------------------------------------------------------------------------------- directories */
 
-/* Open files go by their new name, or by none. */
+/* Updates open files after a rename, or after an unlink if `to` is NULL. */
 static void rename_open(const char *from, const char *to)
 {
     for (uint32_t i = 0; i < NAMES_MAX; i++) {
@@ -738,7 +736,7 @@ long sys_link(const long *arg)
     return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
-/* Programs write it into their files. */
+/* Returns a path below HOME, because programs write their working directory into files. */
 long sys_getcwd(const long *arg)
 {
     char name[SHM_NAME];
@@ -756,8 +754,7 @@ long sys_getcwd(const long *arg)
     return (long)size;
 }
 
-/* Whom a file belongs to, and when it was changed, is the program's affair in the folder of the
- * node, and nowhere else. */
+/* A program may change modes, owners and timestamps only in the node's directory. */
 static bool is_own(long directory, long path)
 {
     char name[SHM_NAME];
@@ -787,21 +784,21 @@ OWN(fchownat, arg[0], arg[1])
 OWN(futimesat, arg[0], arg[1])
 OWN(utimensat, arg[0], arg[1])
 
-/* What only makes things faster. */
+/* Calls that affect only performance succeed without effect. */
 long sys_noop(const long *arg)
 {
     (void)arg;
     return 0;
 }
 
-/* What would change the machine. */
+/* Calls that would change the host. */
 long sys_eperm(const long *arg)
 {
     (void)arg;
     return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
 }
 
-/* What the library cannot follow: programs do without it. */
+/* Calls that the library cannot simulate. Programs have fallbacks for them. */
 long sys_enosys(const long *arg)
 {
     (void)arg;

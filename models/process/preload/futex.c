@@ -7,14 +7,14 @@
 #include <linux/futex.h>
 #include <time.h>
 
-/* What a futex is known by: those of two processes have the same addresses after a fork. */
+/* The key of a private futex includes the process, because addresses repeat after a fork. */
 static uint64_t key_of(long address, long operation)
 {
     const uint64_t process = (operation & FUTEX_PRIVATE_FLAG) != 0 ? thread_self()->process : 0;
     return (uint64_t)address | process << 48;
 }
 
-/* Wakes who has waited longest. */
+/* Wakes up to `count` waiters, longest waiting first. */
 static uint32_t wake(uint64_t address, uint32_t count, uint32_t bits)
 {
     SHM_ASSERT(has_turn());
@@ -60,7 +60,7 @@ static long futex_wait(const long *arg, uint32_t bits)
     thread->address = key_of(arg[0], arg[1]);
     thread->bits = bits;
     thread->was_woken = 0;
-    /* Of the C library's futexes only that of pthread_join is not private. */
+    /* pthread_join uses the only futex of libc that is not private. */
     thread->joins = (arg[1] & FUTEX_PRIVATE_FLAG) == 0 ? (int32_t)arg[2] : 0;
     thread->queued = ++shm->queued;
     const long signal = scheduler_wait(until_ns, NO_DESCRIPTORS);
@@ -71,7 +71,7 @@ static long futex_wait(const long *arg, uint32_t bits)
     return was_woken ? 0 : signal != 0 ? signal : -ETIMEDOUT;
 }
 
-/* Wakes some and lets others wait for another futex. */
+/* FUTEX_REQUEUE and FUTEX_CMP_REQUEUE: wakes some waiters and moves others to a second futex. */
 static long requeue(const long *arg, bool is_compared)
 {
     if (is_compared && *POINTER(const uint32_t, arg[0]) != (uint32_t)arg[5]) {
@@ -119,7 +119,7 @@ static long wake_operation(const long *arg)
 long sys_futex(const long *arg)
 {
     if (threads_starting > 0 && (arg[1] & FUTEX_CMD_MASK) == FUTEX_WAKE) {
-        REAL(SYS_futex, arg[0], arg[1], arg[2]); /* one that is not here yet may wait for it */
+        REAL(SYS_futex, arg[0], arg[1], arg[2]); /* a starting thread may wait in the kernel */
     }
     switch (arg[1] & FUTEX_CMD_MASK) {
     case FUTEX_WAIT:

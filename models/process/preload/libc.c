@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Functions of the C library by name. Those that programs call most are here because a trap costs
- * more than the call; clocks because the C library reads them without asking the kernel; the
- * rest because it would read files of the machine, or run another program. */
+ * Interposed libc functions. Frequent calls are here because a SIGSYS trap costs more than the
+ * call. Clocks are here because libc reads them through vdso(7), without a system call. The
+ * others would read host files or start another program. */
 #include "preload.h"
 
 #include <dlfcn.h>
@@ -20,7 +20,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Under these names programs find them before those of the C library. */
+/* The dynamic linker finds these symbols before those of libc. */
 ssize_t own_read(int file, void *data, size_t size) AS(read);
 ssize_t own_write(int file, const void *data, size_t size) AS(write);
 ssize_t own_readv(int file, const struct iovec *parts, int count) AS(readv);
@@ -81,7 +81,7 @@ static long say(long result)
 
 #define DISPATCH(number, ...) say(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
 
-/* ------------------------------------------------------------------------------------ the usual */
+/* ------------------------------------------------------------------------------ frequent calls */
 
 ssize_t own_read(int file, void *data, size_t size)
 {
@@ -155,7 +155,7 @@ pid_t own_getpid(void)
     return (pid_t)DISPATCH(SYS_getpid, 0);
 }
 
-/* --------------------------------------------------------------------------------------- clocks */
+/* -------------------------------------------------------------------------------------- clocks */
 
 int own_clock_gettime(clockid_t clock, struct timespec *result)
 {
@@ -172,7 +172,7 @@ time_t own_time(time_t *result)
     return DISPATCH(SYS_time, ARG(result));
 }
 
-/* As the C library has it, a thread can be cancelled here; the result is an error and not -1. */
+/* As in libc, this is a cancellation point, and it returns an error number instead of -1. */
 int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wanted,
                         struct timespec *rest)
 {
@@ -200,9 +200,9 @@ unsigned own_sleep(unsigned wanted_s)
     return own_nanosleep(&rest, &rest) == 0 ? 0 : (unsigned)rest.tv_sec;
 }
 
-/* --------------------------------------------------------------------------------- the machine */
+/* ------------------------------------------------------------------------------------ the host */
 
-/* The function that one here stands in front of; NULL: there is none. */
+/* The next definition of an interposed function (RTLD_NEXT), or NULL. */
 #define REAL_OF(own, name)                                                                         \
     __extension__({                                                                                \
         static __typeof__(&(own)) function;                                                        \
@@ -235,7 +235,7 @@ int own_getcpu(unsigned *processor, unsigned *memory)
     return 0;
 }
 
-/* std::random_device of C++ asks the processor, which no system call tells of. */
+/* C++'s std::random_device uses a CPU instruction, which seccomp cannot trap. */
 unsigned int own_random_device(void *device)
 {
     unsigned int drawn = 0;
@@ -246,8 +246,9 @@ unsigned int own_random_device(void *device)
     return REAL_OF(own_random_device, "_ZNSt13random_device9_M_getvalEv")(device);
 }
 
-/* Of jemalloc. It would make its background thread past this library, and the thread would hold
- * locks while others have the turn: memory is given back without it. */
+/* jemalloc would create its background thread without the interposed pthread_create. That thread
+ * would hold locks while others have the turn, so it stays disabled. jemalloc frees memory
+ * without it. */
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
 {
     const bool is_thread = strcmp(name, "background_thread") == 0;
@@ -259,7 +260,7 @@ int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t
                      : real(name, old, old_size, new, new_size);
 }
 
-/* Names are those of the nodes. */
+/* Resolves the names of the nodes, localhost and numeric addresses. */
 int own_getaddrinfo(const char *restrict name, const char *restrict service,
                     const struct addrinfo *restrict hints, struct addrinfo **restrict result)
 {
@@ -288,7 +289,8 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     return error;
 }
 
-/* The older lookups go to DNS, whose socket is refused. Their failure is reported as a lookup. */
+/* gethostbyname and its variants query DNS, whose socket is refused. Their failure is reported
+ * as a lookup. */
 static void check_lookup(const char *name, const struct hostent *found)
 {
     if (found == NULL && shm != NULL && self >= 0) {
@@ -321,14 +323,14 @@ int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, s
     return error;
 }
 
-/* The C library itself reads clocks with a function that the kernel maps into programs (vdso(7)),
- * also for the names of temporary files. Where it finds none it asks the kernel. */
+/* libc also reads clocks internally through vdso(7), for example to name temporary files.
+ * Clearing its pointer to the vDSO function makes it use the system call. */
 void libc_begin(void)
 {
     void *const kernel = dlopen("linux-vdso.so.1", RTLD_LAZY | RTLD_NOLOAD);
     void *const clock = kernel != NULL ? dlsym(kernel, "__vdso_clock_gettime") : NULL;
     void **entry =
-        dlsym(RTLD_DEFAULT, "_rtld_global_ro"); /* where the linker keeps what it has found */
+        dlsym(RTLD_DEFAULT, "_rtld_global_ro"); /* the dynamic linker's table of pointers */
     void *found = NULL;
     Dl_info place;
     if (clock == NULL || entry == NULL || dladdr1(entry, &place, &found, RTLD_DL_SYMENT) == 0 ||
@@ -387,7 +389,7 @@ FILE *own_popen(const char *command, const char *type)
     return NULL;
 }
 
-/* The child's program is refused when it is to be run, by its name. */
+/* vfork becomes fork. The child's execve is refused later, with the name of the program. */
 pid_t own_vfork(void)
 {
     return fork();

@@ -69,7 +69,7 @@ __attribute__((constructor)) static void begin(void)
     }
     mapped = memory;
     dup2(open(memory->folder, O_PATH | O_CLOEXEC), HOME_FILE);
-    syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* nothing else is open */
+    syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* leave no other descriptor open */
     unsetenv(SHM_FILE);
     unsetenv(SHM_PAD);
     unsetenv("LD_PRELOAD");

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The library that squall loads into each program of a node (LD_PRELOAD). System calls that would
- * let the real world in are answered here, in the words of the kernel: a result or -errno. Calls of
- * the C library that programs make often come by their names (names.c), all others, those that the
- * C library makes itself among them, by a trap of the kernel (trap.c).
+ * The library that squall loads into the program of each node (LD_PRELOAD). It handles the
+ * system calls that would expose the host, with the kernel's convention: a result or -errno.
+ * Frequent calls arrive through interposed libc symbols (libc.c). All others, including those
+ * that libc makes internally, arrive through a seccomp trap (seccomp.c).
  *
- * Nothing here may allocate, or call what asks the system: it runs in the middle of anything. */
+ * Handlers can interrupt any code, so they must not allocate or call a function that makes
+ * system calls. */
 #ifndef SQUALL_PRELOAD_PRELOAD_H
 #define SQUALL_PRELOAD_PRELOAD_H
 
@@ -19,18 +20,18 @@
 
 #define NS_PER_S  INT64_C(1000000000)
 #define NS_PER_US INT64_C(1000)
-#define FILES     65536 /* descriptors of a process */
-#define HOME_FILE 4095  /* the folder of the node, which has this name in each run: */
+#define FILES     65536 /* descriptors per process */
+#define HOME_FILE 4095  /* descriptor of the node's directory; HOME is its path in every run */
 #define HOME      "/proc/self/fd/4095"
 
-/* Behind a declaration: the name of a function for programs. */
+/* Follows a declaration, and exports the function under this symbol. */
 #define AS(name) __asm__(#name) __attribute__((visibility("default")))
 
-/* The memory that squall has as well; NULL: this program is not run by squall. */
+/* The memory shared with squall; NULL: squall did not start this program. */
 extern struct shm *shm;
-/* The slot of this thread; -1: the library does not know it. */
+/* The slot of this thread; -1: the scheduler does not manage it. */
 extern _Thread_local int self;
-/* Threads that were made and are not here yet. */
+/* Threads that were created and have not had their first turn. */
 extern uint32_t threads_starting;
 
 static inline struct shm_thread *thread_self(void)
@@ -38,21 +39,20 @@ static inline struct shm_thread *thread_self(void)
     return &shm->thread[self];
 }
 
-/* ------------------------------------------------------------------------------- the real system
- */
+/* -------------------------------------------------------------------------------- system calls */
 
 struct syscall_args {
     long arg[6];
 };
-/* The only place from which system calls reach the kernel. */
+/* Makes a system call that the seccomp filter lets through. No other code can. */
 long real_syscall(long number, const struct syscall_args *args);
 #define REAL(number, ...) real_syscall(number, &(struct syscall_args){__VA_OPT__({__VA_ARGS__})})
 #define ARG(pointer)      ((long)(uintptr_t)(pointer))
 
-/* A call that is answered here, with the words of its arguments. */
+/* Handles a system call, given its arguments. Returns the result or -errno. */
 typedef long syscall_handler(const long *arg);
 #define POINTER(type, arg) ((type *)(uintptr_t)(arg))
-/* How each call is answered; NULL: by the kernel. */
+/* Indexed by system call number; NULL: the kernel handles the call. */
 extern syscall_handler *const syscall_handlers[];
 extern const uint32_t syscall_count;
 long syscall_dispatch(long number, const struct syscall_args *args);
@@ -61,27 +61,28 @@ long syscall_dispatch(long number, const struct syscall_args *args);
 #include "syscalls.def"
 #undef CALL
 
-/* --------------------------------------------------------------------------------------- turns */
+/* ----------------------------------------------------------------------------------- scheduler */
 
 #define NO_DESCRIPTORS UINT64_MAX
 
-/* Waits until then, or for what the slot says besides; -EINTR: a signal came. */
+/* Blocks until the deadline, until shm->events differs from `has_seen`, or until another
+ * condition in the thread's slot is met. Returns 0, or -EINTR after a signal. */
 long scheduler_wait(int64_t until_ns, uint64_t has_seen);
-/* Lets another thread run, if one can and chance wants it. */
+/* Lets the scheduler choose among the runnable threads, including this one. */
 void scheduler_yield(void);
-/* Nothing was found: who asks again and again without waiting lets time pass. */
+/* Yields after a poll that found nothing. Repeated empty polls let virtual time advance. */
 void scheduler_idle(void);
-/* squall has found this thread running for long, in this state. */
+/* Takes a sample of a long-running thread. `state` is a hash of its registers. */
 void scheduler_sample(uint64_t state);
-/* squall reads the outbox, and this thread goes on. */
+/* Lets squall empty the outbox. The same thread continues afterwards. */
 void scheduler_flush_outbox(void);
-/* This thread, or the whole process, gives its turn away for good. */
+/* Frees the slot of this thread, or all slots of its process, and passes the turn on. */
 void scheduler_leave(bool is_process);
-/* A slot for a new thread, which can run at once; -1: there are too many. */
+/* Allocates a runnable slot for a new thread; -1: none is free. */
 int scheduler_new_slot(uint32_t process);
-/* The new thread is here, in the slot. */
+/* Binds the calling thread to its slot and waits for its first turn. */
 void scheduler_enter(int slot);
-/* The program begins, in the first slot, which squall has made; `memory`: what both share. */
+/* Binds the main thread to slot 0, which squall has prepared in the shared `memory`. */
 void scheduler_begin(struct shm *memory);
 /* Sets shm->is_untracked if the caller is not the thread that the scheduler expects: a child of a
  * raw clone(2) or fork(2), or a signal handler that interrupted a parked thread. */
@@ -93,9 +94,9 @@ static inline bool has_turn(void)
     return self >= 0 && shm->holder == (uint32_t)self;
 }
 
-/* Adds to what squall reads; all of `data` or nothing. */
+/* Appends a record with all of its data. Flushes the outbox first if it is too full. */
 void outbox_add(const struct shm_record *record, const void *data);
-/* Reports that the present call is refused, and returns -error. `argument` may be "". */
+/* Reports that the current call is refused, and returns -error. `argument` may be "". */
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error);
 /* Returns the result of a real call. If the host lacked a resource for it, squall ends the run
  * with a host error before it looks at anything else that the program did. */
@@ -104,23 +105,24 @@ long host_checked(long result);
 /* --------------------------------------------------------------------------------- descriptors */
 
 enum fd_kind {
-    FD_UNKNOWN, /* the system's; whether it can block is not known yet */
-    FD_REGULAR, /* the system's, and never blocks */
-    FD_PIPE,    /* the system's, between threads of this node */
-    FD_DISK,    /* a file on the disk of the node */
+    FD_UNKNOWN, /* kernel descriptor, not classified yet */
+    FD_REGULAR, /* kernel descriptor that never blocks */
+    FD_PIPE,    /* kernel pipe, socket pair or similar, between threads of this node */
+    FD_DISK,    /* file on the simulated disk */
     FD_SOCKET,
-    FD_TIMER, /* a time or signals */
+    FD_TIMER, /* timerfd or signalfd */
     FD_EPOLL,
     FD_RANDOM,
     FD_LOG,
-    FD_EMPTY, /* at its end at once */
+    FD_EMPTY, /* always at end-of-file */
 };
 
 struct descriptor {
     uint8_t kind;
-    uint16_t index; /* of a socket, an event or a name */
+    uint16_t index; /* of the socket, timerfd or open file; for epoll, the number of kernel
+                       descriptors watched */
 };
-extern struct descriptor *descriptors; /* FILES of them */
+extern struct descriptor *descriptors; /* FILES entries */
 
 static inline struct descriptor *fd_of(long file)
 {
@@ -128,22 +130,23 @@ static inline struct descriptor *fd_of(long file)
     return file >= 0 && file < FILES ? &descriptors[file] : &none;
 }
 
-/* Something may have happened to descriptors of the system. */
+/* Records that the readiness of a kernel descriptor may have changed. */
 static inline void notify_kernel_event(void)
 {
     shm->events++;
     shm->kernel_events++;
 }
 
-/* Looks at what the system says of a descriptor that is not known yet. */
+/* Returns the kind of a descriptor. Classifies an unknown one with fstat(2). */
 enum fd_kind fd_classify(long file);
-/* Waits until it can be done at once; unless it is not to wait: then the system says so. */
+/* Blocks until the descriptor is ready. Returns 0 or -EINTR. With O_NONBLOCK it returns 0
+ * immediately, and the caller gets EAGAIN later. */
 long fd_await(long file, short events);
-/* One more descriptor for the same thing, or one less. */
+/* Add or drop a reference to the object behind a descriptor. */
 void fd_ref(long file);
 void fd_unref(long file);
 void fd_ref_sockets(void);
-/* What poll(2) says of it now. */
+/* The current poll(2) events of a descriptor. */
 short fd_ready(long file, short events);
 /* The same from the kernel, without blocking. */
 short fd_ready_in_kernel(long file, short events);
@@ -155,7 +158,7 @@ void epoll_forget(long file);
 struct bytes {
     const struct iovec *parts;
     int count;
-    int flags; /* of send(2) and recv(2) */
+    int flags; /* flags of send(2) and recv(2) */
 };
 long socket_send(uint32_t index, const struct bytes *bytes);
 long socket_receive(uint32_t index, const struct bytes *bytes);
@@ -163,17 +166,18 @@ short socket_ready(uint32_t index);
 void socket_unref(uint32_t index);
 
 long file_write(long file, const struct iovec *parts, int count, int64_t offset);
-/* Reports a path that the program has read or looked for, unless it is the node's own. */
+/* Reports a path that the program read or looked up, unless it is in the node's directory. */
 void file_report_input(long directory, const char *path, bool is_listed);
 void file_unref(uint32_t index);
 void file_ref(uint32_t index);
 
+/* A timerfd or a signalfd. */
 struct timerfd {
-    uint64_t signals; /* that it tells of; 0: it tells of a time */
-    int64_t next_ns;  /* PAGE_NEVER: it is not set */
+    uint64_t signals; /* mask of a signalfd; 0: this is a timerfd */
+    int64_t next_ns;  /* next expiration; SHM_NEVER: disarmed */
     int64_t interval_ns;
     uint32_t references;
-    bool is_date; /* what it is set to counts from 1970 */
+    bool is_date; /* absolute times use CLOCK_REALTIME */
 };
 
 /* Returns a descriptor for a new entry, or -errno. `flags` are those of open(2). */
@@ -182,16 +186,16 @@ long timerfd_open(struct timerfd timerfd, long flags);
 struct timerfd *timerfd_of(long file);
 long timerfd_read(uint32_t index, void *data, size_t size);
 short timerfd_ready(uint32_t index);
-/* Another number when there is more to tell than before. */
+/* A value that changes with each new expiration or signal (EPOLLET). */
 uint32_t timerfd_changes(uint32_t index);
-/* When the next one tells of a time that has not come yet. */
+/* The earliest future expiration of any timerfd, or SHM_NEVER. */
 int64_t timerfd_next(void);
 void timerfd_ref(uint32_t index);
 void timerfd_unref(uint32_t index);
 
-/* Closes what children had open that were ended by a signal. */
+/* Closes the sockets of children that a signal terminated. */
 void task_reap(void);
-/* What gettid() says in a thread that the C library knows by this number. */
+/* Converts a real tid, as libc uses it, to the virtual one that gettid() returns. */
 long task_tid(long tid);
 void task_begin(void);
 /* The pid that programs see for a process of the node. */
@@ -215,11 +219,11 @@ void signal_segv(siginfo_t *info, void *context);
 extern _Thread_local ucontext_t *seccomp_context;
 
 void libc_begin(void);
-/* Calls of the system are answered here from now on. */
+/* Installs the signal handlers and the seccomp filter. */
 void seccomp_begin(void);
 
 void random_fill(void *data, size_t size);
-int64_t time_now(void); /* monotonic, and counts who asks */
+int64_t time_now(void); /* reads the monotonic clock, and counts the read */
 
 /* The deadline for a timeout of poll(2) or ppoll(2). 0: do not block; SHM_NEVER: no timeout. */
 int64_t time_deadline_ms(long ms);

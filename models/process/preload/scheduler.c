@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Whose turn it is (page.h), and what threads wait for: each other (futex), a time, descriptors,
- * the disk. The locks, conditions, semaphores and joins of the C library are futexes underneath, so
- * they are states of this scheduler without being known here. */
+ * The library's side of the scheduler, which shm.h explains. Threads block here for futexes,
+ * deadlines, descriptors and the disk. */
 #include "preload.h"
 
 #include <linux/futex.h>
 #include <signal.h>
 #include <time.h>
 
-#define SQUALL_CHECK_S 2 /* how often a waiting thread looks whether squall is still there */
-#define IDLE_MAX       3 /* times that nothing is found before time passes */
+#define SQUALL_CHECK_S 2 /* a parked thread checks this often that squall exists */
+#define IDLE_MAX       3 /* empty polls allowed before virtual time advances */
 #define IDLE_NS        1000000
-#define SAMPLES        32     /* at a thread that runs for long */
-#define SAMPLE_NS      200000 /* of processor time between two of them */
-#define STATES_MAX     16     /* in which one is found that waits for another */
-#define SPINS_MAX      100    /* times that it may do so with no call between them */
+#define SAMPLES        32     /* samples that identify a spin loop */
+#define SAMPLE_NS      200000 /* minimum CPU time between samples */
+#define STATES_MAX     16     /* distinct register states of a spin loop */
+#define SPINS_MAX      100    /* preemptions allowed without a system call between them */
 
 struct shm *shm;
 _Thread_local int self = -1;
@@ -41,7 +40,7 @@ static void give(uint32_t next)
     }
 }
 
-/* What a thread leaves behind is the same each time only when it has really ended. */
+/* Waits until an exiting thread is gone. Only then is the memory that it leaves deterministic. */
 static void await_end(void)
 {
     while (shm->dying != 0 && REAL(SYS_tgkill, shm->dying_process, shm->dying, 0) == 0) {
@@ -89,7 +88,7 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
         pass();
         thread->state = THREAD_READY;
         result = signal_deliver();
-    } while (result == 0 && !shm_is_due(shm, thread)); /* nobody wanted the signal */
+    } while (result == 0 && !shm_is_due(shm, thread)); /* an ignored signal */
     return result;
 }
 
@@ -107,8 +106,8 @@ void scheduler_idle(void)
     }
 }
 
-/* A thread that reads the memory until another one has changed it is found in the same few states
- * each time, one that computes hardly ever. */
+/* Detects spin loops. A thread that polls memory for a change by another thread shows the same
+ * few register states in every sample. A thread that computes rarely repeats one. */
 void scheduler_sample(uint64_t state)
 {
     static struct {
@@ -166,7 +165,8 @@ void scheduler_leave(bool is_process)
     for (uint32_t i = 0; i < shm->threads; i++) {
         struct shm_thread *thread = &shm->thread[i];
         if (thread->process == process && thread->joins == thread_self()->tid) {
-            thread->was_woken = 1; /* the kernel clears the arg, and wakes nobody here */
+            thread->was_woken =
+                1; /* the kernel clears the tid, but its wake misses this scheduler */
         }
         if (i == (uint32_t)self || (is_process && shm->thread[i].process == process)) {
             shm->thread[i].state = THREAD_FREE;

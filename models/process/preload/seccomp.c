@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The kernel hands back each call of calls.def (seccomp), whoever makes it: the C library
- * itself, or code that does without one. It does not when the instruction is in real_call. The
- * filter holds for the whole life of the program, so there is no way around it. */
+ * System call dispatch and the seccomp(2) filter. The filter raises SIGSYS for every call in
+ * syscalls.def, whether libc or other code makes it. It exempts only the instruction in
+ * real_syscall. A program cannot remove the filter, so no call escapes. */
 #include "preload.h"
 
 #include <fcntl.h>
@@ -18,12 +18,13 @@
 #include <unistd.h>
 
 #define CODE_MAX    300
-#define NUMBERS_MAX 1024 /* of system calls */
-/* Then another thread may run: some, like those of a JVM that compile, are waited for by nobody. */
+#define NUMBERS_MAX 1024 /* limit of system call numbers */
+/* A thread yields after this many calls. Otherwise threads that nothing waits for, such as a
+ * JVM's compiler threads, would starve. */
 #define CALLS_IN_A_ROW 64
-#define MAPPING_SIZE   7 /* what add_status and add_mapping add */
+#define MAPPING_SIZE   7 /* instructions from add_status and add_mapping */
 #define STACK_SIZE     (1U << 18)
-#define FOREIGN_CALLS  0x40000000 /* numbers from here on are those of another convention (x32) */
+#define FOREIGN_CALLS  0x40000000 /* first number of the x32 ABI */
 
 syscall_handler *const syscall_handlers[] = {
 #define CALL(name, handler) [SYS_##name] = (handler),
@@ -32,9 +33,9 @@ syscall_handler *const syscall_handlers[] = {
 };
 const uint32_t syscall_count = sizeof(syscall_handlers) / sizeof(syscall_handlers[0]);
 
-/* --------------------------------------------------------------------------------- real calls */
+/* ---------------------------------------------------------------------------------- real calls */
 
-/* The linker says where the section is. */
+/* The linker defines the bounds of the section. */
 extern const char real_start[] __asm__("__start_real_calls");
 extern const char real_stop[] __asm__("__stop_real_calls");
 
@@ -53,7 +54,7 @@ __attribute__((section("real_calls"), noinline)) long real_syscall(long number,
     return result;
 }
 
-/* What a call has read or written, or the name of its file; `size` 0: neither. */
+/* The data that a call read or wrote, or its path. `size` is 0 if it has neither. */
 static const char *text_of(long number, const long *arg, long result, size_t *size)
 {
     const char *name = NULL;
@@ -84,7 +85,7 @@ static const char *text_of(long number, const long *arg, long result, size_t *si
     return name;
 }
 
-/* Is its first argument a thread? */
+/* True if the first argument of the call is a tid. */
 static bool is_about_thread(long number)
 {
     return (number >= SYS_sched_setparam && number <= SYS_sched_getscheduler) ||
@@ -131,13 +132,13 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     return result;
 }
 
-/* -------------------------------------------------------------------------------- watched calls
- * The kernel answers these, and they are not part of the digest. They are trapped only to see which
- * files a program looks for and, under a memory limit, whether it hits the limit. */
+/* ------------------------------------------------------------------------------- watched calls
+ * The kernel handles these, and they are not part of the digest. They are trapped only to see
+ * which files a program looks up and, under a memory limit, whether it hits the limit. */
 
 static bool has_memory_limit;
 
-/* Which argument is the path? -1: the call does not look at one. */
+/* The index of the path argument; -1: the call is not a path lookup. */
 static int path_argument(long number)
 {
     switch (number) {
@@ -185,7 +186,7 @@ static long watch_allocation(long number, const struct syscall_args *args)
     return is_pinned ? result : host_checked(result);
 }
 
-/* ------------------------------------------------------------------------------------- the trap */
+/* ----------------------------------------------------------------------------- signal handlers */
 
 _Thread_local ucontext_t *seccomp_context;
 
@@ -196,7 +197,7 @@ static void on_trap(int signal, siginfo_t *info, void *context)
     (void)signal;
     const struct syscall_args args = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
                                        registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
-    if (is_allocation(info->si_syscall, &args)) { /* inside malloc: no thread-local variable */
+    if (is_allocation(info->si_syscall, &args)) { /* inside malloc: avoid thread-local variables */
         registers[REG_RAX] = watch_allocation(info->si_syscall, &args);
         return;
     }
@@ -206,15 +207,16 @@ static void on_trap(int signal, siginfo_t *info, void *context)
     }
     ucontext_t *outer = seccomp_context;
     seccomp_context = own;
-    /* A thread that is not here yet has signals as well. */
+    /* A thread without a slot has a signal mask too. */
     registers[REG_RAX] = info->si_syscall == SYS_rt_sigprocmask
                              ? sys_sigprocmask(args.arg)
                              : syscall_dispatch(info->si_syscall, &args);
     seccomp_context = outer;
 }
 
-/* squall looks at this thread. On a stack of its own, as a collector of garbage may read what is
- * left on that of the program (Ruby's does), and when squall looks is chance. */
+/* Handles SHM_SAMPLE_SIGNAL. It runs on an alternate stack, because the time of a sample is not
+ * deterministic and a conservative garbage collector, such as Ruby's, may read stale data on the
+ * program's stack. */
 static void on_sample(int signal, siginfo_t *info, void *context)
 {
     const greg_t *registers = ((const ucontext_t *)context)->uc_mcontext.gregs;
@@ -226,8 +228,8 @@ static void on_sample(int signal, siginfo_t *info, void *context)
     scheduler_sample(state);
 }
 
-/* The instructions rdtsc and rdtscp, which read the clock of the processor, are a fault. It counts
- * nanoseconds here. */
+/* Handles SIGSEGV. PR_TSC_SIGSEGV makes rdtsc and rdtscp fault. They are emulated with a
+ * time-stamp counter that counts virtual nanoseconds. */
 static void on_fault(int signal, siginfo_t *info, void *context)
 {
     greg_t *registers = ((ucontext_t *)context)->uc_mcontext.gregs;
@@ -248,7 +250,7 @@ static void on_fault(int signal, siginfo_t *info, void *context)
     registers[REG_RIP] += is_long ? 3 : 2;
 }
 
-/* ----------------------------------------------------------------------------------- the filter */
+/* ---------------------------------------------------------------------------------- the filter */
 
 struct code {
     struct sock_filter items[CODE_MAX];
@@ -264,7 +266,7 @@ static void add(struct code *code, struct sock_filter item)
 #define LOAD(field)                                                                                \
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offsetof(struct seccomp_data, field))
 
-/* The C library's fstat is newfstatat without a path, which needs no trap. */
+/* libc's fstat is newfstatat with AT_EMPTY_PATH, which needs no trap. */
 static void add_status(struct code *code)
 {
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_newfstatat, 0, 2));
@@ -272,7 +274,7 @@ static void add_status(struct code *code)
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, AT_EMPTY_PATH, 4, 5));
 }
 
-/* Is the call trapped whatever its arguments are? */
+/* True if the call is trapped regardless of its arguments. */
 static bool is_trapped(uint32_t number)
 {
     if (number == SYS_mmap || number == SYS_mremap) {
@@ -282,7 +284,7 @@ static bool is_trapped(uint32_t number)
            (path_argument(number) >= 0 && number != SYS_newfstatat);
 }
 
-/* Of those that map memory only what shares a file with others matters. */
+/* Traps mmap for shared file mappings only. */
 static void add_mapping(struct code *code, uint8_t distance)
 {
     add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 3));

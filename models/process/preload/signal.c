@@ -11,18 +11,19 @@
     (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) |                                  \
      UINT64_C(1) << (SHM_SAMPLE_SIGNAL - 1))
 
-/* As the kernel has it. */
+/* The kernel's struct sigaction. */
 struct handler {
     void (*run)(int signal, siginfo_t *info, void *context);
     unsigned long flags;
     void *restorer;
     uint64_t mask;
 };
-static struct handler on_child; /* of SIGCHLD, which the kernel would send at any time */
-static struct handler on_fault; /* of SIGSEGV, which is also how the kernel tells of a clock */
+static struct handler
+    on_child; /* SIGCHLD, which the kernel would send at a nondeterministic time */
+static struct handler on_fault; /* SIGSEGV, which the library also needs for rdtsc */
 
-static uint64_t wanted;  /* signals that were asked for in one of these ways */
-uint64_t signal_pending; /* of those, the ones that have come and nobody has taken */
+static uint64_t wanted;  /* signals accepted with signalfd or sigtimedwait */
+uint64_t signal_pending; /* those of them that are pending */
 uint32_t signal_arrivals;
 
 static bool is_function(const struct handler *handler)
@@ -39,7 +40,7 @@ void signal_segv(siginfo_t *info, void *context)
     }
     if (is_function(&handler)) {
         handler.run(SIGSEGV, info, context);
-    } else { /* it ends here */
+    } else { /* the default action terminates the process */
         REAL(SYS_rt_sigaction, SIGSEGV, ARG(&usual), 0, sizeof(usual.mask));
         REAL(SYS_tgkill, REAL(SYS_getpid), REAL(SYS_gettid), SIGSEGV);
     }
@@ -71,7 +72,7 @@ static bool keep_handler(long signal, const long *arg)
     return true;
 }
 
-/* What is blocked when the trap ends. The traps themselves cannot be. */
+/* Changes the mask that applies when the SIGSYS handler returns. TRAPS cannot be blocked. */
 long sys_sigprocmask(const long *arg)
 {
     uint64_t mask;
@@ -94,7 +95,7 @@ long sys_sigprocmask(const long *arg)
 
 long sys_sigaction(const long *arg)
 {
-    uint64_t handler[4]; /* the last arg is what it blocks */
+    uint64_t handler[4]; /* struct handler; the last word is the mask */
     if (arg[0] == SIGSYS || keep_handler(arg[0], arg)) {
         return 0;
     }
@@ -118,7 +119,7 @@ bool signal_queue(int signal)
     return true;
 }
 
-/* The first of these signals that has come; 0: none has. */
+/* Removes and returns the lowest pending signal of the set; 0: none is pending. */
 int signal_dequeue(uint64_t signals)
 {
     const int signal = __builtin_ffsl((long)(signal_pending & signals));
@@ -126,7 +127,8 @@ int signal_dequeue(uint64_t signals)
     return signal;
 }
 
-/* Signals that were sent to this thread while it had no turn. */
+/* Delivers the signals that were queued for this thread while it was parked. Returns 0 or
+ * -EINTR. */
 long signal_deliver(void)
 {
     struct shm_thread *thread = thread_self();
@@ -197,7 +199,7 @@ long sys_tgkill(const long *arg)
     return send_to_thread(arg[1], arg[2]);
 }
 
-/* pause, sigsuspend: only a thread of this node can send one. */
+/* pause and sigsuspend. Only a thread of this node can send the signal. */
 long sys_pause(const long *arg)
 {
     (void)arg;
@@ -219,7 +221,7 @@ long sys_signalfd4(const long *arg)
     return arg[0];
 }
 
-/* It had no flags. */
+/* signalfd is signalfd4 without flags. */
 long sys_signalfd(const long *arg)
 {
     return sys_signalfd4((const long[]){arg[0], arg[1], arg[2], 0});

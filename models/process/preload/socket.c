@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * TCP as a program sees it. What it sends goes into the outbox, what it receives lies in the ring
- * of its socket. The descriptor is that of a local socket of the system that is connected to
- * nothing, so numbers, copies and flags are the kernel's. Addresses are those of the nodes of the
- * simulation; any other is refused, and squall names it. */
+ * The program's side of TCP. Sent data goes into the outbox, and received data is in the ring of
+ * the socket. The descriptor is an unconnected Unix domain socket, so the kernel manages
+ * numbers, duplicates and flags. Only addresses of simulated nodes are reachable. Any other is
+ * refused and reported. */
 #include "preload.h"
 
 #include <arpa/inet.h>
@@ -14,7 +14,7 @@
 #include <sys/poll.h>
 #include <sys/socket.h>
 
-#define PORT_FIRST 32768 /* of those that nobody chose */
+#define PORT_FIRST 32768 /* first ephemeral port */
 #define TAKEN_MIN  (SHM_RING / 4)
 #define PART_MAX   (1U << 16)
 
@@ -39,9 +39,9 @@ static uint32_t index_of(const struct shm_socket *socket)
     return (uint32_t)(socket - shm->socket);
 }
 
-/* ----------------------------------------------------------------------------------- beginnings */
+/* ---------------------------------------------------------------------------- connection setup */
 
-/* A descriptor for the socket; -errno. */
+/* Returns a new descriptor for the socket, or -errno. */
 static long describe(uint32_t index, long flags)
 {
     if (index == SHM_SOCKETS) {
@@ -78,7 +78,7 @@ static uint32_t free_port(void)
     for (uint32_t i = 0; i < SHM_SOCKETS; i++) {
         if (shm->socket[i].state != SOCKET_FREE && shm->socket[i].port == port) {
             port++;
-            i = UINT32_MAX; /* from the first one again */
+            i = UINT32_MAX; /* restart the scan */
         }
     }
     return port;
@@ -228,8 +228,7 @@ long sys_accept4(const long *arg)
     return accept_one(arg, arg[3]);
 }
 
-/* --------------------------------------------------------------------------------------- content
- */
+/* ---------------------------------------------------------------------------- send and receive */
 
 static uint32_t room_of(const struct shm_socket *socket, const struct iovec *part, size_t done)
 {
@@ -270,7 +269,7 @@ long socket_send(uint32_t index, const struct bytes *bytes)
     return sent;
 }
 
-/* The sender may send more, and hears so now and then. */
+/* Consumes received bytes. The sender gets a window update after every TAKEN_MIN of them. */
 static void take(struct shm_socket *socket, uint32_t size)
 {
     SHM_ASSERT(size <= shm_unread(socket));
@@ -319,7 +318,7 @@ long socket_receive(uint32_t index, const struct bytes *bytes)
     return got;
 }
 
-/* A pair of sockets is the system's, and only programs of this node have it. */
+/* A socketpair(2) belongs to the kernel, and both ends are in this node. */
 static long await_pair(long file, short events, long flags)
 {
     const long result = (flags & MSG_DONTWAIT) != 0 ? 0 : fd_await(file, events);
@@ -397,8 +396,7 @@ short socket_ready(uint32_t index)
     return ready;
 }
 
-/* --------------------------------------------------------------------------------------- endings
- */
+/* -------------------------------------------------------------------------- close and shutdown */
 
 void socket_unref(uint32_t index)
 {
@@ -408,7 +406,7 @@ void socket_unref(uint32_t index)
         return;
     }
     outbox_add(&(struct shm_record){.kind = RECORD_CLOSE, .socket = index}, NULL);
-    socket->state = SOCKET_CLOSED; /* squall frees it when it knows */
+    socket->state = SOCKET_CLOSED; /* squall frees it when it reads the record */
 }
 
 long sys_shutdown(const long *arg)
@@ -430,8 +428,7 @@ long sys_shutdown(const long *arg)
     return 0;
 }
 
-/* --------------------------------------------------------------------------------------- options
- */
+/* ------------------------------------------------------------------------------------- options */
 
 long sys_getsockname(const long *arg)
 {

@@ -13,7 +13,7 @@
 
 #define MEMORY (UINT64_C(4) << 30)
 
-/* One processor, and one memory. */
+/* One CPU and one NUMA node. */
 long sys_getcpu(const long *arg)
 {
     for (int i = 0; i < 2; i++) {
@@ -60,7 +60,7 @@ long sys_uname(const long *arg)
     return 0;
 }
 
-/* Processor time is none of the simulation's, so programs have used none. */
+/* CPU time is not simulated, so programs have used none. */
 long sys_times(const long *arg)
 {
     if (POINTER(struct tms, arg[0]) != NULL) {
@@ -75,7 +75,7 @@ long sys_getrusage(const long *arg)
     return 0;
 }
 
-/* As the kernel says it of a nice value of 0. */
+/* The kernel's encoding of the nice value 0. */
 long sys_getpriority(const long *arg)
 {
     (void)arg;
@@ -88,7 +88,7 @@ long sys_getparam(const long *arg)
     return 0;
 }
 
-/* How much room the machine has changes all the time. */
+/* Reports fixed sizes, because the free space of the host varies. */
 static long plenty(long result, struct statfs *status)
 {
     if (result == 0) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Threads and processes of a node: how they begin, end, wait for and signal each other. A process
- * that is forked is one more with threads of its own; it has the parent's sockets. Another program
- * cannot be run, as the trap of the kernel would be there before this library. */
+ * Threads and processes of a node: creation, exit, wait(2) and virtual ids. A forked process has
+ * its own thread slots and inherits the parent's sockets. execve(2) is refused, because the
+ * seccomp filter would trap the new program before this library is loaded. */
 #include "preload.h"
 
 #include <dlfcn.h>
@@ -17,31 +17,31 @@
 
 #define PROCESSES_MAX    64
 #define DESCRIPTORS_SIZE (FILES * sizeof(struct descriptor))
-#define TIDS_FIRST       100000 /* of threads that are not the first of their process */
+#define TIDS_FIRST       100000 /* base of the virtual tids of threads other than main threads */
 
 typedef void *routine(void *argument);
 
-/* Under these names programs find them before those of the C library. */
+/* The dynamic linker finds these symbols before those of libc. */
 int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict attributes,
                        routine *run, void *restrict argument) AS(pthread_create);
 pid_t own_fork(void) AS(fork);
 
-/* A thread that is being made. */
+/* The arguments of thread_start, by slot. */
 static struct start_args {
     routine *run;
     void *argument;
     int slot;
 } thread_starts[SHM_THREADS];
 
-/* Children of this process, in the order in which they were made. */
+/* Children of this process, in order of creation. */
 static struct child {
-    int32_t pid; /* the system's; 0: none */
+    int32_t pid; /* real pid; 0: none */
     uint32_t process;
-    struct descriptor *descriptors; /* which it shares with its parent; NULL: it is buried */
+    struct descriptor *descriptors; /* its table, shared with the parent; NULL: reaped */
 } children[PROCESSES_MAX];
 
-static int32_t own_pid; /* the system's */
-static int child_slot;  /* of the process that is being forked */
+static int32_t own_pid; /* real pid */
+static int child_slot;  /* slot of the process being forked */
 static struct descriptor *child_descriptors;
 static bool is_forking; /* inside own_fork, which counts the references to sockets */
 
@@ -124,7 +124,7 @@ pid_t own_fork(void)
         errno = ENOMEM;
         return -1;
     }
-    fd_ref_sockets(); /* the child has them too, before it runs */
+    fd_ref_sockets(); /* count the child's references before it runs */
     child_descriptors = POINTER(struct descriptor, copy);
     memcpy(child_descriptors, descriptors, DESCRIPTORS_SIZE);
     is_forking = true;
@@ -157,12 +157,13 @@ long sys_exit(const long *arg)
     return REAL(SYS_exit, arg[0]);
 }
 
-/* A child that shares the memory until it runs another program (vfork) is no process of its own. */
+/* A vfork child, which shares memory until execve, does not count as a process of the node. */
 long sys_exit_group(const long *arg)
 {
     if (REAL(SYS_getpid) == own_pid) {
         if (thread_self()->process != 1) {
-            sys_close_range((const long[]){0, FILES - 1, 0}); /* others see it now, not some time */
+            sys_close_range((const long[]){
+                0, FILES - 1, 0}); /* so that peers see the close at a deterministic time */
         }
         notify_kernel_event();
         if (thread_self()->process == 1) {
@@ -185,7 +186,7 @@ static bool is_running(uint32_t process)
     return false;
 }
 
-/* Tells squall if a signal from outside, such as the OOM killer's, has ended the child. */
+/* Reports to squall if an external signal, such as the OOM killer's, terminated the child. */
 static void check_death(const struct child *child)
 {
     siginfo_t info = {.si_pid = 0};
@@ -214,8 +215,8 @@ void task_reap(void)
     }
 }
 
-/* A child that has ended and is meant by `pid`, as wait4(2) has it; NULL: `has_one` says whether
- * there is one to wait for. */
+/* Returns a terminated child that matches `pid` as in wait4(2), or NULL. `has_one` is set if any
+ * child matches. */
 static struct child *find_dead(long pid, bool *has_one)
 {
     *has_one = false;
@@ -260,7 +261,7 @@ long sys_wait4(const long *arg)
     if (POINTER(struct rusage, arg[3]) != NULL) {
         memset(POINTER(struct rusage, arg[3]), 0, sizeof(struct rusage));
     }
-    result = REAL(SYS_wait4, child->pid, arg[1], 0, 0); /* it is ending: this takes no time */
+    result = REAL(SYS_wait4, child->pid, arg[1], 0, 0); /* it is exiting: no virtual time passes */
     child->pid = 0;
     return result < 0 ? result : task_pid(process);
 }
@@ -293,7 +294,7 @@ long sys_execve(const long *arg)
     return outbox_refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
 }
 
-/* It waits for its turn, which it will not get. */
+/* The victim is parked, and never gets the turn again. */
 void task_kill(const struct shm_thread *thread)
 {
     SHM_ASSERT(thread->state != THREAD_FREE && thread->process != thread_self()->process);
@@ -308,14 +309,14 @@ void task_kill(const struct shm_thread *thread)
     shm_notify_parent(shm, thread->parent);
 }
 
-/* What gettid() says in a slot. Of the first thread of a process it is what getpid() says. */
+/* The result of gettid() for a slot. For a main thread it equals that of getpid(). */
 static int32_t virtual_tid(uint32_t slot)
 {
     const struct shm_thread *thread = &shm->thread[slot];
     return thread->tid == own_pid ? task_pid(thread->process) : TIDS_FIRST + (int32_t)slot;
 }
 
-/* The C library knows threads by the numbers of the system, and programs by those of gettid(). */
+/* libc uses real tids, and programs use the virtual ones from gettid(). */
 uint32_t task_slot_of(long tid)
 {
     uint32_t i = 0;
@@ -350,14 +351,14 @@ long sys_gettid(const long *arg)
     return virtual_tid((uint32_t)self);
 }
 
-/* All processes of a node are one group and one session. */
+/* All processes of a node form one process group and one session. */
 long sys_getpgid(const long *arg)
 {
     (void)arg;
     return shm->process_first;
 }
 
-/* Whichever process is meant by the number that it has here, it is not the system's. */
+/* The pid argument is virtual and unknown to the kernel, so the call applies to the caller. */
 long sys_prlimit(const long *arg)
 {
     return REAL(SYS_prlimit64, 0, arg[1], arg[2], arg[3]);

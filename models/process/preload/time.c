@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Clocks, sleeps, chance, and what a program can ask of its machine. Time stands still while
- * threads run; who asks for it very often and does nothing else waits for it to pass, so then it
- * does, a little with each question. */
+ * Clocks, sleeps and timeouts. Virtual time does not advance while threads run. A thread that
+ * reads the clock very often is busy-waiting, so each further read advances the clock slightly. */
 #include "preload.h"
 
 #include <sys/time.h>
 #include <time.h>
 
-#define READS_FREE 500  /* questions for which time stands still */
-#define READS_SLOW 5000 /* with no other call between them: somebody waits for it to pass */
+#define READS_FREE 500  /* clock reads allowed before virtual time advances */
+#define READS_SLOW 5000 /* consecutive reads after which it advances faster */
 
 int64_t time_now(void)
 {
-    static uint64_t last; /* of all calls, the one that asked before */
+    static uint64_t last; /* shm->calls at the previous read */
     static uint32_t in_a_row;
     in_a_row = shm->calls == last + 1 ? in_a_row + 1 : 0;
     last = shm->calls;
@@ -91,7 +90,7 @@ long sys_clock_nanosleep(const long *arg)
     return sleep_until(arg[0] == CLOCK_REALTIME ? ns - shm->date_ns : ns, NULL);
 }
 
-/* Signals that a clock sends would strike between any two instructions. */
+/* Timer signals are refused, because they could interrupt any instruction. */
 long sys_no_timer(const long *arg)
 {
     (void)arg;

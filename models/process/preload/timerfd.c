@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Times and signals that a program reads from a descriptor (timerfd, signalfd), and signals that it
- * waits for without a handler (sigwait). Whoever waits for descriptors is woken at the next time
- * that one of them tells, and looks again. */
+ * timerfd_create(2). A signalfd (signal.c) is an entry of the same table, with a signal mask and
+ * no expiration. A thread that is blocked on descriptors wakes at the next expiration and checks
+ * them again. */
 #include "preload.h"
 
 #include <signal.h>
@@ -14,7 +14,7 @@
 #define TIMERFDS_MAX 256
 
 static struct timerfd timerfds[TIMERFDS_MAX];
-static uint32_t timerfd_count; /* those above were never used */
+static uint32_t timerfd_count; /* higher entries were never used */
 
 void timerfd_ref(uint32_t index)
 {
@@ -50,7 +50,7 @@ struct timerfd *timerfd_of(long file)
     return descriptor->kind == FD_TIMER ? &timerfds[descriptor->index] : NULL;
 }
 
-/* How often its time has come since somebody read it. */
+/* Expirations since the last read. */
 static uint64_t expirations_of(const struct timerfd *timerfd)
 {
     return timerfd->next_ns > shm->now_ns ? 0
@@ -154,6 +154,6 @@ long sys_timerfd_settime(const long *arg)
                        : (arg[1] & TFD_TIMER_ABSTIME) == 0 ? shm->now_ns + ns
                        : timerfd->is_date                  ? ns - shm->date_ns
                                                            : ns;
-    shm->events++; /* who waits already hears of it */
+    shm->events++; /* blocked threads check again */
     return 0;
 }

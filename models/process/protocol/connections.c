@@ -55,6 +55,7 @@ bool connection_send(struct process *process, struct connection *connection, con
         return false;
     }
     SHM_ASSERT(process->shm->socket[connection->socket].state != SOCKET_FREE);
+    SHM_ASSERT(process->shm->socket[connection->socket].state != SOCKET_FREE);
     shm_put(process->shm, connection->socket, data, (uint32_t)size);
     return true;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Values are skipped by counting brackets, so no depth is too deep. */
+ * Values are skipped by counting brackets, so nesting depth is unlimited. */
 #include "json.h"
 
 #include <stdlib.h>
@@ -11,7 +11,7 @@ static const char *skip_space(const char *at)
     return at + strspn(at, " \t\r\n");
 }
 
-/* Behind the closing quote, or at the end. */
+/* Returns the position after the closing quote, or the end of the input. */
 static const char *skip_text(const char *at)
 {
     for (at++; *at != '\0' && *at != '"'; at++) {

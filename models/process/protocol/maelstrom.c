@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Nodes that speak Maelstrom's protocol: a message is a line of JSON on standard input or output.
- * Messages between nodes are squall's, so links lose, delay and cut them; clients are those of
- * squall, and a request becomes what the client of one of Maelstrom's workloads sends
- * (doc/workloads.md there). Sets and counters of Maelstrom have no keys, so those of squall must
- * have one (`recordCount: 1`).
+ * Maelstrom's protocol: each message is a line of JSON on standard input or output. Messages
+ * between nodes use squall's links, which lose, delay and partition them. A request of a
+ * simulated client becomes the message of a Maelstrom workload (doc/workloads.md in Maelstrom).
+ * Maelstrom's sets and counters have no keys, so the load must use a single key (`recordCount:
+ * 1`).
  *
- * All requests to a process are of one client, whose name no other process of the group has, nor
- * had. A node may hand a request on, and another one answers the client, as a leader does: that
- * answer takes the way back through the node that was asked. */
+ * All requests to a process come from one client, whose name is unique across the nodes and
+ * boots of the group. A node may forward a request to another, such as the leader, which then
+ * replies to the client. That reply is routed back through the node that received the request. */
 #include "json.h"
 #include "maelstrom.h"
 
@@ -22,12 +22,12 @@
 #define SHOWN_MAX     180 /* bytes of a request or reply in a message */
 #define ECHO_TEXT     "Please echo %" PRIu64
 
-#define INIT_ID     1 /* messages that a node gets before any request */
+#define INIT_ID     1 /* ids of the messages that precede all requests */
 #define TOPOLOGY_ID 2
 
 enum workload { LIN_KV, TXN, BROADCAST, G_SET, G_COUNTER, UNIQUE_IDS, KAFKA, ECHO };
 
-/* A request without an answer. */
+/* An in-flight request. */
 struct asked {
     struct asked *next;
     uint64_t id;
@@ -42,8 +42,7 @@ static enum workload workload_of(const struct process *process)
     return (enum workload)process->env->options[OPTION_WORKLOAD].number;
 }
 
-/* ----------------------------------------------------------------------------------------- lines
- */
+/* --------------------------------------------------------------------------------------- lines */
 
 static void write_line(struct process *process, const char *line, size_t size)
 {
@@ -57,13 +56,13 @@ static void write_line(struct process *process, const char *line, size_t size)
     shm_put(process->shm, CONSOLE, "\n", 1);
 }
 
-/* The number of this process's client, from 1. */
+/* The number of this process's client, starting at 1. */
 static uint32_t own_client(const struct sq_env *env)
 {
     return env->self - env->group_first + 1 + (env->incarnation - 1) * env->group_size;
 }
 
-/* A message of the client; `body` are the keys behind its id. */
+/* Sends a message from the client. `body` holds the members after msg_id. */
 static void write_message(struct process *process, uint64_t id, const char *body)
 {
     static char line[BODY_SIZE + 256];
@@ -75,7 +74,7 @@ static void write_message(struct process *process, uint64_t id, const char *body
     write_line(process, line, (size_t)length);
 }
 
-/* Adds the names of all nodes but one, between commas. */
+/* Appends the names of all nodes except `without`, separated by commas. */
 static int add_names(const struct shm *shm, char *text, size_t room, const char *without)
 {
     const char *name = shm->names;
@@ -113,7 +112,7 @@ void maelstrom_greet(struct process *process)
     write_message(process, INIT_ID, body);
 }
 
-/* Everybody is everybody's neighbour. */
+/* The topology is a full mesh. */
 static void tell_topology(struct process *process)
 {
     static char body[BODY_SIZE];
@@ -130,8 +129,7 @@ static void tell_topology(struct process *process)
     write_message(process, TOPOLOGY_ID, body);
 }
 
-/* ---------------------------------------------------------------------------------------- asking
- */
+/* ------------------------------------------------------------------------------------ requests */
 
 static int write_transaction(const struct asked *asked, char *body, size_t room)
 {
@@ -150,7 +148,7 @@ static int write_transaction(const struct asked *asked, char *body, size_t room)
     return at + snprintf(body + at, room - (size_t)at, "]");
 }
 
-/* One step, as the workload has it. 0: it has none like that. */
+/* Encodes one step for the workload. Returns 0 if the workload has no such operation. */
 static int write_step(enum workload workload, const struct sq_step *step, char *body)
 {
     const uint64_t key = step->key;
@@ -210,7 +208,7 @@ static int write_request(const struct process *process, const struct asked *aske
     return asked->steps <= 1 ? write_step(workload_of(process), &asked->step[0], body) : 0;
 }
 
-/* Nobody else sends this. */
+/* A payload that is unique in the run. */
 static uint64_t payload_of(const struct sq_env *env, uint64_t id)
 {
     return own_client(env) * UINT64_C(1000000000) + id;
@@ -261,10 +259,9 @@ static void maelstrom_request(struct process *process, const struct sq_request *
     env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
 }
 
-/* --------------------------------------------------------------------------------------- answers
- */
+/* ------------------------------------------------------------------------------------- replies */
 
-/* What a step answers with (squall.h), behind the number of it. */
+/* The results of a request's steps (squall.h), preceded by their count. */
 struct results {
     uint64_t words[WORDS_MAX];
     size_t count;
@@ -299,7 +296,7 @@ static void add_value(struct results *results, const char *value)
     }
 }
 
-/* {"7":[[offset, value], ...]} of one key, or the offset that a record got. */
+/* Adds the records of one key from {"7":[[offset, value], ...]}, or the offset of a new record. */
 static void add_records(struct results *results, const char *body, const struct sq_step *step)
 {
     char key[24];
@@ -338,14 +335,14 @@ static void add_transaction(struct results *results, const char *body, const str
     }
 }
 
-/* How much of a value to show. */
+/* The number of bytes of a value to show in a message. */
 static int shown(const char *value)
 {
     const size_t length = json_length(value);
     return length < 60 ? (int)length : 60;
 }
 
-/* Has it sent back what it got? */
+/* Checks the invariant process.echoes. */
 static void add_echo(struct process *process, struct results *results, const char *body,
                      const struct asked *asked)
 {
@@ -403,7 +400,7 @@ static enum sq_status status_of_error(const struct asked *asked, const char *bod
     return is_cas && status == SQ_E_KEY_NOT_FOUND ? SQ_E_PRECONDITION : status;
 }
 
-/* Errors that point to a bug or a wrong setup, unlike conflicts and timeouts. */
+/* Reports errors that indicate a bug or a wrong setup, unlike conflicts and timeouts. */
 static void note_error(struct sq_env *env, enum sq_status status, const char *body)
 {
     const char *why = json_find(body, "text");
@@ -461,7 +458,7 @@ static void answer(struct process *process, const struct asked *asked, const cha
         add_results(process, &results, body, asked);
     }
     results.words[0] = results.count - 1;
-    if (asked->steps == 0) { /* its value alone */
+    if (asked->steps == 0) { /* a plain request gets only the value */
         results.words[0] = asked->is_read && results.words[1] == 1 ? results.words[2] : 0;
         results.count = 1;
     }
@@ -469,7 +466,7 @@ static void answer(struct process *process, const struct asked *asked, const cha
                      status == SQ_OK ? results.count * sizeof(uint64_t) : 0);
 }
 
-/* To what it gets before any request: who it is, and who its neighbours are. */
+/* Handles the reply to `init` or `topology`. */
 static void hear_beginning(struct process *process, uint64_t id, const char *body)
 {
     const char *found = json_find(body, "text");
@@ -503,7 +500,7 @@ static void hear_answer(struct process *process, const char *body)
     }
 }
 
-/* To a client: of this process, or of another one, which gets the line with its NUL. */
+/* Handles a message to a client. For the client of another node, forwards the line with its NUL. */
 static void hear_client(struct process *process, const char *line, size_t size)
 {
     struct sq_env *env = process->env;

@@ -9,11 +9,11 @@
 struct maelstrom {
     struct asked *first;
     uint64_t ids;
-    char *line; /* what there is of the one that the node writes */
+    char *line; /* the incomplete line of standard output */
     size_t size;
     size_t room;
     uint32_t services_asked; /* requests sent to the store */
-    bool is_ready;           /* it has answered what comes before requests */
+    bool is_ready;           /* the node has replied to `init` and any `topology` */
 };
 
 static inline struct maelstrom *maelstrom_of(const struct process *process)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The services that Maelstrom offers to its nodes: lin-kv, seq-kv and lww-kv keep values, lin-tso
- * counts. Here another group of the scenario answers for them, any store of squall that does
- * operations of several steps: how much it promises is a matter of that store. `cas` reads when it
- * fails, to say why, and begins again when the reason has gone.
+ * Maelstrom's services: lin-kv, seq-kv and lww-kv store values, and lin-tso issues timestamps.
+ * Another group of the scenario implements them. It can be any store that supports multi-step
+ * operations, and it determines the consistency. A failed `cas` reads the key to find the cause,
+ * and retries if the cause has gone.
  *
- * Stores keep numbers, and nodes any JSON. So a value is twice itself, or the hash of its text, and
- * the texts are kept here by their hashes. They are the same in every run, so none learns from
- * another. */
+ * Stores hold integers, but nodes store any JSON. An integer n is encoded as 2n + 2, and any
+ * other value as the odd hash of its text. A table maps hashes back to texts. A hash has the
+ * same text in every run, so the table carries no information between runs. */
 #include "json.h"
 #include "maelstrom.h"
 
@@ -20,22 +20,22 @@
 #define KEYS           (UINT64_C(1) << 59)
 #define TEXTS          65536 /* a power of two */
 #define TRIES_MAX      16
-#define GREETING_NS    10000000 /* until the store is asked again whether it is there */
+#define GREETING_NS    10000000 /* retry interval while the store is unavailable */
 #define LINE_SIZE      65536
 
 struct service_call {
     char service[16];
-    uint64_t id; /* of the node's message */
+    uint64_t id; /* msg_id of the node's message */
     uint64_t key;
     uint64_t from;
     uint64_t to;
-    uint32_t kind; /* of the step that was sent last */
+    uint32_t kind; /* kind of the last step sent */
     uint32_t tries;
     bool is_cas;
     bool creates;
 };
 
-/* Texts of values by their hashes. */
+/* The texts of values, by hash. */
 static struct {
     uint64_t hash;
     char *text;
@@ -50,7 +50,7 @@ static uint32_t place_of(uint64_t hash)
     return place;
 }
 
-/* What the store keeps; 0: there is no room for one more text. */
+/* Encodes a value for the store; 0: the table of texts is full. */
 static uint64_t encode(const char *value)
 {
     const uint64_t number = json_number(value);
@@ -82,8 +82,7 @@ static int decode(uint64_t word, char *text, size_t room)
     return snprintf(text, room, "%s", texts[place].hash == word ? texts[place].text : "null");
 }
 
-/* --------------------------------------------------------------------------------------- answers
- */
+/* ------------------------------------------------------------------------------------- replies */
 
 static void answer(struct sq_env *env, struct service_call *call, const char *body)
 {
@@ -97,8 +96,8 @@ static void answer(struct sq_env *env, struct service_call *call, const char *bo
     run_until_idle(process_of(env));
 }
 
-/* Maelstrom's services have no trouble of their own: who cannot reach the store, or gets no answer,
- * hears nothing, as of a message that is lost. */
+/* Maelstrom's services never fail. An unreachable or silent store therefore appears to the node
+ * as a lost message. */
 static bool is_silent(enum sq_status status)
 {
     return status == SQ_E_TIMEOUT || status == SQ_E_NODE_NOT_FOUND || status == SQ_E_UNAVAILABLE ||
@@ -126,7 +125,7 @@ static void answer_error(struct sq_env *env, struct service_call *call, enum sq_
 static void send_step(struct sq_env *env, struct service_call *call, enum sq_step_kind kind,
                       uint64_t other);
 
-/* A `cas` that could not be done: `word` is what is there, 0: nothing. */
+/* Handles a failed `cas`. `word` is the current value; 0: the key does not exist. */
 static void look_why(struct sq_env *env, struct service_call *call, uint64_t word)
 {
     if (word != 0 && word != call->from) {
@@ -146,7 +145,7 @@ static void on_reply(struct sq_env *env, void *argument, enum sq_status status, 
     static char body[LINE_SIZE];
     static char value[LINE_SIZE - 64];
     struct service_call *call = argument;
-    uint64_t words[3] = {0}; /* how many follow, how many results, the first */
+    uint64_t words[3] = {0}; /* word count, result count, first result */
     memcpy(words, data != NULL ? data : words, size < sizeof(words) ? size : sizeof(words));
     const uint64_t word = words[1] > 0 ? words[2] : 0;
     if (call->is_cas && status == SQ_E_PRECONDITION) {
@@ -169,11 +168,9 @@ static void on_reply(struct sq_env *env, void *argument, enum sq_status status, 
     }
 }
 
-/* ---------------------------------------------------------------------------------------- asking
- */
+/* ------------------------------------------------------------------------------------ requests */
 
-/* Each step is a session of its own: the store knows it again when it is sent again, in whatever
- * order that comes. */
+/* Each step has its own session, so the store can deduplicate retries in any order. */
 static void ask_store(struct sq_env *env, struct sq_step step,
                       void (*on_answer)(struct sq_env *env, void *argument, enum sq_status status,
                                         const void *data, size_t size),
@@ -236,7 +233,7 @@ bool maelstrom_services_request(struct process *process, const char *line)
     struct service_call *call = env->mem->alloc(env, sizeof(*call));
     *call = (struct service_call){
         .id = json_number(json_find(body, "msg_id")),
-        .key = json_number(json_find(body, "key")) % KEYS + i * KEYS, /* each has keys of its own */
+        .key = json_number(json_find(body, "key")) % KEYS + i * KEYS, /* a key range per service */
         .is_cas = json_is(type, "cas"),
         .creates = json_is_true(json_find(body, "create_if_not_exists")),
     };

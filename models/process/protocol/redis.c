@@ -1,40 +1,38 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Clients of squall that speak RESP, the protocol of Redis. A request becomes a command, or
- * several, on one of the connections that clients have to the node; answers come in order. A key is
- * `k7`, its list `l7`; what must happen together is a script in Lua, which Redis runs as one
- * command. With the option `wait` each write is followed by WAIT, and one that too few replicas
- * have by then is answered as unknown: it is there, and may be lost. */
+ * RESP, the protocol of Redis. A request becomes one or more commands on a client connection,
+ * and responses arrive in order. Key 7 is `k7`, and its list is `l7`. Steps that must be atomic
+ * run as one Lua script. With the option `wait`, WAIT follows each write. If too few replicas
+ * acknowledge in time, the outcome is unknown: the write is applied, but may be lost. */
 #include "protocol.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define ANSWER_MAX (1U << 26) /* a longer one ends the connection */
-#define TEXT_SIZE  4096
-#define NS_PER_MS  1000000
-#define VALUE_MAX  (1U << 20)
-#define ITEMS_MAX  65536
+#define TEXT_SIZE 4096
+#define NS_PER_MS 1000000
+#define VALUE_MAX (1U << 20)
+#define ITEMS_MAX 65536
 
 enum expected {
-    EXPECT_VALUE, /* a bulk string or nothing */
+    EXPECT_VALUE, /* a bulk string or nil */
     EXPECT_DONE,
-    EXPECT_COPIES, /* how many replicas have it */
-    EXPECT_STEPS,  /* words as the workload wants them */
-    EXPECT_PLACE,  /* length of a list */
+    EXPECT_COPIES, /* the replica count from WAIT */
+    EXPECT_STEPS,  /* the script's results, in the format of squall.h */
+    EXPECT_PLACE,  /* the length of a list */
     EXPECT_SUM,
     EXPECT_ITEMS,
     EXPECT_ITEM,
-    EXPECT_WORDS, /* said to the operator */
+    EXPECT_WORDS, /* the response to a `tell`, which is only logged */
 };
 
-/* An answer that is to come. */
+/* A command that awaits its response. */
 struct awaited {
     struct pending pending;
     enum expected expected;
-    bool is_followed;    /* by how many replicas have it, which decides */
-    const char *command; /* EXPECT_WORDS: that of the option `tell` */
+    bool is_followed;    /* a WAIT follows, and decides the outcome */
+    const char *command; /* EXPECT_WORDS: the command from the option `tell` */
 };
 
 /* The state of a connection: the outcome of the last write, until its WAIT returns. */
@@ -44,10 +42,10 @@ struct last_write {
     size_t result_size;
 };
 
-/* The steps of a request (squall.h), from ARGV: kind, key, value and other of each. First all that
- * can forbid them is looked at, then they are done. */
+/* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
+ * The first pass checks all preconditions, and the second applies the steps. */
 static const char script[] =
-    "#!lua\n" /* as a write: replicas refuse it */
+    "#!lua\n" /* marks it as a write, so replicas reject it */
     "local n=#ARGV/4 local v={} local out={} "
     "local function get(k) if v[k]==nil then "
     "v[k]=string.match(redis.call('GET','k'..k) or '','^%-?%d+') or false end return v[k] end "
@@ -78,10 +76,9 @@ static void answer(struct process *process, const struct awaited *awaited, enum 
                      result->size);
 }
 
-/* ----------------------------------------------------------------------------------------- asking
- */
+/* ------------------------------------------------------------------------------------ requests */
 
-/* Commands, as they are written. */
+/* The destination of the commands of one request. */
 struct writing {
     struct process *process;
     struct connection *connection;
@@ -106,7 +103,7 @@ static struct awaited *expect(const struct writing *writing, enum expected expec
     return awaited;
 }
 
-/* A value: its number, and behind a space as many bytes as the workload wants. */
+/* Formats a value: its number, then a space and the padding that the workload specifies. */
 static size_t write_value(const struct sq_kv_request *request, char *text, size_t room)
 {
     size_t length = (size_t)snprintf(text, room, "%" PRIu64, request->value);
@@ -119,7 +116,7 @@ static size_t write_value(const struct sq_kv_request *request, char *text, size_
     return length;
 }
 
-/* Also those that only have a copy? */
+/* True if replicas serve reads too. */
 static bool reads_any(const struct process *process)
 {
     return process->env->options[OPTION_READS].number == 1;
@@ -130,7 +127,7 @@ static bool is_write(uint32_t kind)
     return kind != SQ_STEP_READ && kind != SQ_STEP_LIST;
 }
 
-/* One step, as a client of Redis would do it; 0: it needs the script. */
+/* Encodes one step as a plain Redis command. Returns 0 if it needs the script. */
 static int write_step(const struct sq_step *step, bool reads_any, char *text,
                       enum expected *expected)
 {
@@ -302,18 +299,17 @@ static void redis_tell(struct process *process, int64_t which)
     expect(&writing, EXPECT_WORDS, false)->command = command;
 }
 
-/* --------------------------------------------------------------------------------------- answers
- */
+/* ----------------------------------------------------------------------------------- responses */
 
-/* An answer of the program: a line, and what belongs to it. */
+/* A RESP value: its first line and, for a bulk string, the data. */
 struct answer {
     char kind;        /* + - : $ * */
-    const char *text; /* of a line or a string */
+    const char *text; /* the line or the bulk string */
     size_t size;
-    int64_t number; /* : $ * */
+    int64_t number; /* for the kinds : $ * */
 };
 
-/* Bytes of the answer at `data`; 0: there is more to come. */
+/* Parses the value at `data`. Returns its size in bytes; 0: it is incomplete. */
 static size_t read_answer(const char *data, size_t size, struct answer *answer)
 {
     const char *end = memchr(data, '\n', size);
@@ -333,7 +329,7 @@ static size_t read_answer(const char *data, size_t size, struct answer *answer)
     return line + answer->size + 2 <= size ? line + answer->size + 2 : 0;
 }
 
-/* The same with the items of a list, whose numbers are put into `words`. */
+/* Also parses the elements of an array, and stores their numbers in `words`. */
 static size_t read_all(const char *data, size_t size, struct answer *answer, uint64_t *words)
 {
     size_t used = read_answer(data, size, answer);
@@ -351,7 +347,7 @@ static size_t read_all(const char *data, size_t size, struct answer *answer, uin
     return used;
 }
 
-/* What the first word of an error means to a client. */
+/* Maps the error code of a response to a status. */
 static enum sq_status status_of(const struct answer *answer)
 {
     static const struct {
@@ -371,7 +367,8 @@ static enum sq_status status_of(const struct answer *answer)
     return SQ_E_ABORT;
 }
 
-/* The words of a request with steps: how many follow, for each step how many results, and those. */
+/* Encodes the reply to a request with steps: the word count, then for each step its result count
+ * and results. */
 static size_t write_results(const struct awaited *awaited, const struct answer *answer,
                             const uint64_t *words, uint64_t *out)
 {
@@ -413,7 +410,7 @@ static void set_role(struct process *process, const struct awaited *awaited, enu
     }
 }
 
-/* An error that squall has no status for, or any error of a `tell`. */
+/* Reports an error that has no status in squall, or any error of a `tell`. */
 static void note_error(struct process *process, const struct answer *answered, const char *command)
 {
     struct sq_env *env = process->env;
@@ -462,7 +459,7 @@ static void on_answer(struct process *process, struct connection *connection,
         env->mem->free(env, awaited);
         return;
     }
-    if (awaited->expected == EXPECT_COPIES) { /* of what was done before */
+    if (awaited->expected == EXPECT_COPIES) { /* for the preceding write */
         status = last->status != SQ_OK                                             ? last->status
                  : is_error || answered->number < env->options[OPTION_WAIT].number ? SQ_E_TIMEOUT
                                                                                    : SQ_OK;
