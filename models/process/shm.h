@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define SHM_VERSION       4
-#define SHM_FILE          "SQUALL_NODE" /* environment variable with the descriptor of this memory */
+#define SHM_FILE          "SQUALL_NODE" /* variable with the descriptor of this memory */
 #define SHM_PAD           "SQUALL_PAD"  /* pads the environment, so that stack addresses repeat */
 #define SHM_THREADS       256
 #define SHM_SOCKETS       1024
