@@ -88,14 +88,22 @@ static void before_fork(void)
     child_slot = shm == NULL ? -1 : scheduler_new_slot(++shm->processes);
 }
 
+static bool is_same_table(const struct descriptor *left, const struct descriptor *right)
+{
+    uint32_t i = 0;
+    while (i < FILES && left[i].kind == right[i].kind && left[i].index == right[i].index) {
+        i++;
+    }
+    return i == FILES;
+}
+
 static void in_child(void)
 {
     if (child_slot >= 0) {
         own_pid = (int32_t)REAL(SYS_getpid);
         REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
         memset(children, 0, sizeof(children));
-        if (child_descriptors != NULL &&
-            memcmp(child_descriptors, descriptors, DESCRIPTORS_SIZE) != 0) {
+        if (child_descriptors != NULL && !is_same_table(child_descriptors, descriptors)) {
             shm->is_untracked = 1; /* another thread changed the table during the fork */
         }
         descriptors = child_descriptors != NULL ? child_descriptors : descriptors;
