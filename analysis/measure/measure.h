@@ -4,7 +4,7 @@
  * result. Thresholds evaluate measures after the run; nothing here decides a verdict.
  *
  * To add one, write a file with a `struct measure_ops` and add a row to measure.def. For a
- * threshold on it, add a row to the table in threshold.c. Shared inputs are kept by the set of
+ * threshold on it, add a row to sim/spec/threshold.def. Shared inputs are kept by the set of
  * measures: goodput and availability (metrics.h), gauges (gauges.h) and the operation history
  * (kv_history.h). */
 #ifndef SQUALL_ANALYSIS_MEASURE_H

@@ -19,25 +19,7 @@
 #define DIGITS_MAX        15 /* significant ones of a double */
 #define SECONDS_IN_A_YEAR (365.25 * 86400)
 
-enum value_kind {
-    VALUE_DURATION,
-    VALUE_SHARE,
-    VALUE_RATE,
-    VALUE_NUMBER,
-    VALUE_SMALL,    /* 1.5e-20 */
-    VALUE_DOWNTIME, /* 315.6fs */
-};
-
 #define BIT(aggregation) (1u << (aggregation))
-
-struct metric_rule {
-    const char *name;
-    const char *tags; /* as they are written, for messages */
-    enum value_kind kind;
-    uint32_t aggregations; /* bits */
-    uint32_t intervals;    /* of them, those that may be judged with @ */
-    const char *description;
-};
 
 #define RATE   BIT(THRESHOLD_RATE)
 #define VALUE  BIT(THRESHOLD_VALUE)
@@ -48,63 +30,9 @@ struct metric_rule {
 #define WORST  (RATE | BIT(THRESHOLD_MIN))
 
 static const struct metric_rule rules[THRESHOLD_METRIC_COUNT] = {
-    [THRESHOLD_LATENCY] = {"latency", "", VALUE_DURATION, MIDDLE | ENDS, 0,
-                           "time from when an operation should have begun to its answer; of those "
-                           "that were answered"},
-    [THRESHOLD_RECOVERY] = {"recovery", "", VALUE_DURATION, MIDDLE | ENDS | RATE, MIDDLE | RATE,
-                            "time from the end of the last fault until goodput is back; rate: of "
-                            "the runs, those in which it is"},
-    [THRESHOLD_AVAILABILITY] = {"availability", "", VALUE_SHARE, RATE, RATE,
-                                "of the measured time, that in which availability.up holds"},
-    [THRESHOLD_SUCCESS] = {"success", "", VALUE_SHARE, RATE, RATE,
-                           "of the operations, those that were answered well"},
-    [THRESHOLD_FAILURES] = {"failures", "{status:...}", VALUE_SHARE, COUNT | RATE, COUNT | RATE,
-                            "of the operations, those that were not, as k6's http_req_failed; "
-                            "{status:timeout}: only those that ended with this error; count: in a "
-                            "run, on average"},
-    [THRESHOLD_DROPPED] = {"dropped", "", VALUE_SHARE, COUNT | RATE, COUNT | RATE,
-                           "of what loads asked for, that which was never sent as their clients "
-                           "had no room (client.dropped: unsent), as k6's dropped_iterations; "
-                           "count: in a run, on average"},
-    [THRESHOLD_METASTABLE] = {"metastable", "", VALUE_SHARE, RATE, RATE,
-                              "of the runs that can tell, those that stay stuck after the trigger"},
-    [THRESHOLD_VIOLATIONS] = {"violations", "", VALUE_SHARE, RATE, RATE,
-                              "of the runs, those that violate a check"},
-    [THRESHOLD_GOODPUT] = {"goodput", "", VALUE_RATE, RATE | VALUE, RATE | VALUE,
-                           "good answers in a second"},
-    [THRESHOLD_AMPLIFICATION] = {"amplification", "", VALUE_NUMBER, VALUE, VALUE,
-                                 "sends for each operation"},
-    [THRESHOLD_GAUGE] =
-        {"gauge", "{name:...}", VALUE_NUMBER, MIDDLE | ENDS | LAST, MIDDLE | LAST,
-         "what a model shows of itself; `squall list gauges`; also {node:n1,from:10s,until:20s}"},
-    [THRESHOLD_COUNTER] = {"counter", "{name:...}", VALUE_NUMBER, COUNT | RATE, COUNT | RATE,
-                           "what a model counts; `squall list counters`; rate: in a second"},
-    [THRESHOLD_UNAVAILABILITY] = {"unavailability", "{service:...}", VALUE_SMALL, VALUE, VALUE,
-                                  "of a service of a fleet, as a share of time (1.5e-6)"},
-    [THRESHOLD_DOWNTIME] = {"downtime", "{service:...}", VALUE_DOWNTIME, VALUE, VALUE,
-                            "of a service of a fleet, in a year"},
-    [THRESHOLD_USER_UPTIME] = {"user-uptime", "", VALUE_SHARE, WORST, RATE,
-                               "of the time of all users, that in which the system is up for them"},
-    [THRESHOLD_MCR] = {"mcr", "{window:1m}", VALUE_SHARE, WORST, RATE,
-                       "user-uptime of the worst window of this length"},
-    [THRESHOLD_HARVEST] = {"harvest", "", VALUE_SHARE, WORST, RATE,
-                           "of the data, what is in an answer"},
-    [THRESHOLD_YIELD] = {"yield", "", VALUE_SHARE, WORST, RATE,
-                         "of the operations, those that were answered well, run by run"},
-    [THRESHOLD_GRAY] = {"gray", "", VALUE_SHARE, RATE | ENDS, RATE,
-                        "of the time, that in which the detector says up and clients are down"},
-    [THRESHOLD_LOSS] = {"loss", "{service:...}", VALUE_SHARE, VALUE, VALUE,
-                        "chance that a placement loses data when many nodes are lost at once"},
-    [THRESHOLD_VISIBILITY] =
-        {"visibility", "", VALUE_DURATION, MIDDLE | ENDS,
-         BIT(THRESHOLD_MED) | BIT(THRESHOLD_PERCENTILE),
-         "by how much reads came too early to see the last acknowledged write"},
-    [THRESHOLD_WORST_SHARD] = {"worst-shard", "", VALUE_SHARE, WORST, RATE,
-                               "of the operations of the shard that served worst in a run "
-                               "(system.groups.copies), those that were answered well"},
-    [THRESHOLD_SHARDS_OUT] = {"shards-out", "", VALUE_SHARE, RATE | ENDS, RATE,
-                              "of the shards (system.groups.copies), those that answered nothing "
-                              "well of what they were asked in the worst second of a run"},
+#define METRIC(symbol, ...) [THRESHOLD_##symbol] = {__VA_ARGS__},
+#include "sim/spec/threshold.def"
+#undef METRIC
 };
 
 /* Metrics whose difference between cells compare.h knows. */
@@ -559,6 +487,12 @@ bool threshold_metric_at(uint32_t index, struct threshold_metric_row *row)
     return true;
 }
 
+const struct metric_rule *threshold_rule(const struct threshold *threshold)
+{
+    ASSERT(threshold->metric < THRESHOLD_METRIC_COUNT);
+    return &rules[threshold->metric];
+}
+
 bool threshold_is_share(const struct threshold *threshold)
 {
     return rules[threshold->metric].kind == VALUE_SHARE && kind_of(threshold) == VALUE_SHARE;
@@ -584,47 +518,19 @@ void threshold_mcr_name(int64_t window_ns, char *out, size_t size)
 bool threshold_metric_of(const struct spec_threshold *asked, char *out, size_t size)
 {
     const struct threshold *threshold = &asked->limit;
-    switch (threshold->metric) {
-    case THRESHOLD_LATENCY:
-    case THRESHOLD_RECOVERY:
-    case THRESHOLD_AVAILABILITY:
-    case THRESHOLD_SUCCESS:
-    case THRESHOLD_FAILURES:
-    case THRESHOLD_DROPPED:
-    case THRESHOLD_METASTABLE:
-    case THRESHOLD_VIOLATIONS:
-    case THRESHOLD_GOODPUT:
-    case THRESHOLD_AMPLIFICATION:
-    case THRESHOLD_UNAVAILABILITY:
-    case THRESHOLD_DOWNTIME:
-    case THRESHOLD_LOSS:
-    case THRESHOLD_VISIBILITY:
+    const struct metric_rule *rule = threshold_rule(threshold);
+    if (rule->source != SOURCE_RUN_METRIC) {
         return false;
-    case THRESHOLD_GAUGE:
-    case THRESHOLD_COUNTER:
-        threshold_metric_name(threshold, asked->text, out, size);
-        return true;
-    case THRESHOLD_MCR:
-        threshold_mcr_name(asked->window_ns, out, size);
-        return true;
-    case THRESHOLD_USER_UPTIME:
-        snprintf(out, size, "user_uptime");
-        return true;
-    case THRESHOLD_WORST_SHARD:
-        snprintf(out, size, "worst_shard");
-        return true;
-    case THRESHOLD_SHARDS_OUT:
-        snprintf(out, size, "shards_out");
-        return true;
-    case THRESHOLD_HARVEST:
-    case THRESHOLD_YIELD:
-    case THRESHOLD_GRAY:
-        snprintf(out, size, "%s", rules[threshold->metric].name);
-        return true;
-    case THRESHOLD_METRIC_COUNT:
-        break;
     }
-    UNREACHABLE();
+    if (rule->stored_as != NULL) {
+        snprintf(out, size, "%s", rule->stored_as);
+    } else if (threshold->metric == THRESHOLD_MCR) {
+        threshold_mcr_name(asked->window_ns, out, size);
+    } else {
+        ASSERT(threshold->metric == THRESHOLD_GAUGE || threshold->metric == THRESHOLD_COUNTER);
+        threshold_metric_name(threshold, asked->text, out, size);
+    }
+    return true;
 }
 
 const char *threshold_format(const struct threshold *threshold, double value, char *out,

@@ -66,6 +66,43 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+enum value_kind {
+    VALUE_DURATION,
+    VALUE_SHARE,
+    VALUE_RATE,
+    VALUE_NUMBER,
+    VALUE_SMALL,    /* 1.5e-20 */
+    VALUE_DOWNTIME, /* 315.6fs */
+};
+
+/* Where the values of a metric come from (threshold_data.c). */
+enum metric_source {
+    SOURCE_RUN_METRIC, /* one number per run, which a measure stores with result_add_metric */
+    SOURCE_TOTALS,     /* a ratio of the runs' totals of operations or time */
+    SOURCE_LATENCY,
+    SOURCE_VISIBILITY,
+    SOURCE_RECOVERY,
+    SOURCE_STUCK_RUNS,
+    SOURCE_FAILED_RUNS,
+    SOURCE_ESTIMATE,
+};
+
+/* A row of sim/spec/threshold.def. */
+struct metric_rule {
+    const char *name;
+    const char *tags; /* as they are written, for messages */
+    enum value_kind kind;
+    uint32_t aggregations; /* bits */
+    uint32_t intervals;    /* of them, those that may be judged with @ */
+    enum metric_source source;
+    /* SOURCE_RUN_METRIC: the name given to result_add_metric; NULL: it depends on the tags */
+    const char *stored_as;
+    bool is_of_operations;  /* undecided if most operations were in flight when their runs ended */
+    const char *why_absent; /* why there is no value; NULL: reported when the scenario was read */
+    const char *description;
+};
+const struct metric_rule *threshold_rule(const struct threshold *threshold);
+
 /* False, ERR_INPUT, with a text that shows what is allowed there. */
 bool threshold_parse(const char *metric, const char *expression, struct threshold *threshold,
                      struct err *err);

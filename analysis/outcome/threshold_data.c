@@ -20,11 +20,6 @@
 #include <string.h>
 
 #define RUNS_MAX (UINT32_C(1) << 26)
-/* Metrics, as bits, that are about all operations, or about the time in which there were some. */
-#define OF_OPERATIONS                                                                              \
-    (1u << THRESHOLD_LATENCY | 1u << THRESHOLD_SUCCESS | 1u << THRESHOLD_FAILURES |                \
-     1u << THRESHOLD_AVAILABILITY | 1u << THRESHOLD_YIELD | 1u << THRESHOLD_USER_UPTIME |          \
-     1u << THRESHOLD_MCR | 1u << THRESHOLD_WORST_SHARD | 1u << THRESHOLD_SHARDS_OUT)
 
 void threshold_data_init(struct threshold_data *data)
 {
@@ -627,40 +622,23 @@ static struct threshold_outcome observe(const struct threshold *threshold,
         stuck += run->four_arms == TALLY_STUCK ? 1 : 0;
         told += run->four_arms == TALLY_STUCK || run->four_arms == TALLY_STABLE ? 1 : 0;
     }
-    switch (threshold->metric) {
-    case THRESHOLD_LATENCY:
+    switch (threshold_rule(threshold)->source) {
+    case SOURCE_LATENCY:
         return latency(threshold, &data->latency);
-    case THRESHOLD_VISIBILITY:
+    case SOURCE_VISIBILITY:
         return visibility(threshold, &data->visibility);
-    case THRESHOLD_RECOVERY:
+    case SOURCE_RECOVERY:
         return recovery(threshold, data);
-    case THRESHOLD_METASTABLE:
+    case SOURCE_STUCK_RUNS:
         return share_of_runs(threshold, stuck, told);
-    case THRESHOLD_VIOLATIONS:
+    case SOURCE_FAILED_RUNS:
         return share_of_runs(threshold, failed, data->runs.count);
-    case THRESHOLD_AVAILABILITY:
-    case THRESHOLD_SUCCESS:
-    case THRESHOLD_FAILURES:
-    case THRESHOLD_DROPPED:
-    case THRESHOLD_GOODPUT:
-    case THRESHOLD_AMPLIFICATION:
+    case SOURCE_TOTALS:
         return ratio(threshold, data);
-    case THRESHOLD_GAUGE:
-    case THRESHOLD_COUNTER:
-    case THRESHOLD_USER_UPTIME:
-    case THRESHOLD_MCR:
-    case THRESHOLD_HARVEST:
-    case THRESHOLD_YIELD:
-    case THRESHOLD_GRAY:
-    case THRESHOLD_WORST_SHARD:
-    case THRESHOLD_SHARDS_OUT:
+    case SOURCE_RUN_METRIC:
         return shown(threshold, data);
-    case THRESHOLD_UNAVAILABILITY:
-    case THRESHOLD_DOWNTIME:
-    case THRESHOLD_LOSS:
+    case SOURCE_ESTIMATE:
         return estimated(threshold, data);
-    case THRESHOLD_METRIC_COUNT:
-        break;
     }
     UNREACHABLE();
 }
@@ -675,52 +653,8 @@ static bool is_cut_short(const struct threshold *threshold, const struct thresho
         offered += run->offered;
         cut_off += run->cut_off;
     }
-    return !threshold->is_difference && (OF_OPERATIONS >> threshold->metric & 1) != 0 &&
+    return !threshold->is_difference && threshold_rule(threshold)->is_of_operations &&
            cut_off > offered;
-}
-
-/* Why there is no value. NULL: that was said when the scenario was read. */
-static const char *why_nothing(const struct threshold *threshold)
-{
-    static const char idle[] = "nothing was asked for after the warm-up";
-    static const char unseen[] = "no node showed it";
-    switch (threshold->metric) {
-    case THRESHOLD_LATENCY:
-        return "no operation was answered";
-    case THRESHOLD_RECOVERY:
-        return "no run had a fault and, before it, a load that was served";
-    case THRESHOLD_AVAILABILITY:
-    case THRESHOLD_SUCCESS:
-    case THRESHOLD_FAILURES:
-    case THRESHOLD_DROPPED:
-    case THRESHOLD_GOODPUT:
-    case THRESHOLD_AMPLIFICATION:
-    case THRESHOLD_USER_UPTIME:
-    case THRESHOLD_YIELD:
-        return idle;
-    case THRESHOLD_METASTABLE:
-        return "no run could tell";
-    case THRESHOLD_GAUGE:
-    case THRESHOLD_COUNTER:
-    case THRESHOLD_HARVEST:
-        return unseen;
-    case THRESHOLD_MCR:
-        return "no run is longer than the window";
-    case THRESHOLD_GRAY:
-        return "nobody watches the system: say who in availability.detector";
-    case THRESHOLD_VISIBILITY:
-        return "no node shows when it stores and reads what";
-    case THRESHOLD_WORST_SHARD:
-    case THRESHOLD_SHARDS_OUT:
-        return "no load shares its keys out among 'copies' of a group";
-    case THRESHOLD_VIOLATIONS:
-    case THRESHOLD_UNAVAILABILITY:
-    case THRESHOLD_DOWNTIME:
-    case THRESHOLD_LOSS:
-    case THRESHOLD_METRIC_COUNT:
-        return NULL;
-    }
-    UNREACHABLE();
 }
 
 struct threshold_outcome threshold_judge(const struct threshold *threshold,
@@ -732,7 +666,7 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
     if (is_cut_short(threshold, data)) {
         outcome.reason = "most operations were under way when their runs ended: raise time.limit";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
-        outcome.reason = why_nothing(threshold);
+        outcome.reason = threshold_rule(threshold)->why_absent;
     }
     if (isnan(outcome.observed) || outcome.reason != NULL) {
         outcome.verdict = THRESHOLD_UNDECIDED;
