@@ -184,23 +184,6 @@ static void add_fault(struct text *out, const struct outcome_fault *fault)
     text_add(out, "}");
 }
 
-static void add_region(struct text *out, const struct outcome_region *region)
-{
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_integer(out, "cell", region->cell);
-    add_string(out, "name", region->name);
-    add_integer(out, "offered", region->offered);
-    add_integer(out, "ok", region->ok);
-    add_number(out, "median_s", region->median_s);
-    add_number(out, "p99_s", region->p99_s);
-    add_integer(out, "struck", region->struck);
-    add_integer(out, "recovered", region->recovered);
-    add_integer(out, "never_recovered", region->struck - region->recovered - region->unclear);
-    add_number(out, "recovery_s", region->recovery_s);
-    text_add(out, "}");
-}
-
 static void add_seed(struct text *out, uint64_t seed)
 {
     char text[24];
@@ -208,19 +191,51 @@ static void add_seed(struct text *out, uint64_t seed)
     add_string(out, "seed", text);
 }
 
-static void add_shards(struct text *out, const struct outcome_shards *shards)
+static void add_value(struct text *out, const struct table_column *column,
+                      const union table_value *value)
 {
-    begin(out, NULL);
-    text_add(out, "\n{");
-    add_integer(out, "cell", shards->cell);
-    add_number(out, "worst", shards->worst);
-    add_number(out, "median", shards->median);
-    add_number(out, "whole", shards->whole);
-    add_number(out, "out", shards->out);
-    add_number(out, "least", shards->least);
-    add_string(out, "name", shards->name);
-    add_seed(out, shards->seed);
-    text_add(out, "}");
+    switch (column->type) {
+    case COLUMN_NAME:
+        add_string(out, column->json_key, value->text);
+        break;
+    case COLUMN_COUNT:
+        add_integer(out, column->json_key, value->count);
+        break;
+    case COLUMN_PART:
+        add_integer(out, column->json_key, value->part.count);
+        break;
+    case COLUMN_SHARE:
+    case COLUMN_SECONDS:
+        add_number(out, column->json_key, value->number);
+        break;
+    case COLUMN_RECOVERY:
+        add_integer(out, "struck", value->recovery.struck);
+        add_integer(out, "recovered", value->recovery.recovered);
+        add_integer(out, "never_recovered",
+                    value->recovery.struck - value->recovery.recovered - value->recovery.unclear);
+        add_number(out, column->json_key, value->recovery.mean_s);
+        break;
+    case COLUMN_WORST:
+        add_number(out, column->json_key, value->worst.share);
+        add_string(out, "name", value->worst.name);
+        add_seed(out, value->worst.seed);
+        break;
+    }
+}
+
+static void add_rows(struct text *out, const struct outcome_table *table)
+{
+    for (const struct table_row *row = table->first; row != NULL; row = row->next) {
+        begin(out, NULL);
+        text_add(out, "\n{");
+        add_integer(out, "cell", row->cell);
+        for (uint32_t i = 0; i < table->schema->column_count; i++) {
+            if (table->schema->columns[i].json_key != NULL) {
+                add_value(out, &table->schema->columns[i], &row->values[i]);
+            }
+        }
+        text_add(out, "}");
+    }
 }
 
 static void add_failure(struct text *out, const struct outcome_failure *failure)
@@ -260,13 +275,9 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);
     }
-    text_add(out, "],\n\"regions\":[");
-    for (uint32_t i = 0; i < outcome->region_count; i++) {
-        add_region(out, &outcome->regions[i]);
-    }
-    text_add(out, "],\n\"shards\":[");
-    for (uint32_t i = 0; i < outcome->shards_count; i++) {
-        add_shards(out, &outcome->shards[i]);
+    for (uint32_t i = 0; i < outcome->table_count; i++) {
+        text_printf(out, "],\n\"%s\":[", outcome->tables[i].schema->name);
+        add_rows(out, &outcome->tables[i]);
     }
     text_add(out, "],\n\"claims\":[");
     for (uint32_t i = 0; i < outcome->claim_count; i++) {

@@ -59,6 +59,7 @@ struct judging {
     struct err *err;
     bool is_fine;                     /* false: `err` is set, and no more queries run */
     bool has_enough;                  /* skip the remaining rows of this query */
+    struct outcome_table *table;      /* the one being loaded */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
     struct vec rows;                  /* struct check_row, by cell and name */
@@ -98,10 +99,6 @@ const char *judging_text(struct judging *judging, const char *text);
 /* The command that repeats a run of a cell; `seed` as the results file has it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
 
-/* regions.c: client results by region. */
-void load_regions(struct judging *judging);
-/* shards.c: success rates of the copies of a group. */
-void load_shards(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
 /* True if the scenario is meant to show a violation of this check in this cell. */

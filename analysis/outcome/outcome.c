@@ -632,6 +632,18 @@ static void begin(struct judging *judging)
     vec_init(&judging->decompositions, sizeof(struct outcome_decomposition), UINT32_MAX);
 }
 
+static void load_tables(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    outcome->tables = outcome_table_list(&outcome->arena, &outcome->table_count);
+    for (uint32_t i = 0; i < outcome->table_count; i++) {
+        judging->table = &outcome->tables[i];
+        for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
+            judging->table->schema->load(judging, cell);
+        }
+    }
+}
+
 bool outcome_judge(struct results *results, const struct asked *asked, struct outcome *outcome,
                    struct err *err)
 {
@@ -640,8 +652,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
         .results = results, .asked = asked, .outcome = outcome, .err = err, .is_fine = true};
     begin(&judging);
     load_cells(&judging);
-    load_regions(&judging);
-    load_shards(&judging);
+    load_tables(&judging);
     count_seeds(&judging);
     judge_checks(&judging);
     judge_arms(&judging);
@@ -716,4 +727,5 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
                                 .explored = "",
                                 .status = status};
     arena_init(&outcome->arena);
+    outcome->tables = outcome_table_list(&outcome->arena, &outcome->table_count);
 }

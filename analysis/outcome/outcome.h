@@ -14,6 +14,7 @@
 #define SQUALL_ANALYSIS_OUTCOME_H
 
 #include "analysis/outcome/asked.h"
+#include "analysis/outcome/outcome_table.h"
 #include "analysis/outcome/status.h"
 #include "analysis/results/results.h"
 #include "analysis/statistics.h"
@@ -127,32 +128,6 @@ struct outcome_cell {
     double recovery_s_max;
 };
 
-/* The results of one region's clients in the runs of a cell. */
-struct outcome_region {
-    uint32_t cell;
-    const char *name;
-    int64_t offered; /* operations */
-    int64_t ok;      /* of these, successful */
-    double median_s; /* median latency, ... */
-    double p99_s;    /* ... and its 99th percentile; NaN: there was none */
-    int64_t struck;  /* as of a cell */
-    int64_t recovered;
-    int64_t unclear;
-    double recovery_s; /* mean of those that recovered; NaN: none */
-};
-
-/* Success rates of a store's shards (system.groups.copies) in the runs of a cell. */
-struct outcome_shards {
-    uint32_t cell;
-    double worst;     /* of the worst shard of each run, on average */
-    double median;    /* the same of the median */
-    double whole;     /* fraction of shards without a failure */
-    double out;       /* largest fraction of shards without a success in the same second */
-    double least;     /* of the worst shard of all runs, ... */
-    const char *name; /* ... its name, ... */
-    uint64_t seed;    /* ... and that of the run */
-};
-
 /* A check over all cells together. */
 struct outcome_check {
     const char *topic; /* "always", "eventually", "sometimes" */
@@ -225,10 +200,8 @@ struct outcome {
     bool is_estimate;           /* every run estimates a fleet, so checks had no code to test */
     struct outcome_cell *cells; /* in the order of the sweep */
     uint32_t cell_count;
-    struct outcome_region *regions; /* by cell, those with clients in order of the scenario */
-    uint32_t region_count;
-    struct outcome_shards *shards; /* of the cells that have any */
-    uint32_t shards_count;
+    struct outcome_table *tables; /* in the order of tables.def */
+    uint32_t table_count;
     /* campaign-wide first, then by cell; by kind, then as specified */
     struct outcome_claim *claims;
     uint32_t claim_count;

@@ -70,44 +70,66 @@ static double latency_s(const struct threshold_data *data, const char *expressio
     return threshold_judge(&threshold, data).observed / 1e9;
 }
 
-static void sum_up(const struct threshold_data *data, struct outcome_region *region)
+static const struct table_column columns[] = {
+    {COLUMN_NAME, "name", NULL, "clients in", 0},
+    {COLUMN_COUNT, "offered", "operations", "operations", 0},
+    {COLUMN_PART, "ok", "ok", "answered", 4},
+    {COLUMN_SECONDS, "median_s", "median", "median latency", 0},
+    {COLUMN_SECONDS, "p99_s", "99 %", "99% within", 0},
+    {COLUMN_RECOVERY, "recovery_s", "recovery", "back after the last fault", 0},
+};
+
+static void add_row(struct judging *judging, uint32_t cell, const char *name,
+                    const struct threshold_data *data)
 {
+    int64_t offered = 0;
+    int64_t ok = 0;
     double recovery_s = 0;
+    struct table_recovery recovery = {0};
     for (uint32_t i = 0; i < data->runs.count; i++) {
         const struct threshold_run *run = vec_at(&data->runs, i);
-        region->offered += (int64_t)run->offered;
-        region->ok += (int64_t)run->ok;
-        region->struck += run->recovery_ns != RESULT_RECOVERY_NO_FAULT ? 1 : 0;
-        region->unclear += run->recovery_ns == RESULT_RECOVERY_UNKNOWN ? 1 : 0;
-        region->recovered += run->recovery_ns >= 0 ? 1 : 0;
+        offered += (int64_t)run->offered;
+        ok += (int64_t)run->ok;
+        recovery.struck += run->recovery_ns != RESULT_RECOVERY_NO_FAULT ? 1 : 0;
+        recovery.unclear += run->recovery_ns == RESULT_RECOVERY_UNKNOWN ? 1 : 0;
+        recovery.recovered += run->recovery_ns >= 0 ? 1 : 0;
         recovery_s += run->recovery_ns >= 0 ? (double)run->recovery_ns / 1e9 : 0;
     }
-    region->median_s = latency_s(data, "med >= 0s");
-    region->p99_s = latency_s(data, "p(99) >= 0s");
-    region->recovery_s = region->recovered == 0 ? NAN : recovery_s / (double)region->recovered;
+    recovery.mean_s = recovery.recovered == 0 ? NAN : recovery_s / (double)recovery.recovered;
+    const union table_value values[] = {
+        {.text = name},
+        {.count = offered},
+        {.part = {ok, offered}},
+        {.number = latency_s(data, "med >= 0s")},
+        {.number = latency_s(data, "p(99) >= 0s")},
+        {.recovery = recovery},
+    };
+    outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
 }
 
-void load_regions(struct judging *judging)
+static void load(struct judging *judging, uint32_t cell)
 {
-    struct outcome *outcome = judging->outcome;
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct threshold_data data;
-    uint32_t room = 0;
-    for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        room += judging->asked->cells[i].spec->region_count;
-    }
-    outcome->regions = arena_alloc_array(&outcome->arena, room + 1, sizeof(*outcome->regions));
     threshold_data_init(&data);
-    for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
-        const struct run_spec *spec = judging->asked->cells[cell].spec;
-        for (uint32_t i = 0; i < spec->region_count && judging->is_fine; i++) {
-            struct outcome_region region = {.cell = cell, .name = spec->regions[i].name};
-            judging->is_fine = threshold_data_load_region(
-                &data, judging->results, outcome->cells[cell].id, region.name, judging->err);
-            if (judging->is_fine && data.runs.count > 0) {
-                sum_up(&data, &region);
-                outcome->regions[outcome->region_count++] = region;
-            }
+    for (uint32_t i = 0; i < spec->region_count && judging->is_fine; i++) {
+        const char *name = spec->regions[i].name;
+        judging->is_fine = threshold_data_load_region(
+            &data, judging->results, judging->outcome->cells[cell].id, name, judging->err);
+        if (judging->is_fine && data.runs.count > 0) {
+            add_row(judging, cell, name, &data);
         }
     }
     threshold_data_release(&data);
 }
+
+const struct table_schema regions_table = {
+    .name = "regions",
+    .text_title = "CLIENTS IN",
+    .html_title = "By place of the clients",
+    .is_prominent = true,
+    .view = "v_region",
+    .columns = columns,
+    .column_count = ARRAY_COUNT(columns),
+    .load = load,
+};

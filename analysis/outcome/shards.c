@@ -8,59 +8,75 @@
 #include <math.h>
 #include <stdlib.h>
 
+/* The worst shard is listed twice, because JSON has it before the median and the others after. */
+static const struct table_column columns[] = {
+    {COLUMN_SHARE, "worst", NULL, NULL, 0},
+    {COLUMN_SHARE, "median", "median ok", "median shard answered", 4},
+    {COLUMN_SHARE, NULL, "worst ok", "worst shard", 4},
+    {COLUMN_SHARE, "whole", "all answered", "shards that answered all", 2},
+    {COLUMN_SHARE, "out", "out at once", "out at once", 2},
+    {COLUMN_WORST, "least", "worst of all runs", "worst of all runs", 4},
+};
+
 static void take_means(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    struct outcome *outcome = judging->outcome;
-    if (row->values[0].type != RESULTS_NULL) {
-        outcome->shards[outcome->shards_count++] = (struct outcome_shards){
-            .cell = cell,
-            .worst = row->values[0].real,
-            .median = row->values[1].real,
-            .whole = row->values[2].real,
-            .out = row->values[3].type == RESULTS_NULL ? NAN /* recorded before it was measured */
-                                                       : row->values[3].real,
-            .name = ""};
+    const struct results_value *means = row->values;
+    if (means[0].type == RESULTS_NULL) {
+        return;
     }
+    const union table_value values[] = {
+        {.number = means[0].real},
+        {.number = means[1].real},
+        {.number = means[0].real},
+        {.number = means[2].real},
+        {.number = means[3].type == RESULTS_NULL ? NAN : means[3].real}, /* older results lack it */
+        {.worst = {.name = "", .has_failures = means[2].real < 1}},
+    };
+    outcome_table_add(judging->table, &judging->outcome->arena, cell, values, ARRAY_COUNT(values));
 }
 
 static void take_worst(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
-    struct outcome_shards *shards = &judging->outcome->shards[judging->outcome->shards_count - 1];
+    struct table_worst *worst = &judging->table->last->values[ARRAY_COUNT(columns) - 1].worst;
     const double group = row->values[0].real;
     if (group >= 0 && group < spec->group_count) {
-        shards->name = spec->groups[(uint32_t)group].name;
-        shards->least = row->values[1].real;
-        shards->seed = strtoull(row->values[2].text, NULL, 0);
+        worst->name = spec->groups[(uint32_t)group].name;
+        worst->share = row->values[1].real;
+        worst->seed = strtoull(row->values[2].text, NULL, 0);
     }
 }
 
-void load_shards(struct judging *judging)
+static void load(struct judging *judging, uint32_t cell)
 {
-    struct outcome *outcome = judging->outcome;
-    outcome->shards =
-        arena_alloc_array(&outcome->arena, outcome->cell_count + 1, sizeof(*outcome->shards));
-    for (uint32_t cell = 0; cell < outcome->cell_count; cell++) {
-        const uint32_t before = outcome->shards_count;
-        if (!spec_has_shards(judging->asked->cells[cell].spec)) {
-            continue;
-        }
+    const uint32_t before = judging->table->row_count;
+    if (!spec_has_shards(judging->asked->cells[cell].spec)) {
+        return;
+    }
+    judging_ask_cell(judging,
+                     "SELECT avg(CASE m.name WHEN 'worst_shard' THEN m.value END),"
+                     " avg(CASE m.name WHEN 'median_shard' THEN m.value END),"
+                     " avg(CASE m.name WHEN 'whole_shards' THEN m.value END),"
+                     " max(CASE m.name WHEN 'shards_out' THEN m.value END)"
+                     " FROM metric m JOIN run r USING(run_id)"
+                     " WHERE r.cell_id=CAST(?1 AS INTEGER)",
+                     cell, take_means);
+    if (judging->table->row_count > before) {
         judging_ask_cell(judging,
-                         "SELECT avg(CASE m.name WHEN 'worst_shard' THEN m.value END),"
-                         " avg(CASE m.name WHEN 'median_shard' THEN m.value END),"
-                         " avg(CASE m.name WHEN 'whole_shards' THEN m.value END),"
-                         " max(CASE m.name WHEN 'shards_out' THEN m.value END)"
-                         " FROM metric m JOIN run r USING(run_id)"
-                         " WHERE r.cell_id=CAST(?1 AS INTEGER)",
-                         cell, take_means);
-        if (outcome->shards_count > before) {
-            judging_ask_cell(judging,
-                             "SELECT g.value, m.value, r.seed FROM metric m"
-                             " JOIN metric g USING(run_id) JOIN run r USING(run_id)"
-                             " WHERE r.cell_id=CAST(?1 AS INTEGER)"
-                             " AND m.name='worst_shard' AND g.name='worst_shard_group'"
-                             " ORDER BY m.value, r.seed LIMIT 1",
-                             cell, take_worst);
-        }
+                         "SELECT g.value, m.value, r.seed FROM metric m"
+                         " JOIN metric g USING(run_id) JOIN run r USING(run_id)"
+                         " WHERE r.cell_id=CAST(?1 AS INTEGER)"
+                         " AND m.name='worst_shard' AND g.name='worst_shard_group'"
+                         " ORDER BY m.value, r.seed LIMIT 1",
+                         cell, take_worst);
     }
 }
+
+const struct table_schema shards_table = {
+    .name = "shards",
+    .text_title = "SHARDS",
+    .html_title = "By shard",
+    .columns = columns,
+    .column_count = ARRAY_COUNT(columns),
+    .load = load,
+};

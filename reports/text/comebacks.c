@@ -12,11 +12,11 @@ struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean)
                               .mean = mean};
 }
 
-struct comebacks comebacks_of_region(const struct outcome_region *region, const char *mean)
+struct comebacks comebacks_of_row(const struct table_recovery *runs, const char *mean)
 {
-    return (struct comebacks){.back = region->recovered,
-                              .never = region->struck - region->recovered - region->unclear,
-                              .unclear = region->unclear,
+    return (struct comebacks){.back = runs->recovered,
+                              .never = runs->struck - runs->recovered - runs->unclear,
+                              .unclear = runs->unclear,
                               .mean = mean};
 }
 

@@ -19,8 +19,8 @@ struct comebacks {
 };
 /* Summarises the runs of a cell. `mean` is formatted like the other times on the page. */
 struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean);
-/* The same for the clients of one region. */
-struct comebacks comebacks_of_region(const struct outcome_region *region, const char *mean);
+/* The same for a row of a table. */
+struct comebacks comebacks_of_row(const struct table_recovery *runs, const char *mean);
 /* Appends "2.10s", "never, 3 of 3 in 95s", "never, 1 of 3, else 2.10s" or "not known", or "-" if
  * there is no run. A mean is never shown without the runs that it excludes. */
 void comebacks_add(struct text *out, const struct comebacks *comebacks);

@@ -13,6 +13,7 @@
 #include "reports/text/estimate.h"
 #include "reports/text/grid.h"
 #include "reports/text/same.h"
+#include "reports/text/tables.h"
 #include "reports/text/unmet.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
@@ -22,7 +23,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define REGION_WIDTH  24
 #define LINE_WIDTH    60
 #define LABEL_MIN     28
 #define LABEL_MAX     64
@@ -211,70 +211,6 @@ static void print_cells(const struct page *page)
     }
     if (page->outcome->cut_off[0] != '\0') {
         fprintf(page->out, "    %s\n", page->outcome->cut_off);
-    }
-}
-
-static void print_latency(const struct page *page, double latency_s)
-{
-    if (isnan(latency_s)) {
-        fprintf(page->out, "  %9s", "-");
-    } else {
-        fprintf(page->out, "  %7.1fms", 1000 * latency_s);
-    }
-}
-
-/* What clients in each place saw. */
-static void print_regions(const struct page *page)
-{
-    const struct outcome *outcome = page->outcome;
-    if (page->is_quiet || outcome->region_count == 0) {
-        return;
-    }
-    fprintf(page->out, "\n  %-*s %10s  %9s  %9s  %9s  recovery\n", REGION_WIDTH + 2, "CLIENTS IN",
-            "operations", "ok", "median", "99 %");
-    for (uint32_t i = 0; i < outcome->region_count; i++) {
-        const struct outcome_region *region = &outcome->regions[i];
-        const char *label = outcome->cells[region->cell].label;
-        char mean[32];
-        struct text recovery;
-        text_init(&recovery);
-        snprintf(mean, sizeof(mean), "%.2fs", region->recovery_s);
-        const struct comebacks comebacks = comebacks_of_region(region, mean);
-        comebacks_add(&recovery, &comebacks);
-        fprintf(page->out, "    %-*s %10lld  %8.4f%%", REGION_WIDTH, region->name,
-                (long long)region->offered, 100 * ratio(region->ok, region->offered));
-        print_latency(page, region->median_s);
-        print_latency(page, region->p99_s);
-        fprintf(page->out, "  %s%s%s\n", text_of(&recovery), label[0] == '\0' ? "" : "   ", label);
-        text_release(&recovery);
-    }
-}
-
-/* How well the copies of a group have served. */
-static void print_shards(const struct page *page)
-{
-    const struct outcome *outcome = page->outcome;
-    if (page->is_quiet || outcome->shards_count == 0) {
-        return;
-    }
-    fprintf(page->out, "\n  %-*s %10s  %9s  %12s  %11s  worst of all runs\n", REGION_WIDTH + 2,
-            "SHARDS", "median ok", "worst ok", "all answered", "out at once");
-    for (uint32_t i = 0; i < outcome->shards_count; i++) {
-        const struct outcome_shards *shards = &outcome->shards[i];
-        const char *label = outcome->cells[shards->cell].label;
-        fprintf(page->out, "    %-*s %9.4f%%  %8.4f%%  %11.2f%%", REGION_WIDTH,
-                label[0] == '\0' ? "-" : label, 100 * shards->median, 100 * shards->worst,
-                100 * shards->whole);
-        if (isnan(shards->out)) {
-            fprintf(page->out, "  %11s", "-");
-        } else {
-            fprintf(page->out, "  %10.2f%%", 100 * shards->out);
-        }
-        if (shards->whole < 1) {
-            fprintf(page->out, "  %s with seed 0x%llx: %.4f%%", shards->name,
-                    (unsigned long long)shards->seed, 100 * shards->least);
-        }
-        fputc('\n', page->out);
     }
 }
 
@@ -814,8 +750,7 @@ bool text_write(struct results *results, const struct asked *asked, const struct
     if (!outcome->is_estimate) {
         print_checks(&page);
         print_cells(&page);
-        print_regions(&page);
-        print_shards(&page);
+        text_tables(outcome, is_quiet, out);
     }
     print_metastability(&page);
     print_verdict_table(&page);

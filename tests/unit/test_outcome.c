@@ -305,15 +305,17 @@ TEST(outcome, regions_are_told_apart)
         crossed += claim->kind == OUTCOME_THRESHOLD && claim->status != EXIT_HELD ? 1 : 0;
     }
     CHECK_EQUAL(crossed, 1);
-    REQUIRE(judged.outcome.region_count == 2);
-    const struct outcome_region *ireland = &judged.outcome.regions[1];
-    CHECK_TEXT(ireland->name, "ireland");
-    CHECK_EQUAL(ireland->offered, 40);
-    CHECK_EQUAL(ireland->ok, 20);
-    CHECK(ireland->median_s > .195 && ireland->median_s < .205);
-    CHECK_EQUAL(ireland->struck, 4);
-    CHECK_EQUAL(ireland->recovered, 3);
-    CHECK(ireland->recovery_s == 1);
+    const struct outcome_table *regions = &judged.outcome.tables[0];
+    CHECK_TEXT(regions->schema->name, "regions");
+    REQUIRE(regions->row_count == 2);
+    const union table_value *ireland = regions->last->values;
+    CHECK_TEXT(ireland[0].text, "ireland");
+    CHECK_EQUAL(ireland[1].count, 40);
+    CHECK_EQUAL(ireland[2].part.count, 20);
+    CHECK(ireland[3].number > .195 && ireland[3].number < .205);
+    CHECK_EQUAL(ireland[5].recovery.struck, 4);
+    CHECK_EQUAL(ireland[5].recovery.recovered, 3);
+    CHECK(ireland[5].recovery.mean_s == 1);
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The list of the outcome's tables, and their rows. */
+#include "analysis/outcome/outcome_table.h"
+
+#include "sim/base/base.h"
+
+#define TABLE(symbol) extern const struct table_schema symbol##_table;
+#include "analysis/outcome/tables.def"
+#undef TABLE
+
+struct outcome_table *outcome_table_list(struct arena *arena, uint32_t *count)
+{
+    static const struct outcome_table tables[] = {
+#define TABLE(symbol) {.schema = &symbol##_table},
+#include "analysis/outcome/tables.def"
+#undef TABLE
+    };
+    *count = ARRAY_COUNT(tables);
+    return arena_memdup(arena, tables, sizeof(tables));
+}
+
+void outcome_table_add(struct outcome_table *table, struct arena *arena, uint32_t cell,
+                       const union table_value *values, size_t count)
+{
+    ASSERT(count == table->schema->column_count);
+    struct table_row *row = arena_alloc(arena, sizeof(*row));
+    row->cell = cell;
+    row->values = arena_memdup(arena, values, count * sizeof(*values));
+    *(table->last == NULL ? &table->first : &table->last->next) = row;
+    table->last = row;
+    table->row_count++;
+}

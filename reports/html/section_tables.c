@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Report sections: the outcome's tables (analysis/outcome/outcome_table.h). In a sweep, the cell's
+ * label follows the row's name, or takes its place. */
+#include "reports/html/page.h"
+
+#include "reports/text/comebacks.h"
+
+#include <inttypes.h>
+
+#define OPEN 12 /* lines above the fold */
+
+static void add_recovery(struct page *page, const struct table_recovery *runs)
+{
+    const char *mean = runs->mean_s > 0 ? number_seconds(page->arena, runs->mean_s) : "at once";
+    const struct comebacks recovery = comebacks_of_row(runs, mean);
+    struct text text;
+    text_init(&text);
+    comebacks_add(&text, &recovery);
+    table_field(page, recovery.never > 0 ? "no long" : "",
+                runs->struck == 0 ? "no fault struck" : text_of(&text));
+    text_release(&text);
+}
+
+static void add_value(struct page *page, enum column_type type, const union table_value *value)
+{
+    struct arena *arena = page->arena;
+    switch (type) {
+    case COLUMN_NAME:
+        table_field(page, "name", value->text);
+        break;
+    case COLUMN_COUNT:
+        table_field(page, "n", number_about(arena, value->count));
+        break;
+    case COLUMN_PART:
+        table_field(page, "n",
+                    value->part.whole == 0 ? DASH
+                                           : number_percent(arena, (double)value->part.count /
+                                                                       (double)value->part.whole));
+        break;
+    case COLUMN_SHARE:
+        table_field(page, "n", number_percent(arena, value->number));
+        break;
+    case COLUMN_SECONDS:
+        table_field(page, "n", number_seconds(arena, value->number));
+        break;
+    case COLUMN_RECOVERY:
+        add_recovery(page, &value->recovery);
+        break;
+    case COLUMN_WORST:
+        table_field(page, "",
+                    !value->worst.has_failures
+                        ? DASH
+                        : arena_printf(arena, "%s: %s, seed 0x%" PRIx64, value->worst.name,
+                                       number_percent(arena, value->worst.share),
+                                       value->worst.seed));
+        break;
+    }
+}
+
+/* The index of the column that the cell's label precedes; UINT32_MAX: there is only one cell. */
+static uint32_t label_index(const struct page *page, const struct table_schema *schema)
+{
+    const uint32_t index = schema->columns[0].type == COLUMN_NAME ? 1 : 0;
+    return page->outcome->cell_count > 1 ? index : UINT32_MAX;
+}
+
+/* The titles as table_begin takes them. */
+static const char *heads_of(const struct page *page, const struct table_schema *schema)
+{
+    const char *heads = "";
+    for (uint32_t i = 0; i < schema->column_count; i++) {
+        const struct table_column *column = &schema->columns[i];
+        const bool is_number = column->type != COLUMN_NAME && column->type != COLUMN_RECOVERY &&
+                               column->type != COLUMN_WORST;
+        if (i == label_index(page, schema)) {
+            heads = arena_printf(page->arena, "%scell|", heads);
+        }
+        if (column->html_title != NULL) {
+            heads = arena_printf(page->arena, "%s%s%s|", heads, is_number ? "#" : "",
+                                 column->html_title);
+        }
+    }
+    return heads;
+}
+
+static void add_table(struct page *page, const struct outcome_table *table)
+{
+    const struct table_schema *schema = table->schema;
+    const uint32_t shown = schema->view != NULL ? ROWS_SHOWN : UINT32_MAX;
+    table_begin(
+        page,
+        arena_printf(page->arena, "<h2 id=\"%s\">%s</h2>\n", schema->name, schema->html_title),
+        heads_of(page, schema));
+    page->table.open = OPEN;
+    for (const struct table_row *row = table->first; row != NULL && page->table.rows < shown;
+         row = row->next) {
+        table_row_begin(page);
+        for (uint32_t i = 0; i < schema->column_count; i++) {
+            if (i == label_index(page, schema)) {
+                table_field(page, i == 0 ? "name" : "",
+                            page_label(page->outcome->cells[row->cell].label));
+            }
+            if (schema->columns[i].html_title != NULL) {
+                add_value(page, schema->columns[i].type, &row->values[i]);
+            }
+        }
+        table_row_end(page);
+    }
+    if (table_end(page) && table->row_count > shown) {
+        text_printf(&page->text,
+                    "<p>The first %u of %u lines; all are in the view <code>%s</code> of the "
+                    "results file.</p>\n",
+                    shown, table->row_count, schema->view);
+    }
+}
+
+static void add_tables(struct page *page, bool is_prominent)
+{
+    for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->table_count; i++) {
+        if (page->outcome->tables[i].schema->is_prominent == is_prominent) {
+            add_table(page, &page->outcome->tables[i]);
+        }
+    }
+}
+
+bool section_prominent_tables(struct page *page, struct err *err)
+{
+    (void)err;
+    add_tables(page, true);
+    return true;
+}
+
+bool section_other_tables(struct page *page, struct err *err)
+{
+    (void)err;
+    add_tables(page, false);
+    return true;
+}

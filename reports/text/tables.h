@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The outcome's tables (analysis/outcome/outcome_table.h) in the terminal summary. */
+#ifndef SQUALL_REPORTS_TEXT_TABLES_H
+#define SQUALL_REPORTS_TEXT_TABLES_H
+
+#include "analysis/outcome/outcome.h"
+
+#include <stdio.h>
+
+/* Prints each table that has rows, or nothing if quiet. */
+void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out);
+
+#endif
