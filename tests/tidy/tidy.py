@@ -52,7 +52,7 @@ LIBRARIES = {
     'raft.h': ['models/raft/'],
     'raft/': ['models/raft/'],
     'xxhash.h': ['sim/base/'],
-    'jansson.h': ['analysis/', 'reports/'],
+    'sha2.h': ['sim/base/'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['sim/host/plugin.c', 'sim/host/interpose_stream.c', 'sim/campaign/code.c', 'sim/campaign/symbol.c',
                 'models/process/preload/'],
