@@ -8,17 +8,13 @@
  * transactions already form a cycle. A third gets no edges, which keeps the edge count linear. */
 #include "analysis/history/dependencies.h"
 
+#include "analysis/history/ending.h"
 #include "analysis/history/later.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
 
 #define NONE VERSIONS_NONE
-
-struct ending {
-    uint64_t finish;
-    uint32_t operation;
-};
 
 struct builder {
     struct dependencies *graph;
@@ -133,13 +129,6 @@ static void link_version(struct builder *builder, uint32_t index)
 
 /* ---------------------------------------------------------------------------------------- time */
 
-static int compare_endings(const void *left, const void *right)
-{
-    const uint64_t a = ((const struct ending *)left)->finish;
-    const uint64_t b = ((const struct ending *)right)->finish;
-    return a < b ? -1 : a > b;
-}
-
 static void find_endings(struct builder *builder, struct arena *arena)
 {
     const struct versions *versions = builder->versions;
@@ -149,7 +138,7 @@ static void find_endings(struct builder *builder, struct arena *arena)
         const uint64_t finish = chronicle_at(versions->chronicle, i)->finish;
         if (finish != CHRONICLE_PENDING) {
             builder->endings[builder->ending_count++] =
-                (struct ending){.finish = finish, .operation = i};
+                (struct ending){.finish = finish, .index = i};
         }
     }
     sort_stable(builder->endings, builder->ending_count, sizeof(struct ending), compare_endings);
@@ -173,7 +162,7 @@ static void link_moments(struct builder *builder)
             moment = next;
         }
         while (ended < builder->ending_count && builder->endings[ended].finish < start) {
-            link(builder, builder->endings[ended++].operation, moment, DEPENDENCY_REALTIME, NONE);
+            link(builder, builder->endings[ended++].index, moment, DEPENDENCY_REALTIME, NONE);
         }
         if (moment != NONE) {
             link(builder, moment, i, DEPENDENCY_REALTIME, NONE);

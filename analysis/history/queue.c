@@ -13,6 +13,7 @@
  * empty, it proves no violation, and the result is undecided. */
 #include "analysis/history/queue.h"
 
+#include "analysis/history/ending.h"
 #include "sim/base/base.h"
 
 #define ITEMS_MAX (UINT32_C(1) << 28)
@@ -125,18 +126,6 @@ static bool collect(struct queue *queue, const uint32_t *operations, uint32_t co
     return is_fine;
 }
 
-struct ending {
-    uint64_t finish;
-    uint32_t element;
-};
-
-static int compare_endings(const void *left, const void *right)
-{
-    const struct ending *a = left;
-    const struct ending *b = right;
-    return a->finish < b->finish ? -1 : a->finish > b->finish;
-}
-
 static void sort_by_end(struct queue *queue)
 {
     for (uint32_t i = 0; i < queue->elements.count; i++) {
@@ -150,7 +139,7 @@ static void sort_by_end(struct queue *queue)
 
 static struct element *ended_at(const struct queue *queue, uint32_t index)
 {
-    return element_at(queue, ((struct ending *)vec_at(&queue->by_end, index))->element);
+    return element_at(queue, ((struct ending *)vec_at(&queue->by_end, index))->index);
 }
 
 /* ---------------------------------------------------------------------- takes of unknown outcome
@@ -209,7 +198,7 @@ static bool assign_takes(struct queue *queue)
     vec_sort(&needy, compare_endings);
     bool is_fine = true;
     for (uint32_t i = 0; i < needy.count && is_fine; i++) {
-        struct element *element = element_at(queue, ((struct ending *)vec_at(&needy, i))->element);
+        struct element *element = element_at(queue, ((struct ending *)vec_at(&needy, i))->index);
         const struct span *take = i < queue->unknown.count ? vec_at(&queue->unknown, i) : NULL;
         if (take != NULL && take->start < element->deadline) {
             element->take = *take;

@@ -26,6 +26,7 @@
 #include "analysis/history/search.h"
 
 #include "analysis/history/debts.h"
+#include "analysis/history/ending.h"
 #include "analysis/history/needs.h"
 #include "sim/base/hash.h"
 #include "sim/base/rng.h"
@@ -231,18 +232,6 @@ static void find_twins(struct search *search)
 
 /* ---------------------------------------------------------------------------------------- lists */
 
-struct ending {
-    uint64_t finish;
-    uint32_t play;
-};
-
-static int compare_endings(const void *left, const void *right)
-{
-    const struct ending *a = left;
-    const struct ending *b = right;
-    return a->finish < b->finish ? -1 : a->finish > b->finish;
-}
-
 static void add_to_ends(struct search *search, uint32_t index)
 {
     struct play *head = play_at(&search->plays, search->plays.count);
@@ -345,7 +334,7 @@ static void make_lists(struct search *search)
     free(is_following);
     vec_sort(&endings, compare_endings);
     for (uint32_t i = 0; i < endings.count; i++) {
-        add_to_ends(search, ((struct ending *)vec_at(&endings, i))->play);
+        add_to_ends(search, ((struct ending *)vec_at(&endings, i))->index);
     }
     search->required = endings.count;
     vec_release(&endings);

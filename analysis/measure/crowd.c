@@ -44,13 +44,6 @@ static void export_sum(const struct crowd *crowd, struct run_result *result)
     }
 }
 
-static int compare_values(const void *left, const void *right)
-{
-    const int64_t a = *(const int64_t *)left;
-    const int64_t b = *(const int64_t *)right;
-    return a < b ? -1 : a > b;
-}
-
 static void export_ranks(const struct crowd *crowd, struct run_result *result)
 {
     const uint32_t least = add_row(crowd, "least", result);
@@ -74,7 +67,7 @@ static void export_ranks(const struct crowd *crowd, struct run_result *result)
             sorted[count] = values[node];
             count += is_known[node];
         }
-        qsort(sorted, count, sizeof(*sorted), compare_values);
+        qsort(sorted, count, sizeof(*sorted), compare_i64);
         add_window(result, least, window->t_ns, sorted[0]);
         add_window(result, median, window->t_ns, sorted[(count - 1) / 2]);
         add_window(result, most, window->t_ns, sorted[count - 1]);

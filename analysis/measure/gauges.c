@@ -217,13 +217,6 @@ static bool is_meant(const struct gauges *gauges, const struct gauges_question *
            (gauge->node == NULL || strcmp(question->nodes[series->node].name, gauge->node) == 0);
 }
 
-static int compare_values(const void *left, const void *right)
-{
-    int64_t a = *(const int64_t *)left;
-    int64_t b = *(const int64_t *)right;
-    return a < b ? -1 : a > b;
-}
-
 /* Nearest rank, as for latencies. */
 static bool percentile(const struct gauges *gauges, const struct gauges_question *question,
                        double *value)
@@ -241,7 +234,7 @@ static bool percentile(const struct gauges *gauges, const struct gauges_question
     const uint32_t count = values.count;
     if (count > 0) {
         const uint64_t rank = (count * milli + 99999) / 100000;
-        vec_sort(&values, compare_values);
+        vec_sort(&values, compare_i64);
         *value = (double)*(const int64_t *)vec_at(&values, (uint32_t)(rank > 0 ? rank - 1 : 0));
     }
     vec_release(&values);

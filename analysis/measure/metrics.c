@@ -499,13 +499,6 @@ void metrics_finish(struct metrics *metrics, int64_t sim_ns, struct run_result *
     }
 }
 
-static int compare_latencies(const void *left, const void *right)
-{
-    int64_t a = *(const int64_t *)left;
-    int64_t b = *(const int64_t *)right;
-    return a < b ? -1 : a > b;
-}
-
 /* Nearest rank: the smallest value that at least per_mille thousandths do not exceed. */
 static int64_t quantile(const int64_t *sorted, uint32_t count, uint32_t per_mille)
 {
@@ -544,8 +537,7 @@ void metrics_windows(struct metrics *metrics, struct vec *windows)
             .is_up = availability_at(metrics, availability_index(metrics, start))->is_up,
         };
         if (from->ok > 0 && metrics->has_quantiles) {
-            sort_stable(latencies + from->latency_first, from->ok, sizeof(int64_t),
-                        compare_latencies);
+            sort_stable(latencies + from->latency_first, from->ok, sizeof(int64_t), compare_i64);
             to->p50_ns = quantile(latencies + from->latency_first, from->ok, 500);
             to->p99_ns = quantile(latencies + from->latency_first, from->ok, 990);
         }

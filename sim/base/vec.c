@@ -216,3 +216,10 @@ int compare_u64(const void *left, const void *right)
     const uint64_t b = *(const uint64_t *)right;
     return (a > b) - (a < b);
 }
+
+int compare_i64(const void *left, const void *right)
+{
+    const int64_t a = *(const int64_t *)left;
+    const int64_t b = *(const int64_t *)right;
+    return a < b ? -1 : a > b;
+}

@@ -58,5 +58,7 @@ void sort_stable(void *items, uint32_t count, uint32_t item_size,
 int compare_doubles(const void *left, const void *right);
 /* uint64_t in ascending order. */
 int compare_u64(const void *left, const void *right);
+/* int64_t in ascending order. */
+int compare_i64(const void *left, const void *right);
 
 #endif

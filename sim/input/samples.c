@@ -143,13 +143,6 @@ static bool read_rows(struct table *table, char *content, struct diag *diag)
 
 /* ------------------------------------------------------------------------------- quantiles */
 
-static int compare_times(const void *left, const void *right)
-{
-    const int64_t a = *(const int64_t *)left;
-    const int64_t b = *(const int64_t *)right;
-    return a < b ? -1 : a > b;
-}
-
 static const struct yaml_node *point_of(const struct vec *times, uint32_t part,
                                         struct spec_place place, struct arena *arena)
 {
@@ -207,7 +200,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
         vec_clear(&table.times);
         vec_append(&table.times, &hour_ns);
     }
-    vec_sort(&table.times, compare_times);
+    vec_sort(&table.times, compare_i64);
     const struct yaml_node *points = points_of(&table.times, name->place, arena);
     vec_release(&table.times);
     text_release(&content);
