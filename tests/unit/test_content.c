@@ -7,6 +7,7 @@
 #include "sim/run.h"
 #include "tests/unit/git_lab.h"
 #include "tests/unit/planned.h"
+#include "tests/unit/result_metric.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -67,17 +68,6 @@ static void release(struct lab *lab)
     planned_close(&lab->planned);
 }
 
-static double metric_of(const struct lab *lab, const char *name)
-{
-    for (uint32_t i = 0; i < lab->result.metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&lab->result.metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return (double)NAN;
-}
-
 static double ok_share(const struct lab *lab)
 {
     return (double)lab->result.ok / (double)lab->result.offered;
@@ -101,8 +91,8 @@ TEST(content, a_lie_is_found_by_the_name_and_the_truth_had_elsewhere)
     run(&lab,
         HEAD("5", "holders: 1, keep: false, pointerLife: 0s, staleReads: false") MIXED LIAR SHOWN,
         1);
-    CHECK(metric_of(&lab, "counter{name:content.fetched} count") > 100);
-    CHECK(metric_of(&lab, "counter{name:content.lies} count") > 10);
+    CHECK(metric_of(&lab.result, "counter{name:content.fetched} count") > 100);
+    CHECK(metric_of(&lab.result, "counter{name:content.lies} count") > 10);
     CHECK(ok_share(&lab) == 1);
     CHECK_EQUAL(lab.result.verdict, VERDICT_PASS);
     release(&lab);
@@ -113,7 +103,7 @@ TEST(content, a_lie_is_believed_where_nobody_checks_or_nothing_has_a_name)
     struct lab lab;
     run(&lab,
         HEAD("5", "holders: 1, keep: false, pointerLife: 0s, checked: false") MIXED LIAR SHOWN, 1);
-    CHECK(metric_of(&lab, "counter{name:content.lies} count") == 0);
+    CHECK(metric_of(&lab.result, "counter{name:content.lies} count") == 0);
     CHECK_EQUAL(lab.result.verdict, VERDICT_FAIL);
     release(&lab);
     run(&lab,
@@ -150,11 +140,11 @@ TEST(content, a_pointer_is_as_stale_as_it_may_be)
 {
     struct lab lab;
     run(&lab, HEAD("3", "pointerLife: 1s") MIXED SHOWN, 1);
-    CHECK(metric_of(&lab, "gauge{name:client.versions-behind} max") > 0);
+    CHECK(metric_of(&lab.result, "gauge{name:client.versions-behind} max") > 0);
     CHECK_EQUAL(lab.result.verdict, VERDICT_FAIL);
     release(&lab);
     run(&lab, HEAD("3", "pointerLife: 0s, staleReads: false") MIXED SHOWN, 1);
-    CHECK(metric_of(&lab, "gauge{name:client.versions-behind} max") == 0);
+    CHECK(metric_of(&lab.result, "gauge{name:client.versions-behind} max") == 0);
     CHECK_EQUAL(lab.result.verdict, VERDICT_PASS);
     release(&lab);
 }

@@ -6,6 +6,7 @@
 #include "analysis/fleet/fleet_exact.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -77,15 +78,6 @@ static void add_episode(struct decompose_sums *sums, double outage_h, double up_
     const struct decompose_episode episode = {outage_h, up_h, fmax(outage_h, 0), true,
                                               is_recovered};
     decompose_add(sums, &episode);
-}
-
-static bool is_near(double value, double expected, double relative)
-{
-    bool is_fine = fabs(value - expected) <= relative * fabs(expected);
-    if (!is_fine) {
-        printf("  %.9g instead of %.9g\n", value, expected);
-    }
-    return is_fine;
 }
 
 /* Two episodes of each class: the mean is `outage_h` where a leader has to be found, else nothing.

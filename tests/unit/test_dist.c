@@ -11,6 +11,7 @@
 #include "sim/base/dist_tables.h"
 #include "sim/base/hash.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <math.h>
 #include <string.h>
@@ -40,11 +41,6 @@ static const struct dist empirical = {
 
 static const struct dist *const all[] = {&constant, &uniform, &exponential, &lognormal,
                                          &pareto,   &capped,  &empirical};
-
-static bool is_near(double value, double expected, double tolerance)
-{
-    return fabs(value - expected) <= fabs(expected) * tolerance;
-}
 
 /* log2(value) with 58 fraction bits by squaring the mantissa again and again. */
 static uint64_t log2_by_squaring(uint64_t value)

@@ -7,21 +7,13 @@
 #include "sim/base/fixed.h"
 #include "sim/base/units.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_sf_gamma.h>
 #include <math.h>
 
 #define HOUR (INT64_C(3600) * NS_PER_S)
-
-static bool is_near(double value, double expected, double relative)
-{
-    bool is_fine = fabs(value - expected) <= relative * fabs(expected);
-    if (!is_fine) {
-        printf("  %.9g instead of %.9g\n", value, expected);
-    }
-    return is_fine;
-}
 
 static const int64_t shapes[] = {100, 300, 700, 1000, 1500, 2000, 7300, 40000, 100000};
 

@@ -6,17 +6,9 @@
 #include "analysis/fleet/markov.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <math.h>
-
-static bool is_near(double value, double expected, double relative)
-{
-    bool is_fine = fabs(value - expected) <= relative * fabs(expected);
-    if (!is_fine) {
-        printf("  %.9g instead of %.9g\n", value, expected);
-    }
-    return is_fine;
-}
 
 static struct fleet_model fleet(uint32_t machines, uint32_t needed)
 {

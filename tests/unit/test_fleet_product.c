@@ -10,19 +10,11 @@
 #include "sim/base/units.h"
 #include "sim/fault/fleet.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <math.h>
 
 #define HOUR (INT64_C(3600) * NS_PER_S)
-
-static bool is_near(double value, double wanted, double relative)
-{
-    const bool is_fine = fabs(value - wanted) <= relative * fabs(wanted);
-    if (!is_fine) {
-        printf("  %.15g instead of %.15g\n", value, wanted);
-    }
-    return is_fine;
-}
 
 static struct dist hours(int64_t mean_h)
 {

@@ -3,6 +3,7 @@
  * What the judge works out when a threshold asks for it: stale reads, and how long elections took.
  */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/result_metric.h"
 
 #include "analysis/measure/elections.h"
 #include "analysis/measure/freshness.h"
@@ -17,17 +18,6 @@ static struct spec_threshold threshold_of(const char *metric, const char *name, 
                                    .text = text,
                                    .gauge = {.name = name, .until_ns = INT64_MAX},
                                    .expression = expression};
-}
-
-static double metric_of(const struct fixture *f, const char *name)
-{
-    for (uint32_t i = 0; i < f->result.metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&f->result.metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return (double)NAN;
 }
 
 static void begin_with(struct fixture *f, struct spec_threshold *thresholds, uint32_t count)
@@ -51,7 +41,7 @@ TEST(freshness, a_read_is_stale_when_it_misses_what_was_acknowledged_before_it)
     fixture_read(&f, 1, 0);  /* stale */
     fixture_read(&f, 2, 0);  /* another key */
     fixture_finish(&f);
-    CHECK(fabs(metric_of(&f, "stale avg") - 2.0 / 3) < 1e-9);
+    CHECK(fabs(metric_of(&f.result, "stale avg") - 2.0 / 3) < 1e-9);
     fixture_release(&f);
 }
 
@@ -70,7 +60,7 @@ TEST(freshness, what_is_under_way_or_of_unknown_outcome_may_be_seen_or_not)
     fixture_complete(&f, open, SQ_OUTCOME_OK, 0);
     fixture_complete(&f, read, SQ_OUTCOME_OK, 10); /* invoked before the acknowledgement */
     fixture_finish(&f);
-    CHECK(metric_of(&f, "stale max") == 0);
+    CHECK(metric_of(&f.result, "stale max") == 0);
     fixture_release(&f);
 }
 
@@ -95,7 +85,7 @@ TEST(freshness, what_the_audit_misses_is_lost_once)
     fixture_read(&f, 1, 11); /* another load's audit reads the same */
     fixture_read(&f, 2, 20);
     fixture_finish(&f);
-    CHECK(metric_of(&f, "lost count") == 2);
+    CHECK(metric_of(&f.result, "lost count") == 2);
     fixture_release(&f);
 }
 
@@ -119,10 +109,10 @@ TEST(freshness, a_stale_read_is_so_many_versions_and_so_long_behind)
     fixture_read(&f, 1, 0);  /* at 13 ms: behind all four, the first of which was there at 2 ms */
     fixture_read(&f, 1, 12); /* at 15 ms: 13 has replaced it at 8 ms */
     fixture_finish(&f);
-    CHECK(metric_of(&f, "versions max") == 4);
-    CHECK(fabs(metric_of(&f, "versions avg") - 6.0 / 4) < 1e-9);
-    CHECK(metric_of(&f, "age max") == 11000);
-    CHECK(metric_of(&f, "age last") == 7000);
+    CHECK(metric_of(&f.result, "versions max") == 4);
+    CHECK(fabs(metric_of(&f.result, "versions avg") - 6.0 / 4) < 1e-9);
+    CHECK(metric_of(&f.result, "age max") == 11000);
+    CHECK(metric_of(&f.result, "age last") == 7000);
     fixture_release(&f);
 }
 
@@ -158,9 +148,9 @@ TEST(elections, are_timed_from_the_crash_and_count_the_terms_that_nobody_won)
     f.now = NS_PER_S + 300 * NS_PER_MS;
     fixture_see(&f, 2, SQ_SEE_LEADER, 5, 0, 0); /* at 1301 ms; terms 3 and 4 were split */
     fixture_finish(&f);
-    CHECK(metric_of(&f, "time max") == 300000);
-    CHECK(metric_of(&f, "time avg") == 200000);
-    CHECK(metric_of(&f, "split count") == 2);
+    CHECK(metric_of(&f.result, "time max") == 300000);
+    CHECK(metric_of(&f.result, "time avg") == 200000);
+    CHECK(metric_of(&f.result, "split count") == 2);
     fixture_release(&f);
 }
 
@@ -174,8 +164,8 @@ TEST(elections, a_leader_that_is_only_deposed_begins_none)
     fixture_life(&f, 0, SQ_LIFE_CRASH); /* no longer the leader */
     fixture_see(&f, 2, SQ_SEE_LEADER, 9, 0, 0);
     fixture_finish(&f);
-    CHECK(metric_of(&f, "time max") == 100000);
-    CHECK(metric_of(&f, "split count") == 0);
+    CHECK(metric_of(&f.result, "time max") == 100000);
+    CHECK(metric_of(&f.result, "split count") == 0);
     fixture_release(&f);
 }
 

@@ -2,6 +2,7 @@
  *
  * What a detector says against what the clients see: the table of two by two, to the nanosecond. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/result_metric.h"
 
 #include "analysis/measure/gray.h"
 
@@ -60,13 +61,7 @@ static void ask_as_clients(int64_t at_ms)
 
 static double metric(const char *name)
 {
-    for (uint32_t i = 0; i < f.result.metrics.count; i++) {
-        const struct result_metric *row = vec_at(&f.result.metrics, i);
-        if (strcmp(row->name, name) == 0) {
-            return row->value;
-        }
-    }
-    return NAN;
+    return metric_of(&f.result, name);
 }
 
 static void finish(void)

@@ -10,6 +10,7 @@
 #include "analysis/theory/predict_text.h"
 #include "sim/base/base.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 #include <gsl/gsl_cdf.h>
 #include <math.h>
@@ -17,11 +18,6 @@
 #include <stdlib.h>
 
 #define PI 3.14159265358979323846
-
-static bool is_near(double left, double right, double tolerance)
-{
-    return fabs(left - right) <= tolerance * fabs(right);
-}
 
 static const struct fluid_trigger freeze = {0, 1, 0};
 

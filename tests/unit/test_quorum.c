@@ -11,6 +11,7 @@
 #include "sim/run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
+#include "tests/unit/result_metric.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -224,18 +225,6 @@ static void lab_close(struct lab *lab)
     planned_close(&lab->planned);
 }
 
-/* The number of the run for this threshold; NaN: none. */
-static double metric_of(const struct lab *lab, const char *name)
-{
-    for (uint32_t i = 0; i < lab->result.metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&lab->result.metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return (double)NAN;
-}
-
 static bool was_hit(const struct lab *lab, const char *probe)
 {
     for (uint32_t i = 0; i < lab->result.probes.count; i++) {
@@ -260,9 +249,9 @@ TEST(quorum, partial_quorums_are_as_stale_and_as_fast_as_pbs_says)
                                  "\"p(99.9) < 1\"]\n",
             1);
     CHECK(lab.result.ok > 25000);
-    CHECK(fabs(metric_of(&lab, "gauge{name:client.stale} avg") - 0.0266) < 0.01);
-    CHECK(fabs(metric_of(&lab, "gauge{name:quorum.read-latency-us} med") - 489) < 20);
-    CHECK(fabs(metric_of(&lab, "gauge{name:quorum.read-latency-us} p(99.9)") - 650) < 39);
+    CHECK(fabs(metric_of(&lab.result, "gauge{name:client.stale} avg") - 0.0266) < 0.01);
+    CHECK(fabs(metric_of(&lab.result, "gauge{name:quorum.read-latency-us} med") - 489) < 20);
+    CHECK(fabs(metric_of(&lab.result, "gauge{name:quorum.read-latency-us} p(99.9)") - 650) < 39);
     lab_close(&lab);
 }
 
@@ -274,7 +263,7 @@ TEST(quorum, quorums_that_overlap_are_never_stale)
                 ZERO_LINKS PAIRS "checks: [{always: {consistency: linearizable}}]\n"
                                  "thresholds: {\"gauge{name:client.stale}\": [\"max == 0\"]}\n",
             2);
-    CHECK(metric_of(&lab, "gauge{name:client.stale} max") == 0);
+    CHECK(metric_of(&lab.result, "gauge{name:client.stale} max") == 0);
     CHECK_EQUAL(lab.result.verdict, VERDICT_PASS);
     lab_close(&lab);
 }
@@ -318,9 +307,9 @@ TEST(quorum, hints_are_handed_over_when_the_replica_is_back)
             "time: {warmup: 0s, limit: 12s}\n" SYSTEM(3, "readRepair: none") MIXED
             "faults:\n" N3_IS_AWAY "checks: [{always: {invariant: no-lost-acked-write}}]\n" SHOWN,
             1);
-    CHECK(metric_of(&lab, "gauge{name:quorum.hints} max") > 10);
-    CHECK(metric_of(&lab, "gauge{name:quorum.hints} last") == 0);
-    CHECK(metric_of(&lab, "counter{name:quorum.read-repairs} count") == 0);
+    CHECK(metric_of(&lab.result, "gauge{name:quorum.hints} max") > 10);
+    CHECK(metric_of(&lab.result, "gauge{name:quorum.hints} last") == 0);
+    CHECK(metric_of(&lab.result, "counter{name:quorum.read-repairs} count") == 0);
     CHECK(was_hit(&lab, "quorum.handed-over"));
     CHECK_EQUAL(lab.result.verdict, VERDICT_PASS);
     lab_close(&lab);
@@ -349,7 +338,7 @@ TEST(quorum, hints_on_disk_survive_a_power_loss_and_those_in_memory_do_not)
         snprintf(text, sizeof(text), "%.*s%s%s", (int)(place - body), body, storages[i], place + 7);
         struct lab lab;
         lab_run(&lab, text, 3);
-        double after = metric_of(&lab, "gauge{name:quorum.hints,from:5s} max");
+        double after = metric_of(&lab.result, "gauge{name:quorum.hints,from:5s} max");
         CHECK(i == 0 ? after > 10 : isnan(after));
         CHECK_EQUAL(was_hit(&lab, "quorum.handed-over"), i == 0);
         lab_close(&lab);
@@ -363,8 +352,8 @@ TEST(quorum, read_repair_mends_a_replica_that_missed_writes)
             "time: {warmup: 0s, limit: 12s}\n" SYSTEM(3, "readRepair: async, hints: none") MIXED
             "faults:\n" N3_IS_AWAY "checks: [{always: {invariant: no-lost-acked-write}}]\n" SHOWN,
             1);
-    CHECK(metric_of(&lab, "counter{name:quorum.read-repairs} count") > 10);
-    CHECK(isnan(metric_of(&lab, "gauge{name:quorum.hints} max")));
+    CHECK(metric_of(&lab.result, "counter{name:quorum.read-repairs} count") > 10);
+    CHECK(isnan(metric_of(&lab.result, "gauge{name:quorum.hints} max")));
     CHECK_EQUAL(lab.result.verdict, VERDICT_PASS);
     lab_close(&lab);
 }

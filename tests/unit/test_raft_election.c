@@ -7,6 +7,7 @@
 #include "sim/run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
+#include "tests/unit/result_metric.h"
 
 #include <math.h>
 
@@ -32,17 +33,6 @@ struct elections_seen {
     double time_us; /* mean of the longest election of each run */
     double split;   /* mean of the split terms of a run */
 };
-
-static double metric_of(const struct run_result *result, const char *name)
-{
-    for (uint32_t i = 0; i < result->metrics.count; i++) {
-        const struct result_metric *metric = vec_at(&result->metrics, i);
-        if (strcmp(metric->name, name) == 0) {
-            return metric->value;
-        }
-    }
-    return (double)NAN;
-}
 
 static struct elections_seen run_seeds(const char *yaml, uint32_t seeds)
 {

@@ -12,6 +12,7 @@
 #include "models/server/limit.h"
 #include "models/server/queue.h"
 #include "tests/unit/harness.h"
+#include "tests/unit/near.h"
 
 /* -------------------------------------------------------------------------------- service times */
 
@@ -106,15 +107,6 @@ static struct moments measure(struct law law, uint32_t count)
     moments.deviation = sqrt(sums[1] / count - moments.mean * moments.mean);
     moments.log_deviation = sqrt(sums[3] / count - moments.log_mean * moments.log_mean);
     return moments;
-}
-
-static bool is_near(double value, double expected, double tolerance)
-{
-    bool is_fine = fabs(value - expected) <= tolerance * fabs(expected);
-    if (!is_fine) {
-        fprintf(stderr, "%g is not within %g %% of %g\n", value, tolerance * 100, expected);
-    }
-    return is_fine;
 }
 
 TEST(server, an_exponential_law_has_its_mean_and_deviation)

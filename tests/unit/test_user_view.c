@@ -3,6 +3,7 @@
  * User-uptime and MCR against numbers worked out by hand, their invariants, and who the users of a
  * load are. */
 #include "tests/unit/judge_fixture.h"
+#include "tests/unit/result_metric.h"
 #include "tests/unit/server_lab.h"
 
 #include "analysis/measure/user_view.h"
@@ -343,13 +344,7 @@ static struct fixture f;
 
 static double metric(const char *name)
 {
-    for (uint32_t i = 0; i < f.result.metrics.count; i++) {
-        const struct result_metric *row = vec_at(&f.result.metrics, i);
-        if (strcmp(row->name, name) == 0) {
-            return row->value;
-        }
-    }
-    return NAN;
+    return metric_of(&f.result, name);
 }
 
 static void operate(int64_t start_ms, enum sq_outcome outcome)
