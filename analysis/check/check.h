@@ -16,6 +16,7 @@
 #include "analysis/history/finding.h"
 #include "analysis/measure/kv_history.h"
 #include "analysis/result.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/run.h"
 #include "squall_check.h"
 

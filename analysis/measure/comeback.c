@@ -13,6 +13,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
 
 #include <inttypes.h>
 

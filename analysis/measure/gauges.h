@@ -18,6 +18,7 @@
 #include "analysis/result.h"
 #include "sim/base/map.h"
 #include "sim/spec/run.h"
+#include "sim/spec/threshold.h"
 #include "squall_check.h"
 
 struct gauges {

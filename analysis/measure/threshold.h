@@ -62,6 +62,7 @@
 
 #include "sim/base/err.h"
 #include "sim/spec/run.h"
+#include "sim/spec/threshold.h"
 
 #include <stdbool.h>
 #include <stdint.h>

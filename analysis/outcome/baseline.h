@@ -11,6 +11,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 #include "sim/spec/run.h"
+#include "sim/spec/threshold.h"
 
 /* False alarm rate: the probability of reporting any change between equivalent builds. */
 #define BASELINE_RISK .05

@@ -16,6 +16,7 @@
 #include "analysis/check/names.h"
 #include "analysis/measure/freshness.h"
 #include "sim/base/base.h"
+#include "sim/spec/judging.h"
 
 #include <stdlib.h>
 #include <string.h>

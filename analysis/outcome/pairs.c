@@ -6,6 +6,7 @@
 #include "analysis/outcome/pairs.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/judging.h"
 
 #include <math.h>
 #include <stdlib.h>

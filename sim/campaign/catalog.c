@@ -11,6 +11,7 @@
 #include "sim/campaign/guest.h"
 #include "sim/host/checker.h"
 #include "sim/host/plugin.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 
 #include <stdio.h>

@@ -11,6 +11,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
+#include "sim/spec/judging.h"
 
 #include <errno.h>
 #include <fcntl.h>

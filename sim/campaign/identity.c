@@ -37,6 +37,7 @@
 #include "sim/campaign/code.h"
 #include "sim/campaign/machine.h"
 #include "sim/core/engine.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 
 #include <inttypes.h>

@@ -13,6 +13,7 @@
 #include "sim/base/vec.h"
 #include "sim/campaign/catalog.h"
 #include "sim/host/plugin.h"
+#include "sim/spec/judging.h"
 
 #include <glob.h>
 #include <stdio.h>

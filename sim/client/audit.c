@@ -20,6 +20,8 @@
 #include "sim/base/units.h"
 #include "sim/client/request.h"
 #include "sim/core/world.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/threshold.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,6 +5,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"
+#include "sim/spec/judging.h"
 
 #include <string.h>
 

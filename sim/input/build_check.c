@@ -10,6 +10,7 @@
 
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
+#include "sim/spec/judging.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -6,6 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 
 #include <string.h>

@@ -24,6 +24,7 @@
 #include "sim/input/json.h"
 #include "sim/input/plan_text.h"
 #include "sim/input/preset.h"
+#include "sim/spec/threshold.h"
 
 #include <inttypes.h>
 #include <string.h>

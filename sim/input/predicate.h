@@ -8,7 +8,8 @@
 
 #include "sim/base/arena.h"
 #include "sim/base/err.h"
-#include "sim/spec/judging.h"
+#include "sim/spec/availability.h"
+#include "sim/spec/threshold.h"
 
 /* "goodput >= 0.9 * baseline", "goodput >= 90% * baseline", "goodput >= baseline". */
 bool predicate_recovery(const char *text, int64_t *ratio_millionths, struct err *err);

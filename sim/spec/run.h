@@ -10,13 +10,21 @@
 #include "sim/base/dist.h"
 #include "sim/base/node_set.h"
 #include "sim/base/text.h"
+#include "sim/spec/availability.h"
 #include "sim/spec/client.h"
+#include "sim/spec/expect.h"
 #include "sim/spec/fault.h"
 #include "sim/spec/fleet.h"
-#include "sim/spec/judging.h"
+#include "sim/spec/metastability.h"
 #include "sim/spec/unmet.h"
 #include "sim/spec/workload.h"
 #include "squall.h"
+
+/* Defined in judging.h and threshold.h. Most sources include run.h and need neither. */
+struct spec_check;
+struct spec_checker;
+struct spec_known;
+struct spec_threshold;
 
 /* ----------------------------------------------------------------------------- groups and hosts */
 

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A parsed threshold, as plain data. analysis/measure/threshold.h describes and parses the
- * syntax. */
+ * syntax. A run_spec only points to its thresholds: run.h does not include this header. */
 #ifndef SQUALL_SPEC_THRESHOLD_H
 #define SQUALL_SPEC_THRESHOLD_H
+
+#include "sim/spec/place.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -47,6 +49,44 @@ struct threshold {
     double confidence;  /* 0.95; 0: the point estimate is compared */
     bool is_difference; /* one cell minus another; `value` may be negative */
     bool is_void;       /* no value can violate it */
+};
+
+/* The scope of a threshold on a model's gauge or counter. */
+struct spec_gauge {
+    const char *name;
+    const char *node; /* NULL: all nodes that report it */
+    int64_t from_ns;
+    int64_t until_ns; /* INT64_MAX: the end of the run */
+};
+
+/* The scope of a threshold on a fleet estimate. */
+struct spec_estimate_tags {
+    const char *service; /* NULL: it is no such threshold */
+    const char *cell;    /* only cells whose label has this text; NULL: any */
+    const char *method;  /* only cells estimated by this method; NULL: any */
+    uint32_t machines;   /* only cells with this many machines; 0: any */
+    bool is_ratio;       /* not the value, but its ratio to that of the exact model */
+};
+
+struct spec_threshold {
+    struct threshold limit;  /* read from metric and expression, once, by the catalog */
+    const char *metric;      /* "latency", "availability", "goodput", "gauge", "counter", ... */
+    const char *text;        /* as written: "gauge{name:bolt.bytes-per-commit,from:30s}" */
+    struct spec_gauge gauge; /* of gauge and counter */
+    int64_t window_ns;       /* of mcr; else 0 */
+    const char *status;      /* of failures, "timeout": only those with this status; NULL: all */
+    struct spec_estimate_tags estimate; /* of unavailability and downtime */
+    const char *region;     /* of the tag {region:ireland}: only its clients; NULL: all */
+    const char *expression; /* "p(99) < 250ms" as written */
+    struct spec_place place;
+    const char *cell;  /* "rate=9/s", of the tag {cell:rate=9/s}: only of cells whose label contains
+                          it; NULL: of all */
+    bool is_elsewhere; /* not of this cell; set by the plan */
+    /* "rate=5/s", of the tag {than:rate=5/s}, which needs `cell`. The threshold then applies to
+     * this cell's value minus that of another cell, whose label contains the text and which differs
+     * on the fewest axes. NULL: no difference. */
+    const char *than;
+    uint32_t than_cell; /* that cell's number in the plan, which sets it; meaningless elsewhere */
 };
 
 #endif

@@ -9,6 +9,7 @@
 #include "analysis/judge.h"
 #include "analysis/measure/threshold.h"
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
 #include "tests/unit/harness.h"
 
 #define FIXTURE_CHECKS_MAX     8

@@ -5,6 +5,7 @@
 #include "tests/unit/scripted_model.h"
 
 #include "sim/fault/fault.h"
+#include "sim/spec/judging.h"
 
 #define MS   NS_PER_MS
 #define KEYS 4096

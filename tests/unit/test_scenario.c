@@ -8,6 +8,7 @@
 #include "sim/input/scenario.h"
 
 #include "sim/base/units.h"
+#include "sim/spec/judging.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/input_catalog.h"
 

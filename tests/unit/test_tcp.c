@@ -7,6 +7,7 @@
 #include "tests/unit/scripted_model.h"
 
 #include "sim/core/net.h"
+#include "sim/spec/judging.h"
 
 #define MS       NS_PER_MS
 #define REFUSED  1000 /* + number: the connection had broken, the message was not sent */

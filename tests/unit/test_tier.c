@@ -10,6 +10,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
+#include "sim/spec/judging.h"
 #include "tests/unit/harness.h"
 
 #include <stdlib.h>

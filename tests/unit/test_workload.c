@@ -3,6 +3,7 @@
  * Workloads against a store that implements the steps of squall.h, and against themselves: the
  * requests, their frequencies and values, and the recorded history. */
 #include "tests/unit/scripted_model.h"
+#include "sim/spec/judging.h"
 
 #define MS       NS_PER_MS
 #define KEYS_MAX 1024
