@@ -36,89 +36,60 @@ struct effect {
     struct power_total power;
 };
 
-/* What it is that passes by, and what to say when nothing did. */
-struct thing {
+/* The items that a fault counts. */
+struct items {
     const char *one;
     const char *many;
-    const char *nothing;
 };
 
-static const struct thing words[] = {
-    [SPEC_NODE_CHAOS] = {"process", "processes", "none of its nodes was up"},
-    [SPEC_NETWORK_CHAOS] = {"message", "messages", "nothing was sent on its links"},
-    [SPEC_IO_CHAOS] = {"call", "calls", "nothing was asked of its disks"},
-    [SPEC_TIME_CHAOS] = {"look at a clock", "looks at a clock", "nobody looked at its clocks"},
-    [SPEC_STRESS_CHAOS] = {"piece of work", "pieces of work", "nothing ran on its processors"},
-    [SPEC_APP_CHAOS] = {"signal", "signals", "none of its nodes was up"},
-    [SPEC_LOAD_CHAOS] = {"operation", "operations", "its loads had nothing to do"},
-    [SPEC_CLIENT_CHAOS] = {"call", "calls", "its callers called nobody"},
+/* The summary wording of a fault or a kind. sim/spec/fault.def describes the members. */
+struct wording {
+    struct items items;
+    const char *no_items;
+    const char *changed;
+    const char *unchanged;
 };
 
-/* Of faults that are about connections, whatever their kind. */
-static const struct thing connections[] = {
-    [SPEC_NETWORK_CHAOS] = {"connection", "connections",
-                            "no connection stood on its links (network.default.transport: tcp)"},
-    [SPEC_STRESS_CHAOS] = {"connection", "connections",
-                           "nobody made a connection to its nodes (client.connection)"},
+static const struct wording kind_wording[] = {
+#define FAULT_ITEMS(kind, one, many, none)                                                         \
+    [SPEC_##kind] = {.items = {(one), (many)}, .no_items = (none)},
+#include "sim/spec/fault.def"
 };
 
-static const struct thing allocations = {"allocation", "allocations",
-                                         "nobody allocated what may fail"};
+static const struct wording action_wording[] = {
+#define FAULT_EFFECT(action, share, ...) [SPEC_ACTION_##action] = {__VA_ARGS__},
+#include "sim/spec/fault.def"
+};
 
-static const struct thing *thing_of(const struct spec_fault *fault)
+/* The wording of the fault's action, with the defaults filled in. */
+static struct wording wording_of(const struct spec_fault *fault)
 {
-    if (fault->action == SPEC_ACTION_MALLOC) {
-        return &allocations;
+    struct wording wording = action_wording[fault->action];
+    ASSERT(wording.changed != NULL);
+    if (wording.items.one == NULL) {
+        wording.items = kind_wording[fault->kind].items;
     }
-    const bool is_connection =
-        fault->action == SPEC_ACTION_RESET || fault->action == SPEC_ACTION_CONNECTIONS;
-    return is_connection ? &connections[fault->kind] : &words[fault->kind];
+    if (wording.no_items == NULL) {
+        wording.no_items = kind_wording[fault->kind].no_items;
+    }
+    if (wording.unchanged == NULL) {
+        wording.unchanged = "it changed nothing";
+    }
+    return wording;
 }
 
 /* "1 message", "12 messages" */
 static const char *count_things(struct judging *judging, const struct spec_fault *fault,
                                 uint64_t count)
 {
+    const struct items items = wording_of(fault).items;
     return arena_printf(&judging->outcome->arena, "%llu %s", (unsigned long long)count,
-                        count == 1 ? thing_of(fault)->one : thing_of(fault)->many);
+                        count == 1 ? items.one : items.many);
 }
 
 static const char *const actions[] = {
 #define FAULT(action, kind, word, ...) [SPEC_ACTION_##action] = (word),
 #include "sim/spec/fault.def"
-};
-
-/* What became of those that a fault changed. */
-static const char *const participles[] = {
-    [SPEC_ACTION_KILL] = "killed",
-    [SPEC_ACTION_PAUSE] = "stopped",
-    [SPEC_ACTION_SUSPEND] = "suspended",
-    [SPEC_ACTION_RESTART] = "restarted",
-    [SPEC_ACTION_POWER_LOSS] = "without power",
-    [SPEC_ACTION_WIPE] = "wiped",
-    [SPEC_ACTION_PARTITION] = "lost",
-    [SPEC_ACTION_CLOG] = "held back",
-    [SPEC_ACTION_DELAY] = "delayed",
-    [SPEC_ACTION_LOSS] = "lost",
-    [SPEC_ACTION_CORRUPT] = "corrupted",
-    [SPEC_ACTION_DUPLICATE] = "sent twice",
-    [SPEC_ACTION_BANDWIDTH] = "slowed down",
-    [SPEC_ACTION_RESET] = "reset",
-    [SPEC_ACTION_IO_LATENCY] = "slowed down",
-    [SPEC_ACTION_IO_FAULT] = "failed",
-    [SPEC_ACTION_SHORT_WRITE] = "cut short",
-    [SPEC_ACTION_LOST_FSYNC] = "ignored",
-    [SPEC_ACTION_BIT_ROT] = "with a flipped bit",
-    [SPEC_ACTION_CLOCK] = "misled",
-    [SPEC_ACTION_STROBE] = "misled",
-    [SPEC_ACTION_STOP] = "misled",
-    [SPEC_ACTION_CPU] = "slowed down",
-    [SPEC_ACTION_SIGNAL] = "heard",
-    [SPEC_ACTION_CAPACITY] = "slowed down",
-    [SPEC_ACTION_CONNECTIONS] = "refused",
-    [SPEC_ACTION_MALLOC] = "failed",
-    [SPEC_ACTION_SCALE] = "more or fewer",
-    [SPEC_ACTION_POLICY] = "by the other policy",
 };
 
 /* ---------------------------------------------------------------------------------- by chance */
@@ -137,50 +108,34 @@ static double share_in_bursts(const struct spec_bursts *bursts)
            (double)RNG_ALWAYS;
 }
 
+static double chance(const struct spec_fault *fault)
+{
+    return (double)fault->probability / (double)RNG_ALWAYS;
+}
+
+static double share_lost(const struct spec_fault *fault)
+{
+    return fault->bursts.loss_bad > 0 ? share_in_bursts(&fault->bursts) : chance(fault);
+}
+
+static bool has_delay(const struct spec_fault *fault)
+{
+    return dist_mean(&fault->delay) > 0;
+}
+
+static bool has_skew(const struct spec_fault *fault)
+{
+    return fault->clock_offset_ns != 0 || fault->clock_drift_ppm != 0;
+}
+
 /* Of what passes by, the share that the fault means to change; 0: it asks for no change. */
 static double share_meant(const struct spec_fault *fault)
 {
     switch (fault->action) {
-    case SPEC_ACTION_LOSS:
-        if (fault->bursts.loss_bad > 0) {
-            return share_in_bursts(&fault->bursts);
-        }
-        return (double)fault->probability / (double)RNG_ALWAYS;
-    case SPEC_ACTION_CORRUPT:
-    case SPEC_ACTION_DUPLICATE:
-    case SPEC_ACTION_RESET:
-    case SPEC_ACTION_IO_FAULT:
-    case SPEC_ACTION_SHORT_WRITE:
-    case SPEC_ACTION_LOST_FSYNC:
-    case SPEC_ACTION_BIT_ROT:
-    case SPEC_ACTION_MALLOC:
-        return (double)fault->probability / (double)RNG_ALWAYS;
-    case SPEC_ACTION_IO_LATENCY:
-        return dist_mean(&fault->delay) > 0 ? (double)fault->probability / (double)RNG_ALWAYS : 0;
-    case SPEC_ACTION_DELAY:
-        return dist_mean(&fault->delay) > 0;
-    case SPEC_ACTION_CLOCK:
-    case SPEC_ACTION_STROBE:
-        return fault->clock_offset_ns != 0 || fault->clock_drift_ppm != 0;
-    case SPEC_ACTION_CAPACITY:
-        return fault->factor != FACTOR_ONE;
-    case SPEC_ACTION_SCALE:
-        return share_of_factor(fault);
-    case SPEC_ACTION_KILL:
-    case SPEC_ACTION_PAUSE:
-    case SPEC_ACTION_SUSPEND:
-    case SPEC_ACTION_STOP:
-    case SPEC_ACTION_RESTART:
-    case SPEC_ACTION_POWER_LOSS:
-    case SPEC_ACTION_WIPE:
-    case SPEC_ACTION_PARTITION:
-    case SPEC_ACTION_CLOG:
-    case SPEC_ACTION_BANDWIDTH:
-    case SPEC_ACTION_CPU:
-    case SPEC_ACTION_SIGNAL:
-    case SPEC_ACTION_CONNECTIONS:
-    case SPEC_ACTION_POLICY:
-        return 1;
+#define FAULT_EFFECT(action, share, ...)                                                           \
+    case SPEC_ACTION_##action:                                                                     \
+        return (share);
+#include "sim/spec/fault.def"
     }
     UNREACHABLE();
 }
@@ -284,14 +239,11 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
                                   shown_path(arena, fault))
                    : arena_printf(arena, "no file matched '%s'", shown_path(arena, fault));
     }
-    if (fault->action == SPEC_ACTION_BIT_ROT) {
-        return "nothing was read from its disks: the page cache had it all";
-    }
     if (fault->kind == SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_STOP &&
         fault->clock_drift_ppm == 0 && !fault->jumps_monotonic) {
         return "nobody asked its clocks for the time of day";
     }
-    return thing_of(fault)->nothing;
+    return wording_of(fault).no_items;
 }
 
 /* Things passed by that it left as they were. */
@@ -300,47 +252,7 @@ static const char *powerless(const struct spec_fault *fault)
     if (fault->kind == SPEC_NETWORK_CHAOS && fault->correlation > 0) {
         return "with a correlation, a share is met less often than it says";
     }
-    switch (fault->action) {
-    case SPEC_ACTION_PAUSE:
-        return "its nodes stood still already";
-    case SPEC_ACTION_BANDWIDTH:
-        return "its links were no faster without it";
-    case SPEC_ACTION_PARTITION:
-    case SPEC_ACTION_CLOG:
-    case SPEC_ACTION_DELAY:
-    case SPEC_ACTION_LOSS:
-    case SPEC_ACTION_CORRUPT:
-    case SPEC_ACTION_DUPLICATE:
-        return "all that was sent on its links was lost anyhow";
-    case SPEC_ACTION_IO_FAULT:
-    case SPEC_ACTION_SHORT_WRITE:
-        return "the calls failed anyhow";
-    case SPEC_ACTION_CPU:
-        return "what ran there takes time, and no processor";
-    case SPEC_ACTION_SCALE:
-        return "its loads had as much to do without it";
-    case SPEC_ACTION_CONNECTIONS:
-        return "there were never so many";
-    case SPEC_ACTION_SIGNAL:
-        return "no node that was told could do it; `squall replay --trace text` says why";
-    case SPEC_ACTION_KILL:
-    case SPEC_ACTION_SUSPEND:
-    case SPEC_ACTION_RESTART:
-    case SPEC_ACTION_POWER_LOSS:
-    case SPEC_ACTION_WIPE:
-    case SPEC_ACTION_RESET:
-    case SPEC_ACTION_IO_LATENCY:
-    case SPEC_ACTION_LOST_FSYNC:
-    case SPEC_ACTION_BIT_ROT:
-    case SPEC_ACTION_CLOCK:
-    case SPEC_ACTION_STROBE:
-    case SPEC_ACTION_STOP:
-    case SPEC_ACTION_CAPACITY:
-    case SPEC_ACTION_POLICY:
-    case SPEC_ACTION_MALLOC:
-        return "it changed nothing";
-    }
-    UNREACHABLE();
+    return wording_of(fault).unchanged;
 }
 
 /* In the words of the scenario: "waited in vain for 'fsync: log*, count: 3'" */
@@ -454,11 +366,11 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     row->asked_most = fmax(row->asked_most, most);
     row->effect = isnan(row->asked) || row->passed == 0
                       ? arena_printf(arena, "%s %s", count_things(judging, fault, row->changed),
-                                     participles[fault->action])
+                                     wording_of(fault).changed)
                       : arena_printf(arena, "%.3g%% of %s %s, %s asked for",
                                      100 * (double)row->changed / (double)row->passed,
                                      count_things(judging, fault, row->passed),
-                                     participles[fault->action], asked_text(arena, row));
+                                     wording_of(fault).changed, asked_text(arena, row));
     struct power_total *power = &judging->powers[row - judging->outcome->faults];
     power->counted += effect->power.counted;
     power->unsynced += effect->power.unsynced;

@@ -40,15 +40,10 @@ static const char fault_actions[] =
 static const char fault_actions_by_kind[] =
 #define FAULT_KIND(kind, name, actions, is_usual) name ": " actions "; "
 #include "sim/spec/fault.def"
-    "cpu, and what is the only one, may be left out. kill: the process dies, and starts again "
-    "after 'duration'; restart: at once; pause: it is stopped, as by SIGSTOP; suspend: its host "
-    "stands still with its clocks, as a virtual machine that is moved; power-loss: the host is "
-    "off, and what was not synced is lost, kept, or kept in part with torn writes, each in a "
-    "third of the injections; wipe: its disk is empty as well; clog: messages wait "
-    "until the end; reset: connections are closed at once; shortWrite: a write writes a part, as "
-    "write(2) may; lostFsync: a sync says that it is done, and is not; bitRot: a bit flips in what "
-    "is read from the device; strobe: the offset of a clock comes and goes; stop: clocks stand "
-    "still; cpu: what begins takes longer; capacity: what is in service does, too; malloc: fails";
+    "cpu, and what is the only one, may be left out. "
+#define FAULT_HELP(text) text
+#include "sim/spec/fault.def"
+    ;
 
 static const struct schema_key fault_keys[] = {
     {.name = "name",
@@ -306,10 +301,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_NAME,
      .description = "AppChaos: what the models of the struck nodes are told",
      .example = "flush"},
-    {.name = "endValue",
-     .type = SCHEMA_COUNT,
-     .description = "AppChaos: the signal is sent again at the end, and carries this",
-     .example = "0"},
+#define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
+#include "sim/spec/fault.def"
     {.name = "swarm",
      .type = SCHEMA_BOOLEAN,
      .description = "a coin of the seed decides whether the fault is on; as the file's 'swarm' "
@@ -739,18 +732,20 @@ static void read_network(struct build *build, struct view view, struct spec_faul
     check_sides(build, view, fault);
 }
 
+/* By action; 0: the key `methods` decides. */
+static const uint32_t fixed_methods[ARRAY_COUNT(action_rows)] = {
+#define FAULT_METHODS(action, methods) [SPEC_ACTION_##action] = (methods),
+#include "sim/spec/fault.def"
+};
+
 static void read_disk(struct view view, struct spec_fault *fault)
 {
     static const uint32_t methods[] = {SPEC_IO_READ, SPEC_IO_WRITE, SPEC_IO_SYNC, SPEC_IO_OPEN,
                                        SPEC_IO_DIRECTORY};
     fault->error = view_number(view, "errno", 0) == 0 ? SQ_E_IO : SQ_E_NOSPC;
     fault->methods = SPEC_IO_READ | SPEC_IO_WRITE | SPEC_IO_SYNC;
-    if (fault->action == SPEC_ACTION_LOST_FSYNC) {
-        fault->methods = SPEC_IO_SYNC | SPEC_IO_DIRECTORY; /* a sync of the directory is one */
-    } else if (fault->action == SPEC_ACTION_BIT_ROT) {
-        fault->methods = SPEC_IO_READ;
-    } else if (fault->action == SPEC_ACTION_SHORT_WRITE) {
-        fault->methods = SPEC_IO_WRITE;
+    if (fixed_methods[fault->action] != 0) {
+        fault->methods = fixed_methods[fault->action];
     } else if (view_has(view, "methods")) {
         fault->methods = 0;
         for (uint32_t index = 0; index < view_count(view, "methods"); index++) {
@@ -807,7 +802,6 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
     }
     fault->signal_value = (int64_t)number;
     fault->has_end_value = view_has(view, "endValue");
-    fault->signal_end_value = view_number(view, "endValue", 0);
     if (fault->has_end_value && !view_has(view, "duration") && !is_span(view)) {
         build_complain(build, view, "endValue", "'endValue' is sent when the 'duration' is over");
     }
@@ -858,6 +852,8 @@ static void build_fault(struct build *build, struct view view, struct spec_fault
         .slowdown_milli = (uint32_t)view_number(view, "slowdown", 1000),
         .is_swarm = view_number(view, "swarm", has_coin(build)) == 1,
         .place = view.node->place,
+#define FAULT_KEY(field, key, ...) .field = view_number(view, (key), 0),
+#include "sim/spec/fault.def"
     };
     if (row != NULL) {
         check_action_keys(build, view, row);

@@ -192,12 +192,11 @@ struct spec_fault {
     uint32_t limit;              /* CONNECTIONS */
     uint32_t factor; /* millionths. CAPACITY: at most 1000000, SCALE: at most 100000000 */
 
-    const char *signal;       /* SIGNAL: its name ... */
-    int64_t signal_value;     /* ... its value at injection ... */
-    bool has_end_value;       /* ... whether it is sent again at the end ... */
-    int64_t signal_end_value; /* ... and its value then */
-    const bool *loads;        /* SCALE, POLICY: which, by index; NULL: none */
-    const bool *groups;       /* POLICY: whose calls, by index; NULL: none */
+    const char *signal;   /* SIGNAL: its name ... */
+    int64_t signal_value; /* ... its value at injection ... */
+    bool has_end_value;   /* ... and whether signal_end_value is sent at the end */
+    const bool *loads;    /* SCALE, POLICY: which, by index; NULL: none */
+    const bool *groups;   /* POLICY: whose calls, by index; NULL: none */
     /* POLICY: for each of `loads`, its policy with the fault's changes */
     const struct spec_client *load_policies;
     const struct spec_client *const *group_policies; /* the same of `groups`: one for each of the
@@ -210,6 +209,10 @@ struct spec_fault {
     bool is_every_io;
     bool is_every_state; /* ... in one history that all seeds share (run_spec.has_one_history) */
     enum spec_survival survival; /* POWER_LOSS */
+
+    /* The values of the keys that fault.def declares. */
+#define FAULT_KEY(field, ...) int64_t field;
+#include "sim/spec/fault.def"
 
     bool is_swarm; /* enabled or disabled at random for each seed */
     /* out of 2^32: maximum of a random per-seed factor that scales its frequency, delay and

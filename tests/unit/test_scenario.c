@@ -879,10 +879,10 @@ TEST(scenario, a_signal_has_a_name_and_values_and_may_take_no_time)
     CHECK_EQUAL(spec.faults[0].duration.a, 0);
     CHECK(!spec.faults[0].has_no_end);
     release();
-    REQUIRE(compile_fault("kind: AppChaos, signal: slow, value: 1, endValue: 0, every: 9s, "
+    REQUIRE(compile_fault("kind: AppChaos, signal: slow, value: 1, endValue: 4, every: 9s, "
                           "duration: 2s"));
     CHECK(spec.faults[0].has_end_value);
-    CHECK_EQUAL(spec.faults[0].signal_end_value, 0);
+    CHECK_EQUAL(spec.faults[0].signal_end_value, 4);
     CHECK_EQUAL(spec.faults[0].duration.a, 2 * NS_PER_S);
     release();
 }
