@@ -61,7 +61,7 @@ DEFINES_MODELS := $(if $(HAVE_RAFT),-DHAVE_RAFT -DRAFT_VERSION='"$(RAFT_VERSION)
   $(if $(RAFT_PREFIX),-DRAFT_LOG_HEADER='"$(RAFT_PREFIX)/src/log.h"')
 DEFINES_BUILD := -DSQUALL_COMMIT='"$(GIT_COMMIT)"' -DSQUALL_FLAGS='"$(MODE_$(MODE))"'
 
-ENGINE_SOURCES := $(sort $(filter-out sim/cli/%,$(wildcard sim/*.c sim/*/*.c analysis/*.c analysis/*/*.c \
+ENGINE_SOURCES := $(sort $(filter-out sim/cli/%,$(wildcard sim/*.c sim/*/*.c sim/*/*/*.c analysis/*.c analysis/*/*.c \
   reports/*.c reports/*/*.c)))
 CLI_SOURCES := $(sort $(wildcard sim/cli/*.c))
 MODEL_SOURCES := $(sort $(filter-out models/example/% models/raft/%,$(wildcard models/*.c models/*/*.c \

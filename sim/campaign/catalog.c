@@ -9,8 +9,8 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/campaign/guest.h"
-#include "sim/host/checker.h"
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/checker.h"
+#include "sim/host/plugin/plugin.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 

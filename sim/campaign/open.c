@@ -12,7 +12,7 @@
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
 #include "sim/campaign/catalog.h"
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/plugin.h"
 #include "sim/spec/judging.h"
 
 #include <glob.h>

@@ -15,7 +15,7 @@
 #include "sim/client/connection.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 
 #include <string.h>

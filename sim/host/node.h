@@ -14,7 +14,7 @@
 #include "sim/host/clock.h"
 #include "sim/host/cpu.h"
 #include "sim/host/heap.h"
-#include "sim/host/statics.h"
+#include "sim/host/plugin/statics.h"
 #include "sim/host/supervisor.h"
 
 struct node;

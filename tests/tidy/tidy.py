@@ -55,10 +55,10 @@ LIBRARIES = {
     'xxhash.h': ['sim/base/'],
     'sha2.h': ['sim/base/'],
     'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['sim/host/plugin.c', 'sim/host/interpose_stream.c', 'sim/campaign/code.c', 'sim/campaign/symbol.c',
+    'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/campaign/code.c', 'sim/campaign/symbol.c',
                 'models/process/preload/'],
     'math.h': ['analysis/', 'reports/'],
-    'pthread.h': ['sim/host/interpose_wait.c', 'sim/host/interpose_thread.c', 'models/process/preload/'],
+    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'models/process/preload/'],
     'threads.h': [],
 }
 # Symbols that engine and models must not ask the system for. interpose.c answers them, so it is left out.
@@ -171,7 +171,7 @@ def check_symbols(build):
         for name in sorted(names):
             path = os.path.join(root, name)
             source = os.path.relpath(path, build)
-            if not name.endswith('.o') or layer_of(source, LAYERS) not in SYMBOL_LAYERS or source.startswith('sim/host/interpose'):
+            if not name.endswith('.o') or layer_of(source, LAYERS) not in SYMBOL_LAYERS or source.startswith('sim/host/plugin/interpose'):
                 continue
             out = subprocess.run(['nm', '-u', path], check=True, capture_output=True, text=True).stdout
             for line in out.split('\n'):

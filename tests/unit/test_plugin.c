@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Which tables of plug-ins squall takes, and that nothing is added to squall.h without a sign. */
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/plugin.h"
 
 #include "sim/spec/model.h"
 #include "tests/unit/harness.h"

@@ -3,11 +3,11 @@
  * Finds unsimulated calls by looking up a plugin's symbol references in tables of names. This
  * misses functions found with dlsym, and instructions that query the kernel or the CPU directly.
  * The tables omit functions that only compute, or whose result is the same on all machines. */
-#include "sim/host/foreign_calls.h"
+#include "sim/host/plugin/foreign_calls.h"
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/host/objects.h"
+#include "sim/host/plugin/objects.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
  * the environment is empty, the time zone is UTC, and the CPU count comes from the scenario.
  * std::random_device reads entropy from the CPU, which only interposing its own symbol prevents. */
 #include "sim/base/units.h"
-#include "sim/host/interpose.h"
 #include "sim/host/node.h"
+#include "sim/host/plugin/interpose.h"
 
 #include <errno.h>
 #include <stdio.h>

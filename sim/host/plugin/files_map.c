@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/files_map.h"
+#include "sim/host/plugin/files_map.h"
 
-#include "sim/host/files.h"
+#include "sim/host/plugin/files.h"
 
 #include <errno.h>
 #include <string.h>

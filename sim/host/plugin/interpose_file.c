@@ -4,10 +4,10 @@
  * code runs they go to the node's disk (files.h), otherwise to the operating system. The value of a
  * descriptor shows which of the two it belongs to. Streams and directories are in
  * interpose_stream.c. */
-#include "sim/host/files.h"
-#include "sim/host/files_map.h"
-#include "sim/host/interpose.h"
 #include "sim/host/node.h"
+#include "sim/host/plugin/files.h"
+#include "sim/host/plugin/files_map.h"
+#include "sim/host/plugin/interpose.h"
 
 #include <errno.h>
 #include <fcntl.h>

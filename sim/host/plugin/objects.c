@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/objects.h"
+#include "sim/host/plugin/objects.h"
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"

@@ -2,9 +2,9 @@
  *
  * Loads checker plugins. Unlike a model, a checker is an ordinary part of this process: its C
  * library calls are not simulated. */
-#include "sim/host/checker.h"
+#include "sim/host/plugin/checker.h"
 
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/plugin.h"
 
 #include <assert.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #define SQUALL_SIM_PLUGIN_H
 
 #include "sim/base/err.h"
-#include "sim/host/statics.h"
+#include "sim/host/plugin/statics.h"
 #include "squall.h"
 
 /* Plug-ins that were built with a header of this version or a later one still run: since then

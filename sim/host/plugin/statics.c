@@ -8,11 +8,11 @@
  * The dynamic linker reports the writable segments of the loaded objects. Memory that it makes
  * read-only again (RELRO) is excluded, as are squall's own libraries. Thread-local variables are
  * those of the thread that loads and runs everything. */
-#include "sim/host/statics.h"
+#include "sim/host/plugin/statics.h"
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/host/objects.h"
+#include "sim/host/plugin/objects.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/waits.h"
+#include "sim/host/plugin/waits.h"
 
 #include "sim/base/units.h"
 #include "sim/host/node.h"

@@ -3,12 +3,12 @@
  * POSIX file operations on a node's simulated disk. All per-process state is in the node's memory,
  * reached through one of its slots, so a crash discards it. A created directory is stored as an
  * empty file whose name ends with a slash. */
-#include "sim/host/files.h"
+#include "sim/host/plugin/files.h"
 
 #include "sim/base/base.h"
 #include "sim/host/disk.h"
-#include "sim/host/files_map.h"
 #include "sim/host/node.h"
+#include "sim/host/plugin/files_map.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,9 +5,9 @@
  * a seed. Threads end with their process. Outside a plugin's node, the C library's threads are
  * used. */
 #include "sim/base/base.h"
-#include "sim/host/interpose.h"
 #include "sim/host/node.h"
-#include "sim/host/waits.h"
+#include "sim/host/plugin/interpose.h"
+#include "sim/host/plugin/waits.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -8,9 +8,9 @@
  * close it at any time. So each stream has a unique number, and each process lists its own streams.
  * Output to a stream that the running process does not list is discarded. */
 #include "sim/base/base.h"
-#include "sim/host/files.h"
-#include "sim/host/interpose.h"
 #include "sim/host/node.h"
+#include "sim/host/plugin/files.h"
+#include "sim/host/plugin/interpose.h"
 
 #include <dirent.h>
 #include <dlfcn.h>

@@ -4,14 +4,14 @@
  * middle of a run. A pointer of a table that is not there yet is no symbol: what a plug-in of a
  * newer header would find behind the end of an older squall's tables is garbage, and only its
  * version tells. */
-#include "sim/host/plugin.h"
+#include "sim/host/plugin/plugin.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
-#include "sim/host/foreign_calls.h"
-#include "sim/host/objects.h"
-#include "sim/host/plugin_memory.h"
-#include "sim/host/plugin_output.h"
+#include "sim/host/plugin/foreign_calls.h"
+#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/plugin_memory.h"
+#include "sim/host/plugin/plugin_output.h"
 #include "sim/spec/model.h"
 
 #include <assert.h>

@@ -5,11 +5,11 @@
  * `stdout` and `stderr` are separate variables, and functions that print to an implicit stream are
  * replaced. libstdc++ captured the real streams when it was loaded, so its calls on them are
  * inspected. */
-#include "sim/host/plugin_output.h"
+#include "sim/host/plugin/plugin_output.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/objects.h"
+#include "sim/host/plugin/objects.h"
 
 #include <errno.h>
 #include <stdarg.h>

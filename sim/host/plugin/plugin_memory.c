@@ -11,11 +11,11 @@
  *
  * A plugin's own definitions, such as a bundled SQLite, replace the symbols of the same name in
  * squall's libraries, which the linker would prefer. */
-#include "sim/host/plugin_memory.h"
+#include "sim/host/plugin/plugin_memory.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/objects.h"
+#include "sim/host/plugin/objects.h"
 
 #include <errno.h>
 #include <malloc.h>

@@ -7,10 +7,10 @@
  * Locks keep their state in the same fields as the C library, so its static initializers and its
  * init and destroy functions still work. */
 #include "sim/base/units.h"
-#include "sim/host/files.h"
-#include "sim/host/interpose.h"
 #include "sim/host/node.h"
-#include "sim/host/waits.h"
+#include "sim/host/plugin/files.h"
+#include "sim/host/plugin/interpose.h"
+#include "sim/host/plugin/waits.h"
 
 #include <errno.h>
 #include <limits.h>
