@@ -38,7 +38,7 @@ RAFT_VERSION := $(if $(RAFT_PREFIX),$(shell sed -n 's/^AC_INIT(\[raft\], \[\(.*\
 # It calls the installed libraft.
 HAVE_DQLITE := $(if $(RAFT_PREFIX),,$(if $(HAVE_RAFT),$(shell pkg-config --exists dqlite 2>/dev/null && echo yes)))
 GIT_COMMIT := $(shell git rev-parse --short=12 HEAD 2>/dev/null)
-VERSION := $(shell sed -n 's/.*SQUALL_VERSION "\(.*\)"/\1/p' sim/campaign/machine.h)
+VERSION := $(shell sed -n 's/.*SQUALL_VERSION "\(.*\)"/\1/p' sim/worker/machine.h)
 # What is generated bears the date of the commit.
 export SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),0)
 
@@ -124,7 +124,7 @@ $(OUT)/tests/%.o: tests/%.c
 	$(if $(Q),@echo "  CC $<")
 	$(Q)$(CC) $(CFLAGS_ALL) $(INCLUDE_ENGINE) $(DEFINES_MODELS) -c -o $@ $<
 
-$(OUT)/sim/campaign/%.o: DEFINES := $(DEFINES_BUILD)
+$(OUT)/sim/campaign/campaign.o: DEFINES := $(DEFINES_BUILD)
 
 # What every event passes through.
 $(patsubst %,$(OUT)/sim/%,core/%.o client/%.o host/%.o run.o): OPTIMISE := $(if $(filter release,$(MODE)),-O3)

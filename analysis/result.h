@@ -178,7 +178,7 @@ struct result_arm_window {
     struct result_window window;
 };
 
-/* The real code around one transition of its fleet (sim/campaign/episodes.h). */
+/* The real code around one transition of its fleet (sim/worker/episodes.h). */
 struct result_episode {
     char class_[RESULT_NAME_SIZE]; /* "leader-lost:5-4" (analysis/fleet/decompose.h) */
     uint32_t number;               /* of its class in this run, from 0 */
@@ -215,7 +215,7 @@ struct result_note {
     char text[RESULT_WORDS_SIZE]; /* of the first one */
 };
 
-/* A file of the host that the run has read or looked for (sim/campaign/inputs.h). */
+/* A file of the host that the run has read or looked for (sim/worker/inputs.h). */
 struct result_input {
     enum sq_input kind;
     uint64_t state; /* differs when the contents do */

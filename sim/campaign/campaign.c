@@ -10,16 +10,16 @@
 #include "analysis/theory/predict_scenario.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/campaign/machine.h"
 #include "sim/campaign/identity.h"
-#include "sim/campaign/inputs.h"
-#include "sim/campaign/interrupt.h"
-#include "sim/campaign/pool.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/proof.h"
 #include "sim/campaign/question.h"
-#include "sim/campaign/runner.h"
 #include "sim/campaign/stopping.h"
+#include "sim/worker/inputs.h"
+#include "sim/worker/interrupt.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/pool.h"
+#include "sim/worker/runner.h"
 
 #include <errno.h>
 #include <string.h>

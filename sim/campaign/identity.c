@@ -33,12 +33,12 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/text.h"
-#include "sim/campaign/catalog.h"
-#include "sim/campaign/code.h"
-#include "sim/campaign/machine.h"
 #include "sim/core/engine.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/code.h"
+#include "sim/worker/machine.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -11,9 +11,9 @@
 #include "sim/base/map.h"
 #include "sim/base/outfile.h"
 #include "sim/base/vec.h"
-#include "sim/campaign/catalog.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/judging.h"
+#include "sim/worker/catalog.h"
 
 #include <glob.h>
 #include <stdio.h>

@@ -19,7 +19,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
-#include "sim/campaign/runner.h"
+#include "sim/worker/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/campaign/progress.h"
 
-#include "sim/campaign/machine.h"
+#include "sim/worker/machine.h"
 
 #include <stdio.h>
 #include <stdlib.h>

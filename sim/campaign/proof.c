@@ -8,8 +8,8 @@
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
-#include "sim/campaign/machine.h"
-#include "sim/campaign/runner.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/runner.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

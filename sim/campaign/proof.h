@@ -5,7 +5,7 @@
 #define SQUALL_CAMPAIGN_PROOF_H
 
 #include "analysis/results/results.h"
-#include "sim/campaign/pool.h"
+#include "sim/worker/pool.h"
 
 #define PROOF_PERCENT         5
 #define PROOF_DIFFERENCE_SIZE 160

@@ -6,8 +6,8 @@
 
 #include "analysis/outcome/status.h"
 #include "sim/base/base.h"
-#include "sim/campaign/runner.h"
 #include "sim/campaign/stopping.h"
+#include "sim/worker/runner.h"
 
 const char *question_seeds(struct plan *plan)
 {

@@ -9,8 +9,8 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
-#include "sim/campaign/catalog.h"
 #include "sim/campaign/question.h"
+#include "sim/worker/catalog.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -8,12 +8,12 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
-#include "sim/campaign/catalog.h"
 #include "sim/campaign/identity.h"
-#include "sim/campaign/inputs.h"
-#include "sim/campaign/machine.h"
-#include "sim/campaign/runner.h"
 #include "sim/core/engine.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/inputs.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/runner.h"
 
 #include <inttypes.h>
 #include <stdio.h>

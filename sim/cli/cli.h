@@ -7,10 +7,10 @@
 
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
-#include "sim/campaign/catalog.h"
 #include "sim/campaign/earlier.h"
-#include "sim/campaign/machine.h"
 #include "sim/campaign/open.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/machine.h"
 
 #include <argp.h>
 #include <stdio.h>

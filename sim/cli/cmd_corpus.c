@@ -6,12 +6,12 @@
 #include "analysis/results/results.h"
 #include "models/models.h"
 #include "sim/base/base.h"
-#include "sim/campaign/corpus.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/identity.h"
-#include "sim/campaign/interrupt.h"
-#include "sim/campaign/pool.h"
-#include "sim/campaign/runner.h"
+#include "sim/search/corpus.h"
+#include "sim/worker/interrupt.h"
+#include "sim/worker/pool.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 #include <stdlib.h>

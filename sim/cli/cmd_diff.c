@@ -5,7 +5,7 @@
  * rerun, and are printed only if the rerun matches the recording up to that event. */
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
-#include "sim/cli/trace_text.h"
+#include "sim/debug/trace_text.h"
 
 #include "analysis/results/results.h"
 #include "models/models.h"
@@ -13,9 +13,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/map.h"
 #include "sim/base/units.h"
-#include "sim/campaign/crash.h"
-#include "sim/campaign/recording.h"
-#include "sim/campaign/runner.h"
+#include "sim/debug/recording.h"
+#include "sim/worker/crash.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 #include <errno.h>

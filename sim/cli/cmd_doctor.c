@@ -10,8 +10,8 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
-#include "sim/campaign/recording.h"
-#include "sim/cli/trace_text.h"
+#include "sim/debug/recording.h"
+#include "sim/debug/trace_text.h"
 
 #include <argp.h>
 #include <errno.h>

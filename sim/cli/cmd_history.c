@@ -10,9 +10,9 @@
 #include "analysis/history/record.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/crash.h"
-#include "sim/campaign/runner.h"
 #include "sim/campaign/stored_digest.h"
+#include "sim/worker/crash.h"
+#include "sim/worker/runner.h"
 
 #include <errno.h>
 #include <inttypes.h>

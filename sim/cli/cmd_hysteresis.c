@@ -13,9 +13,9 @@
 #include "sim/base/base.h"
 #include "sim/base/outfile.h"
 #include "sim/base/units.h"
-#include "sim/campaign/runner.h"
 #include "sim/campaign/staircase.h"
 #include "sim/cli/experiment.h"
+#include "sim/worker/runner.h"
 
 #include <errno.h>
 #include <string.h>

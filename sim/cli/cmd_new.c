@@ -7,8 +7,8 @@
 
 #include "sim/base/base.h"
 #include "sim/base/outfile.h"
-#include "sim/campaign/runner.h"
 #include "sim/input/schema.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 #include <string.h>

@@ -3,15 +3,15 @@
  * squall pinpoint: when the failure of a run became inevitable, and what happened then. */
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
-#include "sim/cli/trace_text.h"
+#include "sim/debug/trace_text.h"
 
 #include "analysis/statistics.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/crash.h"
-#include "sim/campaign/interrupt.h"
-#include "sim/campaign/pinpoint.h"
-#include "sim/campaign/runner.h"
+#include "sim/search/pinpoint.h"
+#include "sim/worker/crash.h"
+#include "sim/worker/interrupt.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 

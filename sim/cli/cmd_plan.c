@@ -5,10 +5,10 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
-#include "sim/campaign/corpus.h"
+#include "sim/campaign/export.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
-#include "sim/cli/export.h"
+#include "sim/search/corpus.h"
 
 #include <string.h>
 

@@ -4,16 +4,16 @@
  * needed: the results file holds all that the report says. */
 #include "sim/cli/cli.h"
 
+#include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "analysis/results/results.h"
-#include "analysis/outcome/outcome.h"
 #include "reports/report.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/campaign/freshness.h"
-#include "sim/campaign/interrupt.h"
 #include "sim/campaign/open.h"
 #include "sim/campaign/stored.h"
+#include "sim/worker/interrupt.h"
 
 #include <argp.h>
 #include <stdlib.h>

@@ -9,12 +9,12 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/corpus.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
-#include "sim/campaign/telling.h"
+#include "sim/search/corpus.h"
+#include "sim/worker/telling.h"
 
 #include <argp.h>
 #include <stdlib.h>

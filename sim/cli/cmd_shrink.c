@@ -7,8 +7,8 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/interrupt.h"
-#include "sim/campaign/shrink.h"
+#include "sim/search/shrink.h"
+#include "sim/worker/interrupt.h"
 
 #include <argp.h>
 

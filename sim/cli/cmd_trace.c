@@ -7,9 +7,9 @@
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/crash.h"
-#include "sim/campaign/recorder.h"
-#include "sim/campaign/telling.h"
+#include "sim/worker/crash.h"
+#include "sim/worker/recorder.h"
+#include "sim/worker/telling.h"
 
 #include <string.h>
 

@@ -8,8 +8,8 @@
 #include "reports/text/text.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/crash.h"
-#include "sim/campaign/runner.h"
+#include "sim/worker/crash.h"
+#include "sim/worker/runner.h"
 
 #include <argp.h>
 #include <stdlib.h>

@@ -10,10 +10,10 @@
 #include "sim/base/base.h"
 #include "sim/base/file_type.h"
 #include "sim/base/units.h"
-#include "sim/campaign/catalog.h"
 #include "sim/campaign/folder.h"
-#include "sim/campaign/machine.h"
-#include "sim/campaign/runner.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/runner.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,8 +3,8 @@
  * Options that several commands take, read the same way by each. */
 #include "reports/outputs.h"
 #include "sim/base/units.h"
-#include "sim/campaign/pool.h"
 #include "sim/cli/cli.h"
+#include "sim/worker/pool.h"
 
 #include <argp.h>
 #include <string.h>

@@ -5,10 +5,10 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/arms.h"
 #include "sim/cli/cli.h"
-#include "sim/cli/disk_history.h"
-#include "sim/cli/log_lines.h"
+#include "sim/debug/disk_history.h"
+#include "sim/debug/log_lines.h"
+#include "sim/worker/arms.h"
 
 #include <argp.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 #define SQUALL_CLI_REPLAY_ARGUMENTS_H
 
 #include "analysis/result.h"
-#include "sim/campaign/episodes.h"
+#include "sim/worker/episodes.h"
 
 struct replay_arguments {
     const char *scenario; /* or results: a folder or a file */

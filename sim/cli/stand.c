@@ -10,7 +10,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/campaign/catalog.h"
+#include "sim/worker/catalog.h"
 
 #include <inttypes.h>
 #include <string.h>

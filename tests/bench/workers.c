@@ -4,9 +4,9 @@
  * worker and with two. The best possible result is half the time. */
 #include "tests/bench/bench.h"
 
-#include "sim/campaign/machine.h"
 #include "sim/campaign/open.h"
-#include "sim/campaign/pool.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/pool.h"
 
 #include <stdio.h>
 #include <stdlib.h>

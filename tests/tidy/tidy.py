@@ -15,6 +15,9 @@ LONG_FILES = {
     'models/primary-backup/primary_backup.c': 1035,
 }
 
+WORKER = ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/', 'sim/run.h',
+          'sim/worker/', 'analysis/', 'models/models.h', 'squall']
+CAMPAIGN = [*WORKER, 'sim/campaign/', 'reports/report.h']
 # Files (by prefix, the longest wins) and the prefixes of what they may include with quotes.
 LAYERS = {
     'sim/include/': ['squall.h'],
@@ -25,8 +28,10 @@ LAYERS = {
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'squall'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
-    'sim/campaign/': ['sim/base/', 'sim/spec/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'sim/input/',
-                      'sim/run.h', 'sim/campaign/', 'analysis/', 'models/models.h', 'reports/report.h', 'squall'],
+    'sim/worker/': WORKER,
+    'sim/campaign/': CAMPAIGN,
+    'sim/search/': [*CAMPAIGN, 'sim/search/'],
+    'sim/debug/': [*CAMPAIGN, 'sim/debug/'],
     'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'squall'],
     'models/': ['squall.h', './'],
@@ -55,7 +60,7 @@ LIBRARIES = {
     'xxhash.h': ['sim/base/'],
     'sha2.h': ['sim/base/'],
     'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/campaign/code.c', 'sim/campaign/symbol.c',
+    'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code.c', 'sim/worker/symbol.c',
                 'models/process/preload/'],
     'math.h': ['analysis/', 'reports/'],
     'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'models/process/preload/'],
@@ -81,7 +86,7 @@ WRITERS = {
     'sim/base/outfile.c': r'.*',  # the implementation
     'sim/campaign/folder.c': r'O_RDWR|O_CREAT',  # the empty lock file
     'sim/cli/cmd_doctor.c': r'O_WRONLY|O_CREAT|O_TRUNC',  # its own temporary directory
-    'sim/cli/disk_history.c': r'rename\(',  # a finished directory, which replaces at most an empty one
+    'sim/debug/disk_history.c': r'rename\(',  # a finished directory, which replaces at most an empty one
     'analysis/results/freeze.c': r'O_WRONLY|O_CREAT',  # a private copy of a results file
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
     'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote

@@ -5,7 +5,7 @@
 #define SQUALL_TESTS_UNIT_GIT_LAB_H
 
 #include "sim/base/base.h"
-#include "sim/campaign/bare.h"
+#include "sim/debug/bare.h"
 #include "tests/unit/harness.h"
 
 #include <stdarg.h>

@@ -2,7 +2,7 @@
  *
  * The end of a campaign: when it stops, which runs it has stored, and how it reports the rest. */
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/machine.h"
+#include "sim/worker/machine.h"
 #include "tests/unit/planned.h"
 #include "tests/unit/scripted_model.h"
 

@@ -2,8 +2,8 @@
  *
  * The regressions file: entries round-trip under any name, foreign lines are preserved, and a
  * plan's seeds come in the documented order. */
-#include "sim/campaign/corpus.h"
 #include "sim/campaign/question.h"
+#include "sim/search/corpus.h"
 #include "tests/unit/planned.h"
 
 #include "sim/base/rng.h"

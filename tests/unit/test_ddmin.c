@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Delta debugging on known predicates: it finds the minimal set with few tests. */
-#include "sim/campaign/ddmin.h"
+#include "sim/search/ddmin.h"
 #include "tests/unit/harness.h"
 
 #include "sim/base/rng.h"

@@ -4,8 +4,8 @@
 #include "tests/unit/harness.h"
 #include "tests/unit/world_fixture.h"
 
-#include "sim/campaign/death.h"
 #include "sim/host/node.h"
+#include "sim/worker/death.h"
 
 #include <assert.h>
 #include <stdlib.h>

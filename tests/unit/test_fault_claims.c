@@ -5,7 +5,7 @@
 #include "tests/unit/judged.h"
 
 #include "sim/base/base.h"
-#include "sim/campaign/runner.h"
+#include "sim/worker/runner.h"
 
 #include <math.h>
 #include <sqlite3.h>

@@ -3,9 +3,9 @@
  * Cell identity: the changes that affect it, those that do not, and which stored cell a campaign
  * resumes. */
 #include "analysis/judge.h"
-#include "sim/campaign/catalog.h"
-#include "sim/campaign/code.h"
 #include "sim/campaign/identity.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/code.h"
 #include "tests/unit/harness.h"
 
 #include <stdio.h>

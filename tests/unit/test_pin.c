@@ -2,9 +2,9 @@
  *
  * Pinning random faults: a run with the recorded faults equals the original run. */
 #include "analysis/result.h"
-#include "sim/campaign/pin.h"
-#include "sim/campaign/branch.h"
 #include "sim/run.h"
+#include "sim/search/branch.h"
+#include "sim/search/pin.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
 

@@ -6,8 +6,8 @@
 #include "analysis/story/moments.h"
 #include "reports/story/write_story.h"
 #include "sim/base/units.h"
-#include "sim/campaign/recorder.h"
 #include "sim/run.h"
+#include "sim/worker/recorder.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>

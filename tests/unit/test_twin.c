@@ -2,12 +2,12 @@
  *
  * Forked copies of a running process, and verdict arms forked from a shared prefix, compared with
  * the same arms run separately. */
-#include "sim/campaign/twin.h"
+#include "sim/worker/twin.h"
 
 #include "analysis/metastability.h"
-#include "sim/campaign/arms.h"
 #include "sim/base/units.h"
-#include "sim/campaign/pool.h"
+#include "sim/worker/arms.h"
+#include "sim/worker/pool.h"
 #include "tests/unit/planned.h"
 
 #include <unistd.h>

@@ -3,7 +3,7 @@
  * Worker processes: the assignment of orders, and the blame for a dead worker. The model reports
  * through memory shared with its parent. Sleeps are real, so that workers take time without
  * competing for a CPU. */
-#include "sim/campaign/pool.h"
+#include "sim/worker/pool.h"
 #include "tests/unit/scripted_model.h"
 
 #include <signal.h>

@@ -10,10 +10,10 @@
  * different results and reports that. */
 #include "tests/bench/bare/tape.h"
 
-#include "sim/campaign/machine.h"
 #include "sim/campaign/open.h"
-#include "sim/campaign/runner.h"
 #include "sim/include/squall.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/runner.h"
 
 #include <sqlite3.h>
 #include <stdio.h>

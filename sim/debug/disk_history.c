@@ -1,0 +1,874 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Exports disk history to git. The run advances one event at a time. After each event, the touched
+ * files are compared chunk by chunk with the hashes of the repository's content, and differing
+ * chunks are sent to git. An event therefore costs only its changes, and memory is a few bytes per
+ * existing chunk. A file of several chunks is stored as a directory of them, or each write to a
+ * large log would store a new copy. copy.sh in the tree reassembles them.
+ *
+ * A passive filter on each disk, and the trace, report the touched files. Both are called on the
+ * stack of the code under test, so they only take notes. */
+#include "sim/debug/disk_history.h"
+
+#include "sim/base/base.h"
+#include "sim/base/map.h"
+#include "sim/base/text.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/campaign/folder.h"
+#include "sim/debug/bare.h"
+#include "sim/debug/cause.h"
+#include "sim/debug/git_import.h"
+#include "sim/host/node.h"
+#include "sim/run.h"
+#include "sim/worker/interrupt.h"
+#include "sim/worker/trace_words.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <ftw.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define WHOLE_BYTES 65536 /* a file up to this size is a file */
+#define PART_BYTES  16384
+#define PARTS_MAX   (DISK_HISTORY_FILE_BYTES / PART_BYTES)
+#define NAME_BYTES  256
+#define FILES_MAX   (UINT32_C(1) << 24)
+#define GAUGES_MAX  10000
+#define WORDS_BYTES 4096 /* of what happened in one event; the rest is left out */
+
+static const char copy_script[] =
+    "#!/bin/sh\n"
+    "# copy.sh DIR: copies the files of this node's disk to the new folder DIR. Large ones are in\n"
+    "# parts here, and whole there.\n"
+    "mkdir \"$1\" || exit 255 # ends `git bisect run`\n"
+    "cd \"$(dirname \"$0\")\" || exit 255\n"
+    "[ -d disk ] || exit 0\n"
+    "case $1 in /*) to=$1 ;; *) to=$OLDPWD/$1 ;; esac\n"
+    "cp -R disk/. \"$to\" || exit 255\n"
+    "find \"$to\" -type d -name '*%parts' | while IFS= read -r parts; do\n"
+    "    (cd \"$parts\" && cat -- *) >\"${parts%'%parts'}\" && rm -r \"$parts\"\n"
+    "done\n";
+
+/* A file as the last commit of a branch has it. */
+struct kept {
+    char name[NAME_BYTES];
+    struct vec parts; /* uint64_t: their hashes */
+    uint64_t size;
+    uint64_t version;
+    uint64_t from; /* bytes that may have changed since */
+    uint64_t to;
+    bool is_there;
+    bool is_split;
+    bool is_touched;
+};
+
+struct branch {
+    const char *name;
+    bool is_durable;
+    bool has_commit;
+    bool is_open;       /* a commit is being written */
+    struct text events; /* what has changed it in the present event, a line each */
+    struct map by_name; /* hash -> struct kept *; that two names have one does not happen */
+    struct vec touched; /* struct kept * */
+    struct vec free;    /* the same, for other files */
+};
+
+struct gauge {
+    char name[NAME_BYTES];
+    uint64_t value;
+};
+
+struct export;
+
+struct recorded {
+    struct disk_filter filter; /* first */
+    struct export *export;
+    const struct node *node;
+    struct git_import import;
+    struct branch main;
+    struct branch durable;
+    struct cause cause;
+    struct vec gauges; /* struct gauge */
+    bool has_new_gauges;
+    bool is_lively; /* something happened to its life: a commit, even if no file has changed */
+    bool is_other;  /* any file may have changed */
+    bool is_synced; /* the medium may have more than before */
+    char failed[BARE_NAME_SIZE]; /* its own repository stood there before the failure; or "" */
+    bool is_own; /* its process keeps a repository there: that is the one to write, as it lies */
+    bool is_raw; /* the power failed, and no process has looked at the disk since */
+};
+
+struct export
+{
+    struct trace_sink sink; /* first */
+    struct world *world;
+    const struct disk_history_order *order;
+    struct recorded *nodes;
+    struct node_set awake; /* something happened to them */
+    bool is_on;
+    struct text path; /* scratch */
+    uint8_t data[WHOLE_BYTES];
+    struct err *err;
+};
+
+/* --------------------------------------------------------------------------------- taking notes */
+
+static struct kept *keep(struct branch *branch, const char *name)
+{
+    const uint64_t hash = hash_text(name);
+    const uint64_t *found = map_find(&branch->by_name, hash);
+    if (found != NULL) {
+        return (struct kept *)(uintptr_t)*found;
+    }
+    struct kept *kept = NULL;
+    if (branch->free.count > 0) {
+        kept = *(struct kept **)vec_pop(&branch->free);
+    } else {
+        kept = calloc(1, sizeof(*kept));
+        ASSERT(kept != NULL);
+        vec_init(&kept->parts, sizeof(uint64_t), PARTS_MAX);
+    }
+    (void)snprintf(kept->name, sizeof(kept->name), "%s", name);
+    map_put(&branch->by_name, hash, (uint64_t)(uintptr_t)kept);
+    return kept;
+}
+
+static void touch_in(struct branch *branch, const char *name, uint64_t from, uint64_t to)
+{
+    struct kept *kept = keep(branch, name);
+    if (!kept->is_touched) {
+        kept->is_touched = true;
+        kept->from = from;
+        kept->to = to;
+        vec_append(&branch->touched, &kept);
+    }
+    kept->from = from < kept->from ? from : kept->from;
+    kept->to = to > kept->to ? to : kept->to;
+    if (to == UINT64_MAX) { /* it may be another file by now */
+        kept->version = 0;
+    }
+}
+
+/* Bytes from `from` to `to` may be others now. A folder that was made is a name with a slash behind
+ * it, and git has no empty folders. */
+static void touch(struct recorded *recorded, const char *name, uint64_t from, uint64_t to)
+{
+    if (!recorded->is_own && name != NULL && name[0] != '\0' && name[strlen(name) - 1] != '/') {
+        touch_in(&recorded->main, name, from, to);
+        touch_in(&recorded->durable, name, from, to);
+        node_set_add(&recorded->export->awake, recorded->node->index);
+    }
+}
+
+static void touch_all(struct recorded *recorded)
+{
+    const struct branch *const branches[] = {&recorded->main, &recorded->durable};
+    const struct map_entry *entry;
+    const char *name;
+    for (uint32_t i = 0; i < ARRAY_COUNT(branches); i++) {
+        for (uint32_t at = 0; (entry = map_next(&branches[i]->by_name, &at));) {
+            touch(recorded, ((const struct kept *)(uintptr_t)entry->value)->name, 0, UINT64_MAX);
+        }
+    }
+    for (uint32_t i = 0; (name = disk_list(recorded->node->disk, i)) != NULL; i++) {
+        touch(recorded, name, 0, UINT64_MAX);
+    }
+}
+
+/* The place for one more line about what happens now. */
+static struct text *note(struct recorded *recorded, struct branch *branch)
+{
+    node_set_add(&recorded->export->awake, recorded->node->index);
+    if (branch->events.length > 0) {
+        text_add(&branch->events, "\n");
+    }
+    return &branch->events;
+}
+
+static void note_call(struct recorded *recorded, struct branch *branch,
+                      const struct disk_call *call)
+{
+    if (branch->events.length < WORDS_BYTES) {
+        const char *cause = cause_of(&recorded->cause, recorded->node);
+        text_printf(note(recorded, branch), "%s%s", cause, *cause != '\0' ? ": " : "");
+        trace_add_call(&branch->events, call);
+    }
+}
+
+/* A call begins: the page cache changes now. */
+static void on_call(struct disk_filter *filter, struct disk_call *call, uint32_t method_bit)
+{
+    struct recorded *recorded = (struct recorded *)filter;
+    const struct run_spec *spec = recorded->export->world->spec;
+    switch (call->method) {
+    case DISK_OPEN:
+        if ((method_bit & SPEC_IO_DIRECTORY) == 0 && (call->flags & SQ_OPEN_TRUNCATE) == 0) {
+            return;
+        }
+        touch(recorded, call->name, 0, UINT64_MAX);
+        break;
+    case DISK_WRITE:
+        touch(recorded, call->path, call->offset, call->offset + call->size);
+        break;
+    case DISK_TRUNCATE:
+        touch(recorded, call->path, call->offset, UINT64_MAX);
+        break;
+    case DISK_RENAME:
+        touch(recorded, call->name_to, 0, UINT64_MAX);
+        touch(recorded, call->name, 0, UINT64_MAX);
+        break;
+    case DISK_REMOVE:
+        touch(recorded, call->name, 0, UINT64_MAX);
+        break;
+    case DISK_SYNC: /* some file systems go back when it fails */
+        if (spec_disk_of(spec, recorded->node->index)->failed_sync != SPEC_FAILED_REVERTED) {
+            return;
+        }
+        touch(recorded, call->path, 0, UINT64_MAX);
+        break;
+    default:
+        return;
+    }
+    note_call(recorded, &recorded->main, call);
+}
+
+/* It has ended. */
+static void on_called(struct recorded *recorded, const struct disk_call *call)
+{
+    if (call->method == DISK_SYNC || call->method == DISK_SYNC_DIR) {
+        recorded->is_synced = true;
+        note_call(recorded, &recorded->durable, call);
+    } else if (call->is_rotten) {
+        touch(recorded, call->path, call->offset, call->offset + call->size);
+        note_call(recorded, &recorded->main, call);
+        text_add(&recorded->main.events, ": a bit has flipped");
+    }
+}
+
+static void on_gauge(struct recorded *recorded, const char *name, uint64_t value)
+{
+    struct gauge *gauge = NULL;
+    for (uint32_t i = 0; i < recorded->gauges.count && gauge == NULL; i++) {
+        struct gauge *one = vec_at(&recorded->gauges, i);
+        gauge = strcmp(one->name, name) == 0 ? one : NULL;
+    }
+    if (gauge == NULL) {
+        gauge = vec_push(&recorded->gauges);
+        (void)snprintf(gauge->name, sizeof(gauge->name), "%s", name);
+    }
+    gauge->value = value;
+    recorded->has_new_gauges = true;
+}
+
+static void on_life(struct recorded *recorded, const struct trace_record *record)
+{
+    trace_add_words(note(recorded, &recorded->main), recorded->export->world, record, NULL);
+    trace_add_words(note(recorded, &recorded->durable), recorded->export->world, record, NULL);
+    recorded->is_lively = true;
+    if (record->word == SQ_LIFE_POWER || record->word == SQ_LIFE_WIPE) {
+        recorded->is_other = true;
+        recorded->is_synced = true;
+        recorded->is_raw = true;
+    } else if (record->word == SQ_LIFE_READY) {
+        recorded->is_raw = false;
+    }
+    if (record->word != SQ_LIFE_READY && record->word != SQ_LIFE_PAUSE &&
+        record->word != SQ_LIFE_RESUME) {
+        recorded->has_new_gauges |= recorded->gauges.count > 0;
+        vec_clear(&recorded->gauges); /* they were those of its process */
+    }
+}
+
+static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+                      const void *subject)
+{
+    static const uint64_t value_mask = (UINT64_C(1) << 48) - 1;
+    struct export *export = (struct export *)sink;
+    export->is_on |= number <= 1; /* before, the last run of this world ends */
+    if (!export->is_on || record->node >= export->world->node_count) {
+        return;
+    }
+    struct recorded *recorded = &export->nodes[record->node];
+    cause_on_record(&recorded->cause, export->world, record, subject);
+    switch (record->kind) {
+    case TRACE_LIFE:
+        on_life(recorded, record);
+        break;
+    case TRACE_DISK:
+        if (subject != NULL) {
+            on_called(recorded, subject);
+        }
+        break;
+    case TRACE_SEEN:
+        if (record->word >> 48 == SQ_SEE_GAUGE && subject != NULL) {
+            on_gauge(recorded, subject, record->word & value_mask);
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+/* ------------------------------------------------------------------------------------- commits */
+
+/* "author" or "tagger", with the time that a node's clock has when nothing is wrong with it. */
+static void write_who(const struct recorded *recorded, const char *role, const char *who)
+{
+    const int64_t now_ns = TIME_EPOCH_NS + world_now(recorded->export->world);
+    fprintf(recorded->import.to, "%s %s <%s@squall> %" PRId64 " +0000\n", role, who, who,
+            now_ns / NS_PER_S);
+}
+
+/* Begins a commit, unless this event has one already. */
+static FILE *commit(struct recorded *recorded, struct branch *branch)
+{
+    struct export *export = recorded->export;
+    FILE *to = recorded->import.to;
+    if (branch->is_open) {
+        return to;
+    }
+    char now[32];
+    struct text message;
+    text_init(&message);
+    const char *events = text_of(&branch->events);
+    const size_t first = strcspn(events, "\n"); /* the title, with an empty line behind it */
+    text_printf(&message, "%.*s\n%s%s\nevent %" PRIu64 " at %s\n", (int)first, events,
+                events + first, events[first] != '\0' ? "\n" : "", world_event(export->world),
+                units_format_duration(world_now(export->world), now, sizeof(now)));
+    fprintf(to, "commit refs/heads/%s\n", branch->name);
+    write_who(recorded, "author", recorded->node->env.name);
+    write_who(recorded, "committer", recorded->node->env.name);
+    git_import_data(&recorded->import, text_of(&message), message.length);
+    text_release(&message);
+    if (!branch->has_commit) {
+        fputs("M 100755 inline copy.sh\n", to);
+        git_import_data(&recorded->import, copy_script, strlen(copy_script));
+    }
+    branch->is_open = true;
+    branch->has_commit = true;
+    return to;
+}
+
+/* A name of the simulated disk may be any text; git refuses some, and this must not leave the
+ * folder of who checks it out. */
+static void add_escaped(struct text *path, const char *name)
+{
+    for (const char *at = name; *at != '\0'; at++) {
+        const unsigned char byte = (unsigned char)*at;
+        const bool is_first = at == name || at[-1] == '/';
+        const bool is_dot =
+            is_first && byte == '.' && (at[1] == '\0' || strchr("./gG", at[1]) != NULL);
+        const bool is_short = is_first && (byte == 'g' || byte == 'G') &&
+                              memchr(at, '~', strcspn(at, "/")) != NULL; /* git~1 is .git */
+        if (is_first && byte == '/') {
+            text_add(path, "%/");
+        } else if (byte <= ' ' || byte >= 0x7f || byte == '%' || is_dot || is_short) {
+            text_printf(path, "%%%02x", byte);
+        } else {
+            text_add_bytes(path, at, 1);
+        }
+    }
+}
+
+/* Of a part of a file, or with UINT32_MAX of all of it. */
+static const char *path_of(struct export *export, const struct kept *kept, uint32_t part)
+{
+    struct text *path = &export->path;
+    text_clear(path);
+    text_add(path, "disk/");
+    add_escaped(path, kept->name);
+    text_add(path, kept->is_split ? "%parts" : "");
+    if (kept->is_split && part != UINT32_MAX) {
+        text_printf(path, "/%05" PRIu32, part);
+    }
+    return text_of(path);
+}
+
+static void drop(struct recorded *recorded, struct branch *branch, struct kept *kept)
+{
+    if (kept->is_there) {
+        fprintf(commit(recorded, branch), "D %s\n", path_of(recorded->export, kept, UINT32_MAX));
+    }
+    kept->is_there = false;
+    kept->size = 0;
+    vec_clear(&kept->parts);
+}
+
+/* A part of the file, when it is not what the repository has. */
+static void save_part(struct recorded *recorded, struct branch *branch, struct kept *kept,
+                      uint32_t part)
+{
+    struct export *export = recorded->export;
+    const size_t part_bytes = kept->is_split ? PART_BYTES : WHOLE_BYTES;
+    struct disk_glance glance = {.is_durable = branch->is_durable,
+                                 .offset = part * part_bytes,
+                                 .data = export->data,
+                                 .size = part_bytes};
+    disk_glance(recorded->node->disk, kept->name, &glance);
+    const uint64_t hash = hash_bytes(export->data, glance.got);
+    if (part < kept->parts.count && *(uint64_t *)vec_at(&kept->parts, part) == hash) {
+        return;
+    }
+    while (kept->parts.count <= part) {
+        vec_push(&kept->parts);
+    }
+    *(uint64_t *)vec_at(&kept->parts, part) = hash;
+    fprintf(commit(recorded, branch), "M 100644 inline %s\n", path_of(export, kept, part));
+    git_import_data(&recorded->import, export->data, glance.got);
+}
+
+static void save_parts(struct recorded *recorded, struct branch *branch, struct kept *kept,
+                       uint64_t size)
+{
+    const uint64_t part_bytes = kept->is_split ? PART_BYTES : WHOLE_BYTES;
+    const uint32_t count = kept->is_split ? (uint32_t)((size + PART_BYTES - 1) / PART_BYTES) : 1;
+    uint64_t from = kept->is_there ? kept->from : 0;
+    uint64_t to = kept->is_there ? kept->to : UINT64_MAX;
+    if (size != kept->size) { /* the last part has another length, too */
+        const uint64_t common = size < kept->size ? size : kept->size;
+        from = from < common ? from : common;
+        to = UINT64_MAX;
+    }
+    const uint32_t first = from / part_bytes < count ? (uint32_t)(from / part_bytes) : count;
+    for (uint32_t part = first; part < count && (part == first || part * part_bytes < to); part++) {
+        save_part(recorded, branch, kept, part);
+    }
+    while (kept->parts.count > count) {
+        fprintf(commit(recorded, branch), "D %s\n",
+                path_of(recorded->export, kept, kept->parts.count - 1));
+        vec_pop(&kept->parts);
+    }
+    kept->size = size;
+    kept->is_there = true;
+}
+
+/* A simulated disk is flat: it can have the files `a` and `a/b`, and git cannot. */
+static bool has_room(const struct recorded *recorded, const char *name)
+{
+    const size_t length = strlen(name);
+    const char *other;
+    for (uint32_t i = 0; (other = disk_list(recorded->node->disk, i)) != NULL; i++) {
+        const size_t size = strlen(other);
+        const bool is_above = size > length + 1 && other[length] == '/';
+        const bool is_below = length > size && name[size] == '/';
+        if ((is_above || is_below) && memcmp(name, other, is_above ? length : size) == 0) {
+            return err_set(recorded->export->err, ERR_SYSTEM,
+                           "the disk of %s has both '%s' and '%s', and a git repository cannot",
+                           recorded->node->env.name, name, other);
+        }
+    }
+    return true;
+}
+
+/* Is the branch up to date with the file? */
+static bool save(struct recorded *recorded, struct branch *branch, struct kept *kept,
+                 bool *is_settled)
+{
+    struct disk_glance glance = {.is_durable = branch->is_durable};
+    const bool is_there = disk_glance(recorded->node->disk, kept->name, &glance);
+    *is_settled = !branch->is_durable || glance.is_synced;
+    if (!is_there) {
+        drop(recorded, branch, kept);
+        return true;
+    }
+    if (glance.file_size > DISK_HISTORY_FILE_BYTES) {
+        return err_set(recorded->export->err, ERR_SYSTEM,
+                       "the file '%s' of %s is too large for a git repository: more than %" PRIu64
+                       " MiB",
+                       kept->name, recorded->node->env.name, DISK_HISTORY_FILE_BYTES >> 20);
+    }
+    const bool is_split = glance.file_size > WHOLE_BYTES;
+    if (branch->is_durable && kept->is_there && kept->version == glance.version) {
+        return true;
+    }
+    if (!branch->is_durable && !kept->is_there && !has_room(recorded, kept->name)) {
+        return false;
+    }
+    if (is_split != kept->is_split) {
+        drop(recorded, branch, kept);
+        kept->is_split = is_split;
+    }
+    save_parts(recorded, branch, kept, glance.file_size);
+    kept->version = glance.version;
+    return true;
+}
+
+static void forget(struct branch *branch, struct kept *kept)
+{
+    kept->is_touched = false;
+    if (!kept->is_there) {
+        map_remove(&branch->by_name, hash_text(kept->name));
+        vec_append(&branch->free, &kept);
+    }
+}
+
+static bool save_all(struct recorded *recorded, struct branch *branch)
+{
+    bool is_fine = true;
+    uint32_t left = 0;
+    for (uint32_t i = 0; i < branch->touched.count && is_fine; i++) {
+        struct kept *kept = *(struct kept **)vec_at(&branch->touched, i);
+        bool is_settled;
+        is_fine = save(recorded, branch, kept, &is_settled);
+        if (is_settled) {
+            forget(branch, kept);
+        } else {
+            *(struct kept **)vec_at(&branch->touched, left++) = kept;
+        }
+    }
+    branch->touched.count = left;
+    return is_fine;
+}
+
+static void close_commit(struct recorded *recorded, struct branch *branch)
+{
+    if (!branch->is_open) {
+        return;
+    }
+    if (!branch->is_durable && recorded->has_new_gauges) {
+        struct text table;
+        text_init(&table);
+        for (uint32_t i = 0; i < recorded->gauges.count; i++) {
+            const struct gauge *gauge = vec_at(&recorded->gauges, i);
+            text_printf(&table, "%s %" PRIu64 "\n", gauge->name, gauge->value);
+        }
+        fputs("M 100644 inline gauges.txt\n", recorded->import.to);
+        git_import_data(&recorded->import, text_of(&table), table.length);
+        text_release(&table);
+        recorded->has_new_gauges = false;
+    }
+    fputc('\n', recorded->import.to);
+    branch->is_open = false;
+}
+
+/* What this event has made of the node. */
+static bool take(struct recorded *recorded)
+{
+    char tip[BARE_NAME_SIZE];
+    recorded->is_own = recorded->is_own || bare_tip(recorded->node->disk, tip);
+    if (recorded->is_other) {
+        touch_all(recorded);
+    }
+    if (recorded->is_lively) {
+        commit(recorded, &recorded->main);
+    }
+    bool is_fine = save_all(recorded, &recorded->main);
+    close_commit(recorded, &recorded->main);
+    if (!recorded->durable.has_commit) {
+        commit(recorded, &recorded->durable);
+    }
+    if (is_fine && recorded->is_synced) {
+        is_fine = save_all(recorded, &recorded->durable);
+    }
+    close_commit(recorded, &recorded->durable);
+    text_clear(&recorded->main.events);
+    text_clear(&recorded->durable.events);
+    recorded->is_lively = false;
+    recorded->is_other = false;
+    recorded->is_synced = false;
+    /* A signal cuts short what was being written; `run` ends then. */
+    return is_fine && (ferror(recorded->import.to) == 0 || interrupt_seen() ||
+                       err_set(recorded->export->err, ERR_SYSTEM, "git has ended early"));
+}
+
+static bool take_all(struct export *export)
+{
+    bool is_fine = true;
+    while (!node_set_is_empty(&export->awake) && is_fine) {
+        const uint32_t node = node_set_first(&export->awake);
+        is_fine = take(&export->nodes[node]);
+        node_set_remove(&export->awake, node);
+    }
+    return is_fine;
+}
+
+/* ------------------------------------------------------------------------------------- the run */
+
+static bool run(struct export *export, struct disk_history_place until)
+{
+    struct world *world = export->world;
+    uint64_t before;
+    do {
+        before = world_event(world);
+        world_run(world, until.ns, before < until.event ? before + 1 : before);
+        if (interrupt_seen()) {
+            return false;
+        }
+        if (!node_set_is_empty(&export->awake) && !take_all(export)) {
+            return false;
+        }
+    } while (world->end == WORLD_RUNNING && world_event(world) > before);
+    return true;
+}
+
+/* All that is there becomes the first commit. */
+static bool run_to_start(struct export *export)
+{
+    const struct disk_history_order *order = export->order;
+    const int64_t from_ns = order->from_ns < order->until.ns ? order->from_ns : order->until.ns;
+    if (from_ns > 0) {
+        world_run(export->world, from_ns, order->until.event);
+    }
+    for (uint32_t i = 0; i < export->world->node_count; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        if (from_ns > 0) {
+            text_clear(&recorded->main.events);
+            text_clear(&recorded->durable.events);
+            text_add(note(recorded, &recorded->main), "what was there");
+            text_add(note(recorded, &recorded->durable), "what was there");
+        }
+        recorded->is_lively = true;
+        recorded->is_other = true;
+        recorded->is_synced = true;
+    }
+    return take_all(export);
+}
+
+static void write_tag(const struct recorded *recorded, const char *commit)
+{
+    const char *text = recorded->export->order->failure_text;
+    fprintf(recorded->import.to, "tag failure\nfrom %s\n", commit);
+    write_who(recorded, "tagger", "squall");
+    git_import_data(&recorded->import, text, strlen(text));
+}
+
+static void tag_failure(const struct export *export)
+{
+    for (uint32_t i = 0; i < export->world->node_count; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        if (!recorded->is_own && recorded->main.has_commit) {
+            write_tag(recorded, "refs/heads/main");
+        } else if (!bare_tip(recorded->node->disk, recorded->failed)) {
+            recorded->failed[0] = '\0';
+        }
+    }
+}
+
+static bool run_all(struct export *export)
+{
+    const struct disk_history_order *order = export->order;
+    if (!run_to_start(export)) {
+        return false;
+    }
+    const bool has_failure = order->failure_text != NULL &&
+                             world_event(export->world) <= order->failure.event &&
+                             world_now(export->world) <= order->failure.ns;
+    if (has_failure) {
+        if (!run(export, order->failure)) {
+            return false;
+        }
+        tag_failure(export);
+    }
+    return run(export, order->until);
+}
+
+/* -------------------------------------------------------------------------------- life and death
+ */
+
+static void begin_branch(struct branch *branch, const char *name)
+{
+    branch->name = name;
+    map_init(&branch->by_name);
+    vec_init(&branch->touched, sizeof(struct kept *), FILES_MAX);
+    vec_init(&branch->free, sizeof(struct kept *), FILES_MAX);
+}
+
+static void release_kept(struct kept *kept)
+{
+    vec_release(&kept->parts);
+    free(kept);
+}
+
+static void release_branch(struct branch *branch)
+{
+    const struct map_entry *entry;
+    for (uint32_t at = 0; (entry = map_next(&branch->by_name, &at));) {
+        release_kept((struct kept *)(uintptr_t)entry->value);
+    }
+    while (branch->free.count > 0) {
+        release_kept(*(struct kept **)vec_pop(&branch->free));
+    }
+    text_release(&branch->events);
+    vec_release(&branch->free);
+    vec_release(&branch->touched);
+    map_release(&branch->by_name);
+}
+
+/* Begins the run. Nodes boot with it, so what listens to them is there before. */
+static void listen(struct export *export, const struct telling *run)
+{
+    struct world *world = export->world;
+    const uint32_t count = run->spec->node_count;
+    export->nodes = calloc(count, sizeof(*export->nodes));
+    ASSERT(export->nodes != NULL);
+    for (uint32_t i = 0; i < count; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        recorded->export = export;
+        recorded->node = &world->nodes[i];
+        recorded->filter.apply = on_call;
+        begin_branch(&recorded->main, "main");
+        begin_branch(&recorded->durable, "durable");
+        recorded->durable.is_durable = true;
+        cause_init(&recorded->cause);
+        vec_init(&recorded->gauges, sizeof(struct gauge), GAUGES_MAX);
+    }
+    export->sink.on_record = on_record;
+    trace_sink_add(&world->trace, &export->sink);
+    runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
+    for (uint32_t i = 0; i < count; i++) {
+        disk_filter_add(world->nodes[i].disk, &export->nodes[i].filter);
+    }
+}
+
+static bool make_repositories(const struct export *export, const char *folder)
+{
+    bool is_fine = folder_make(folder, export->err);
+    for (uint32_t i = 0; i < export->world->node_count && is_fine; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        char path[PATH_MAX];
+        (void)snprintf(path, sizeof(path), "%.3000s/%.200s.git", folder, recorded->node->env.name);
+        is_fine = git_import_begin(&recorded->import, path, export->err);
+    }
+    return is_fine;
+}
+
+static int remove_one(const char *path, const struct stat *status, int kind, struct FTW *at)
+{
+    (void)status;
+    (void)kind;
+    (void)at;
+    return remove(path);
+}
+
+static void remove_folder(const char *folder)
+{
+    nftw(folder, remove_one, 16, FTW_DEPTH | FTW_PHYS);
+}
+
+/* The failure in a repository of the node's own, unless that commit is gone since. */
+static bool tag_own(struct recorded *recorded, const char *folder)
+{
+    struct err *err = recorded->export->err;
+    char object[PATH_MAX];
+    (void)snprintf(object, sizeof(object), "%.3500s/objects/%.2s/%s", folder, recorded->failed,
+                   recorded->failed + 2);
+    if (recorded->failed[0] == '\0' || access(object, R_OK) != 0) {
+        return true;
+    }
+    if (!git_import_resume(&recorded->import, folder, err)) {
+        return false;
+    }
+    write_tag(recorded, recorded->failed);
+    return git_import_end(&recorded->import, err);
+}
+
+/* Puts what a process keeps itself in the place of what was written about it. */
+static bool copy_own(const struct export *export, const char *folder)
+{
+    bool is_fine = true;
+    for (uint32_t i = 0; i < export->world->node_count && is_fine; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        if (recorded->is_own && bare_is_on(recorded->node->disk)) {
+            char path[PATH_MAX];
+            (void)snprintf(path, sizeof(path), "%.3000s/%.200s.git", folder,
+                           recorded->node->env.name);
+            is_fine = git_import_end(&recorded->import, export->err);
+            remove_folder(path);
+            is_fine = is_fine && bare_copy(recorded->node->disk, path, export->err) &&
+                      tag_own(recorded, path);
+            git_import_prune(path);
+            if (is_fine && recorded->is_raw) {
+                printf("  %s has not started since its power failed: git may find its repository "
+                       "damaged\n",
+                       recorded->node->env.name);
+            }
+        }
+    }
+    return is_fine;
+}
+
+static bool end(struct export *export)
+{
+    struct world *world = export->world;
+    bool is_fine = true;
+    trace_sink_remove(&world->trace, &export->sink);
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        struct recorded *recorded = &export->nodes[i];
+        disk_filter_remove(recorded->node->disk, &recorded->filter);
+        if (interrupt_seen()) {
+            git_import_give_up(&recorded->import);
+        }
+        is_fine = git_import_end(&recorded->import, export->err) && is_fine;
+        release_branch(&recorded->main);
+        release_branch(&recorded->durable);
+        vec_release(&recorded->gauges);
+        cause_release(&recorded->cause);
+    }
+    text_release(&export->path);
+    free(export->nodes);
+    return is_fine;
+}
+
+bool disk_history_is_free(const char *folder, struct err *err)
+{
+    uint32_t count = 0;
+    DIR *stream = opendir(folder);
+    if (stream == NULL) {
+        return errno == ENOENT || err_set(err, ERR_INPUT, "cannot write repositories to '%s': %s",
+                                          folder, strerror(errno));
+    }
+    while (readdir(stream) != NULL) {
+        count++;
+    }
+    closedir(stream);
+    return count <= 2 ||
+           err_set(err, ERR_INPUT, "'%s' is not empty: repositories are written to a new folder",
+                   folder); /* `.` and `..` */
+}
+
+bool disk_history_write(const struct telling *run, const struct disk_history_order *order,
+                        struct err *err)
+{
+    char unfinished[PATH_MAX];
+    size_t length = strlen(order->folder);
+    while (length > 1 && order->folder[length - 1] == '/') {
+        length--;
+    }
+    (void)snprintf(unfinished, sizeof(unfinished), "%.*s.unfinished-%d", (int)length, order->folder,
+                   (int)getpid());
+    struct export *export = calloc(1, sizeof(*export));
+    ASSERT(export != NULL);
+    export->world = run->runner->world;
+    export->order = order;
+    export->err = err;
+    struct interrupt interrupt;
+    interrupt_heed(&interrupt);
+    void (*const on_pipe)(int) = signal(SIGPIPE, SIG_IGN);
+    listen(export, run);
+    bool is_fine =
+        make_repositories(export, unfinished) && run_all(export) && copy_own(export, unfinished);
+    struct err ending = {0};
+    export->err = is_fine ? err : &ending; /* the first one counts */
+    is_fine = end(export) && is_fine;
+    if (is_fine && rename(unfinished, order->folder) != 0) {
+        is_fine = err_set(err, ERR_SYSTEM, "cannot make the folder '%s': %s", order->folder,
+                          strerror(errno));
+    }
+    if (is_fine) {
+        printf("  its disks: git clone %s/%s.git\n", order->folder,
+               export->world->nodes[0].env.name);
+    } else {
+        remove_folder(unfinished);
+    }
+    free(export);
+    signal(SIGPIPE, on_pipe);
+    interrupt_restore(&interrupt);
+    return is_fine;
+}

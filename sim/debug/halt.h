@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The point in a run where a debugger stops: the last action of a node's code before a check was
+ * violated, with that code on the stack. It is identified by a trace record, so another process
+ * that repeats the run finds it again. */
+#ifndef SQUALL_DEBUG_HALT_H
+#define SQUALL_DEBUG_HALT_H
+
+#include "analysis/result.h"
+#include "sim/worker/runner.h"
+
+/* Identifies a record by its number and the count of later records that no digest covers. The two
+ * are combined into one number. */
+struct halt_count {
+    uint64_t number;
+    uint64_t since;
+};
+
+/* Searches for the halt point during a run. */
+struct halt_search {
+    struct trace_sink sink;
+    struct halt_count count;
+    struct world *world;
+    const struct result_violation *violation; /* NULL: from an instant or an event on */
+    int64_t from_ns;
+    uint64_t from_event;
+    uint64_t record; /* the record found; 0: none yet */
+    bool is_certain; /* no later record can replace it */
+    uint64_t answer; /* send record of the response being delivered to a client */
+    bool has_answer; /* the record is that of the response that shows the violation */
+};
+
+/* Of a run that runner_begin_spec has begun; until halt_search_end. */
+void halt_search_begin(struct halt_search *search, struct runner *runner);
+void halt_search_end(struct halt_search *search, struct runner *runner);
+
+/* Stops when the run reaches the record: prints the location and calls halt_here, where the
+ * debugger has its breakpoint. */
+struct halt {
+    struct trace_sink sink;
+    struct halt_count count;
+    const struct world *world;
+    uint64_t record;
+};
+void halt_at(struct halt *halt, struct world *world, uint64_t record);
+
+/* Replaces this process with gdb, which runs `squall replay` with these arguments up to the record,
+ * or to the crash after it. Returns only on failure. */
+bool halt_debug(char **argv, uint64_t record, bool has_crashed, struct err *err);
+
+#endif

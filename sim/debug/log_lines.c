@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Log lines arrive through the trace, so they are ordered with the other trace output. */
+#include "sim/debug/log_lines.h"
+
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+#include "sim/worker/trace_words.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NAME_BYTES 128
+
+/* Is it one of the names? */
+static bool is_named(const char *names, const char *name)
+{
+    for (const char *at = names; *at != '\0';) {
+        char one[NAME_BYTES];
+        const size_t length = strcspn(at, ",");
+        (void)snprintf(one, sizeof(one), "%.*s", (int)length, at);
+        if (text_glob(one, name)) {
+            return true;
+        }
+        at += length + (at[length] == ',' ? 1 : 0);
+    }
+    return false;
+}
+
+static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+                      const void *subject)
+{
+    const struct log_lines *lines = (const struct log_lines *)sink;
+    (void)number;
+    if (record->kind != TRACE_LOG || lines->is_silent) {
+        return;
+    }
+    const char *name = trace_who(lines->world, record->node);
+    if (lines->nodes == NULL ? record->word == TRACE_PRINTED : is_named(lines->nodes, name)) {
+        printf("%4" PRId64 ".%09" PRId64 "  %-8s %s\n", record->time_ns / 1000000000,
+               record->time_ns % 1000000000, name, (const char *)subject);
+    }
+}
+
+bool log_lines_parse(const char *text, const char **nodes)
+{
+    static const char key[] = "node=";
+    const bool is_all = strcmp(text, "all") == 0;
+    *nodes = is_all ? "*" : text + strlen(key);
+    return is_all || (strncmp(text, key, strlen(key)) == 0 && **nodes != '\0');
+}
+
+void log_lines_begin(struct log_lines *lines, struct world *world, const char *nodes)
+{
+    *lines = (struct log_lines){.sink = {.on_record = on_record}, .world = world, .nodes = nodes};
+    world->trace.is_detailed = nodes != NULL;
+    trace_sink_add(&world->trace, &lines->sink);
+}
+
+void log_lines_end(struct log_lines *lines, struct world *world)
+{
+    world->trace.is_detailed = false;
+    trace_sink_remove(&world->trace, &lines->sink);
+}

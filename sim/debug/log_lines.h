@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Prints the nodes' log output during a replay, each line prefixed with virtual time and node. */
+#ifndef SQUALL_DEBUG_LOG_LINES_H
+#define SQUALL_DEBUG_LOG_LINES_H
+
+#include "sim/core/world.h"
+
+struct log_lines {
+    struct trace_sink sink;
+    const struct world *world;
+    const char *nodes; /* names, joined by commas; each may be a pattern. NULL: all nodes, but only
+                          what they print to stdout and stderr */
+    bool is_silent;
+};
+
+/* Parses the value of --log, "node=n1,n2" or "all", and sets `nodes` to the names. */
+bool log_lines_parse(const char *text, const char **nodes);
+/* From now on lines are printed, until log_lines_end. */
+void log_lines_begin(struct log_lines *lines, struct world *world, const char *nodes);
+void log_lines_end(struct log_lines *lines, struct world *world);
+
+#endif

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Pins faults. The first injection keeps its fault's name, and so its random streams. The second is
+ * "NAME-2", and so on. Faults added by the swarm are written as the seed chose them, at full
+ * strength. */
+#include "sim/search/pin.h"
+
+#include "analysis/result.h"
+#include "sim/base/arena.h"
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/search/branch.h"
+
+#include <string.h>
+
+static const char *duration_text(struct arena *arena, int64_t ns)
+{
+    char text[32];
+    return arena_strdup(arena, units_format_duration(ns, text, sizeof(text)));
+}
+
+/* The item of the scenario with this name, or NULL. */
+static const struct yaml_node *find_item(const struct yaml_node *faults, const char *name)
+{
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        const char *own = branch_text(faults->items[i], "name");
+        if (own != NULL && strcmp(own, name) == 0) {
+            return faults->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* A fault of the swarm as an item; NULL: it is none, but a load, which is reported as one too. */
+static const struct yaml_node *write_item(const struct run_spec *spec,
+                                          const struct result_fault *struck, struct arena *arena)
+{
+    const struct spec_fault *fault = NULL;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        fault = strcmp(spec->faults[i].name, struck->name) == 0 ? &spec->faults[i] : fault;
+    }
+    if (fault == NULL) {
+        return NULL;
+    }
+    char text[UNITS_BYTES];
+    const struct yaml_node *item = branch_with(arena, NULL, "name", struck->name);
+    item = branch_with(arena, item, "kind", struck->kind);
+    item = branch_with(arena, item, "action", struck->action);
+    if (fault->kind == SPEC_NETWORK_CHAOS && fault->probability > 0) {
+        units_format(UNITS_PERCENT, (int64_t)fault->probability, text, sizeof(text));
+        item = branch_with(arena, item, struck->action, text);
+    }
+    if (fault->delay.a > 0) {
+        item = branch_with(arena, item, "delay", duration_text(arena, fault->delay.a));
+    }
+    return item;
+}
+
+/* "{node: [n1, n2]}" for "n1,n2". */
+static const char *selector_text(struct arena *arena, const char *names, size_t length)
+{
+    return arena_printf(arena, "{node: [%.*s]}", (int)length, names);
+}
+
+/* Whom it struck, and on which other side, by name. Where the scenario says it by regions, clients
+ * may be meant, who have no names. */
+static const struct yaml_node *pin_targets(const struct yaml_node *item, const char *target,
+                                           struct arena *arena)
+{
+    const char *bar = strstr(target, " | ");
+    const char *shape = branch_text(item, "shape");
+    const bool is_halves = shape != NULL && strcmp(shape, "halves") == 0;
+    const bool is_rolling =
+        branch_text(item, "mode") != NULL && strcmp(branch_text(item, "mode"), "rolling") == 0;
+    const bool is_cut = strlen(target) == RESULT_TARGET_SIZE - 1;
+    if (is_cut || (shape != NULL && !is_halves) || branch_at(item, "selector.region") != NULL) {
+        return item;
+    }
+    const size_t length = bar != NULL ? (size_t)(bar - target) : strlen(target);
+    const bool is_one = memchr(target, ',', length) == NULL;
+    item = branch_with(arena, item, "selector", selector_text(arena, target, length));
+    if (!is_rolling) {
+        const bool is_signal = branch_at(item, "signal") != NULL;
+        item = branch_with(arena, item, is_signal ? "count" : "value", NULL);
+        item = branch_with(arena, item, "mode", is_one ? NULL : "all");
+    }
+    if (bar != NULL && branch_at(item, "target.region") == NULL) {
+        const char *other = bar + strlen(" | ");
+        item = branch_with(arena, item, "target", selector_text(arena, other, strlen(other)));
+    }
+    return is_halves ? branch_with(arena, item, "shape", NULL) : item;
+}
+
+static const struct yaml_node *pin_one(const struct yaml_node *item,
+                                       const struct result_fault *struck, uint32_t number,
+                                       struct arena *arena)
+{
+    static const char *const timing[] = {"at",      "every",   "everyFrom", "when",
+                                         "crashAt", "between", "swarm"};
+    const struct yaml_node *duration = branch_at(item, "duration");
+    const bool is_span = duration == NULL && branch_at(item, "between") != NULL;
+    /* What it waited for comes first, at the same instant. */
+    const int64_t is_caused = branch_at(item, "when") != NULL || branch_at(item, "crashAt") != NULL;
+    for (uint32_t i = 0; i < ARRAY_COUNT(timing); i++) {
+        item = branch_with(arena, item, timing[i], NULL);
+    }
+    if (number > 1) {
+        item = branch_with(arena, item, "name", arena_printf(arena, "%s-%u", struck->name, number));
+    }
+    item = branch_with(arena, item, "at", duration_text(arena, struck->start_ns + is_caused));
+    const bool is_drawn = duration != NULL && duration->kind != YAML_SCALAR;
+    if (is_span || is_drawn || (duration == NULL && struck->end_ns > struck->start_ns)) {
+        const bool has_end = struck->end_ns != INT64_MAX;
+        item = branch_with(arena, item, "duration",
+                           has_end ? duration_text(arena, struck->end_ns - struck->start_ns)
+                                   : "forever");
+    }
+    const bool is_about_callers =
+        strcmp(struck->kind, "LoadChaos") == 0 || strcmp(struck->kind, "ClientChaos") == 0;
+    return is_about_callers ? item : pin_targets(item, struck->target, arena);
+}
+
+/* How often the fault of this strike has struck, this time included. */
+static uint32_t number_of(const struct vec *struck, uint32_t index)
+{
+    const struct result_fault *own = vec_at(struck, index);
+    uint32_t number = 0;
+    for (uint32_t i = 0; i <= index; i++) {
+        const struct result_fault *other = vec_at(struck, i);
+        number += strcmp(other->name, own->name) == 0 ? 1 : 0;
+    }
+    return number;
+}
+
+const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
+{
+    const struct yaml_node *faults = branch_at(pin->tree, "faults");
+    const uint32_t before = faults != NULL ? faults->count : 0;
+    const struct yaml_node **items =
+        arena_alloc_array(arena, before + pin->struck->count, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < before && pin->only != NULL; i++) {
+        const char *name = branch_text(faults->items[i], "name");
+        if (name == NULL || strcmp(name, pin->only) != 0) {
+            items[count++] = faults->items[i];
+        }
+    }
+    for (uint32_t i = 0; i < pin->struck->count; i++) {
+        const struct result_fault *struck = vec_at(pin->struck, i);
+        if (pin->only != NULL && strcmp(pin->only, struck->name) != 0) {
+            continue;
+        }
+        const struct yaml_node *item = find_item(faults, struck->name);
+        item = item != NULL ? item : write_item(pin->spec, struck, arena);
+        if (item != NULL) {
+            items[count++] = pin_one(item, struck, number_of(pin->struck, i), arena);
+        }
+    }
+    return branch_list(arena, items, count);
+}

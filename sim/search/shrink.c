@@ -1,0 +1,458 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Shrinking edits the scenario's text, so the result is an ordinary runnable scenario. The injected
+ * faults are first pinned to fixed times and targets. Delta debugging then removes the unnecessary
+ * ones. Random streams are named, so removing a fault shifts no other random choice, and the same
+ * seed is used. Changing the node count, the operations or the times does shift them. A few more
+ * seeds are tried then, and the scenario records the one that failed.
+ *
+ * Values are found by bisection, which assumes that no value reproduces the failure below one that
+ * does not. Where that is false, the result is small but not minimal. */
+#include "sim/search/shrink.h"
+
+#include "analysis/check/check.h"
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/search/branch.h"
+#include "sim/search/ddmin.h"
+#include "sim/search/pin.h"
+#include "sim/search/shrink_knobs.h"
+
+#include <string.h>
+
+#define ROUNDS      6
+#define BATCH       32 /* scenarios that are tried together */
+#define SEEDS_FEW   3  /* where most of the changes do no harm, and there are many */
+#define SEEDS_USUAL 10 /* and at last SHRINK_SEEDS_MAX, when runs are short */
+
+/* ----------------------------------------------------------------------------------- one attempt
+ */
+
+bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
+                    const struct shrink_effort *effort)
+{
+    uint64_t seeds[SHRINK_SEEDS_MAX] = {shrink->run.seed};
+    uint32_t seed_count = 1;
+    for (uint64_t seed = 1; seed_count < effort->seeds; seed++) {
+        seeds[seed_count] = seed;
+        seed_count += seed != shrink->run.seed ? 1 : 0;
+    }
+    const uint64_t before = shrink->run.operations;
+    const struct trials_question question = {
+        .trees = trees,
+        .tree_count = count,
+        .seeds = seeds,
+        .seed_count = seed_count,
+        .operations_max = effort->has_fewer_operations && before > 0 ? before - 1 : before,
+    };
+    if (!trials_find(&shrink->trials, &question, &shrink->run)) {
+        return false;
+    }
+    shrink->tree = trees[shrink->run.tree];
+    return true;
+}
+
+bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob)
+{
+    knob->base = shrink->tree;
+    uint32_t low = 0;
+    uint32_t high = knob->count;
+    uint32_t middle = 0; /* the least may do, and then nothing else needs to be asked */
+    while (low < high) {
+        const struct yaml_node *tree = knob->make(shrink, knob, knob->values[middle]);
+        if (tree != NULL && shrink_attempt(shrink, &tree, 1, &knob->effort)) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+        middle = low + (high - low) / 2;
+    }
+    return high < knob->count;
+}
+
+/* ----------------------------------------------------------------------------------------- texts
+ */
+
+static uint32_t fault_count(const struct shrink *shrink)
+{
+    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    return faults != NULL ? faults->count : 0;
+}
+
+/* The scenario with all defaults, for comparisons; NULL: there is no such scenario. */
+static const char *canonical_of(struct shrink *shrink, const struct yaml_node *tree)
+{
+    struct trials_plan opened;
+    if (tree == NULL || !trials_open(shrink->trials.file, tree, &opened, NULL)) {
+        return NULL;
+    }
+    const char *text = arena_strdup(&shrink->arena, opened.plan.cells[0].spec.canonical);
+    trials_close(&opened);
+    return text;
+}
+
+static bool is_default(struct shrink *shrink, const struct yaml_node *tree)
+{
+    const char *text = canonical_of(shrink, tree);
+    if (text == NULL || strcmp(text, shrink->canonical) != 0) {
+        return false;
+    }
+    shrink->tree = tree;
+    return true;
+}
+
+static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
+{
+    return shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
+}
+
+/* Takes out every key below the paths that `is_out` agrees to, mappings before what is in them. */
+static void take_out(struct shrink *shrink, struct vec *paths,
+                     bool (*is_out)(struct shrink *shrink, const struct yaml_node *tree))
+{
+    for (uint32_t i = 0; i < paths->count && !shrink->trials.is_over; i++) {
+        const char *path = *(const char **)vec_at(paths, i);
+        const struct yaml_node *node = branch_at(shrink->tree, path);
+        const size_t length = strlen(path);
+        const bool is_key = length > 0 && path[length - 1] != ']';
+        if (node == NULL ||
+            (is_key && is_out(shrink, branch_drop(&shrink->arena, shrink->tree, path)))) {
+            continue;
+        }
+        for (uint32_t child = 0; node->kind != YAML_SCALAR && child < node->count; child++) {
+            const char *below = node->kind == YAML_SEQUENCE
+                                    ? arena_printf(&shrink->arena, "%s[%u]", path, child)
+                                    : arena_printf(&shrink->arena, "%s%s%s", path,
+                                                   length > 0 ? "." : "", node->keys[child]->text);
+            vec_append(paths, &below);
+        }
+    }
+}
+
+/* Leaves out what the language adds by itself. */
+static void leave_defaults_out(struct shrink *shrink)
+{
+    static const char *const root = "";
+    struct vec paths;                             /* const char * */
+    const bool was_over = shrink->trials.is_over; /* this needs no runs */
+    vec_init(&paths, sizeof(char *), UINT32_MAX);
+    vec_append(&paths, &root);
+    shrink->trials.is_over = false;
+    shrink->canonical = canonical_of(shrink, shrink->tree);
+    take_out(shrink, &paths, is_default);
+    shrink->trials.is_over = was_over;
+    vec_release(&paths);
+}
+
+/* Adds "PATH.KEY" for each of the keys. */
+static void add_paths(struct shrink *shrink, struct vec *paths, const char *above,
+                      const char *const *keys)
+{
+    for (; *keys != NULL; keys++) {
+        const char *path = arena_printf(&shrink->arena, "%s.%s", above, *keys);
+        vec_append(paths, &path);
+    }
+}
+
+/* What is not needed for the failure goes back to its default. */
+static void leave_settings_out(struct shrink *shrink)
+{
+    static const char *const of_system[] = {"options", "host", "zones", NULL};
+    static const char *const of_loads[] = {"client",
+                                           "workload.scrambled",
+                                           "workload.order",
+                                           "workload.requestDistribution",
+                                           "workload.zipfTheta",
+                                           "workload.valueSize",
+                                           NULL};
+    static const char *const of_faults[] = {"mode", "selector", "target", NULL};
+    static const char *const others[] = {"regions", "network", "disk", "client", "swarm"};
+    const struct yaml_node *loads = branch_at(shrink->tree, "load");
+    struct vec paths; /* const char * */
+    vec_init(&paths, sizeof(char *), UINT32_MAX);
+    add_paths(shrink, &paths, "system", of_system);
+    for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
+        vec_append(&paths, &others[i]);
+    }
+    for (uint32_t i = 0; loads != NULL && i < loads->count; i++) {
+        const char *path = arena_printf(&shrink->arena, "load.%s", loads->keys[i]->text);
+        add_paths(shrink, &paths, path, of_loads);
+    }
+    for (uint32_t i = 0; i < fault_count(shrink); i++) {
+        add_paths(shrink, &paths, arena_printf(&shrink->arena, "faults[%u]", i), of_faults);
+    }
+    take_out(shrink, &paths, is_needless);
+    vec_release(&paths);
+}
+
+/* ---------------------------------------------------------------------------------------- checks
+ */
+
+/* Does the check ask what is back at the end? So does a verdict of four arms. */
+static bool needs_time(const char *name)
+{
+    bool needs = strcmp(name, "verdict") == 0;
+    for (uint32_t i = 0; i < CHECK_COUNT; i++) {
+        needs = needs || (check_table[i].ops->needs_time && strcmp(check_table[i].name, name) == 0);
+    }
+    return needs;
+}
+
+/* Only the checks that name the one that is broken; none where it comes by itself. */
+static const struct yaml_node *with_one_check(struct shrink *shrink, const struct yaml_node *tree)
+{
+    const struct yaml_node *checks = branch_at(tree, "checks");
+    const struct yaml_node *kept[BATCH];
+    uint32_t count = 0;
+    struct text text;
+    text_init(&text);
+    for (uint32_t i = 0; checks != NULL && i < checks->count && count < BATCH; i++) {
+        text_clear(&text);
+        yaml_write_flow(checks->items[i], &text);
+        if (strstr(text_of(&text), shrink->trials.check) != NULL) {
+            kept[count++] = checks->items[i];
+        }
+    }
+    text_release(&text);
+    return count == 0 ? branch_drop(&shrink->arena, tree, "checks")
+                      : branch_put_node(&shrink->arena, tree, "checks",
+                                        branch_list(&shrink->arena, kept, count));
+}
+
+/* Only the broken check stays, and nothing that judges campaigns; as much of that as does no harm:
+ * a verdict of four arms needs its 'metastability'. */
+static void judge_less(struct shrink *shrink)
+{
+    static const char *const judging[] = {"description", "labels", "expect",       "thresholds",
+                                          "baseline",    "known",  "availability", "metastability"};
+    const struct yaml_node *tree = shrink->tree;
+    const struct yaml_node *trees[3] = {tree, tree, tree};
+    for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {
+        trees[2] = i == ARRAY_COUNT(judging) - 2 ? tree : trees[2];
+        tree = branch_drop(&shrink->arena, tree, judging[i]);
+    }
+    trees[1] = with_one_check(shrink, tree);
+    trees[0] = branch_put(&shrink->arena, trees[1], "time.warmup", "0s");
+    const uint64_t operations = shrink->run.operations;
+    shrink->run.operations = UINT64_MAX; /* without a warm-up more of them count */
+    if (!shrink_attempt(shrink, trees, ARRAY_COUNT(trees), &(struct shrink_effort){.seeds = 1})) {
+        shrink->run.operations = operations;
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- faults
+ */
+
+/* Writes down what struck: all of it, or else what can be of it, fault by fault. */
+static void pin_all(struct shrink *shrink)
+{
+    struct trials_plan opened;
+    if (!trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+        return;
+    }
+    struct pin pin = {shrink->tree, &opened.plan.cells[0].spec, &shrink->run.faults, NULL};
+    const struct yaml_node *tree =
+        branch_put_node(&shrink->arena, shrink->tree, "faults", pin_faults(&pin, &shrink->arena));
+    tree = branch_drop(&shrink->arena, tree, "swarm");
+    const struct shrink_effort effort = {.seeds = shrink->seeds};
+    if (!shrink_attempt(shrink, &tree, 1, &effort)) {
+        const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+        for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+            pin.tree = shrink->tree;
+            pin.only = branch_text(faults->items[i], "name");
+            tree = branch_put_node(&shrink->arena, shrink->tree, "faults",
+                                   pin_faults(&pin, &shrink->arena));
+            shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+        }
+    }
+    trials_close(&opened);
+}
+
+/* The scenario with the faults of a candidate only. */
+static const struct yaml_node *with_faults(struct shrink *shrink, const struct yaml_node *faults,
+                                           const struct ddmin *ddmin, uint32_t index)
+{
+    uint32_t *things = arena_alloc_array(&shrink->arena, faults->count, sizeof(*things));
+    const struct yaml_node **items =
+        arena_alloc_array(&shrink->arena, faults->count, sizeof(const struct yaml_node *));
+    const uint32_t count = ddmin_candidate(ddmin, index, things);
+    for (uint32_t i = 0; i < count; i++) {
+        items[i] = faults->items[things[i]];
+    }
+    return branch_put_node(&shrink->arena, shrink->tree, "faults",
+                           branch_list(&shrink->arena, items, count));
+}
+
+static void drop_faults(struct shrink *shrink, uint32_t seeds)
+{
+    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    struct ddmin ddmin;
+    ddmin_init(&ddmin, fault_count(shrink), &shrink->arena);
+    while (ddmin_candidates(&ddmin) > 0 && !shrink->trials.is_over) {
+        const uint32_t count = ddmin_candidates(&ddmin);
+        uint32_t first = DDMIN_NONE;
+        for (uint32_t from = 0; from < count && first == DDMIN_NONE; from += BATCH) {
+            const struct yaml_node *trees[BATCH];
+            const uint32_t size = count - from < BATCH ? count - from : BATCH;
+            for (uint32_t i = 0; i < size; i++) {
+                trees[i] = with_faults(shrink, faults, &ddmin, from + i);
+            }
+            if (shrink_attempt(shrink, trees, size, &(struct shrink_effort){.seeds = seeds})) {
+                first = from + shrink->run.tree;
+            }
+        }
+        ddmin_answer(&ddmin, first);
+    }
+}
+
+/* ------------------------------------------------------------------------------------------ whole
+ */
+
+static struct shrink_size size_of(const struct shrink *shrink)
+{
+    return (struct shrink_size){.faults = fault_count(shrink),
+                                .nodes = shrink->run.node_count,
+                                .operations = shrink->run.operations,
+                                .length_ns = shrink->run.limit_ns};
+}
+
+static void tell(const struct shrink *shrink, const struct shrink_options *options,
+                 struct shrink_size *last)
+{
+    const struct shrink_size size = size_of(shrink);
+    if (options->on_step != NULL && memcmp(&size, last, sizeof(size)) != 0) {
+        options->on_step(shrink->trials.runs, &size);
+    }
+    *last = size;
+}
+
+static void shrink_all(struct shrink *shrink, const struct shrink_options *options)
+{
+    struct shrink_size last = {0};
+    leave_defaults_out(shrink);
+    char limit[32]; /* a default of it would not get shorter */
+    units_format_duration(shrink->run.limit_ns, limit, sizeof(limit));
+    shrink->tree = branch_put(&shrink->arena, shrink->tree, "time.limit", limit);
+    shrink_end(shrink);
+    pin_all(shrink);
+    drop_faults(shrink, 1);
+    shrink_end(shrink); /* the shorter the runs, the sooner the rest is done */
+    tell(shrink, options, &last);
+    for (uint32_t round = 0; round < ROUNDS && !shrink->trials.is_over; round++) {
+        const struct shrink_size before = last;
+        shrink_nodes(shrink);
+        tell(shrink, options, &last);
+        shrink_times(shrink);
+        tell(shrink, options, &last);
+        shrink_loads(shrink);
+        tell(shrink, options, &last);
+        drop_faults(shrink, shrink->seeds);
+        tell(shrink, options, &last);
+        const bool is_same = memcmp(&before, &last, sizeof(before)) == 0;
+        if (is_same && shrink->seeds == SHRINK_SEEDS_MAX) {
+            break;
+        }
+        if (is_same) { /* the rest takes long, and may be cut short */
+            leave_settings_out(shrink);
+            shrink->seeds = SHRINK_SEEDS_MAX;
+        }
+    }
+    leave_settings_out(shrink);
+}
+
+/* A text of any number of lines. */
+static void add_comment(struct text *out, const char *text)
+{
+    while (*text != '\0') {
+        const size_t length = strcspn(text, "\n");
+        text_add(out, "# ");
+        text_add_bytes(out, text, length);
+        text_add(out, "\n");
+        text += length + (text[length] == '\n' ? 1 : 0);
+    }
+}
+
+static void add_counts(struct text *out, const struct shrink_found *found)
+{
+    const struct shrink_size *before = &found->before;
+    const struct shrink_size *after = &found->after;
+    char lengths[2][32];
+    text_printf(
+        out,
+        "# Left of it: faults %u of %u, nodes %u of %u, operations %llu of %llu, time %s of "
+        "%s; found in %llu runs%s.\n",
+        after->faults, before->faults, after->nodes, before->nodes,
+        (unsigned long long)after->operations, (unsigned long long)before->operations,
+        units_format_duration(after->length_ns, lengths[0], sizeof(lengths[0])),
+        units_format_duration(before->length_ns, lengths[1], sizeof(lengths[1])),
+        (unsigned long long)found->runs, found->is_whole ? "" : ", too few to be done");
+}
+
+/* The smallest scenario as a file. */
+static void write_scenario(struct shrink *shrink, const struct shrink_options *options,
+                           struct shrink_found *found)
+{
+    const struct run_spec *spec = &options->cell->spec;
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *tree = shrink->tree;
+    tree = branch_put(arena, tree, "name", arena_printf(arena, "%s-shrunk", spec->name));
+    tree = fault_count(shrink) == 0 ? branch_drop(arena, tree, "faults") : tree;
+    const unsigned long long seed = shrink->run.seed;
+    tree = branch_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
+    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, and still breaks %s:\n",
+                spec->name, (unsigned long long)options->seed, shrink->trials.check);
+    add_comment(&found->scenario, shrink->run.violation.message);
+    add_counts(&found->scenario, found);
+    yaml_write(tree, &found->scenario);
+}
+
+bool shrink_run(const struct shrink_options *options, struct shrink_found *found, struct diag *diag,
+                struct err *err)
+{
+    struct shrink shrink = {
+        .trials = {.file = options->cell->spec.file,
+                   .jobs = options->jobs,
+                   .runs_max = options->runs_max,
+                   .deadline_ns = options->deadline_ns},
+        .seeds = SEEDS_USUAL,
+    };
+    struct trials_plan opened;
+    *found = (struct shrink_found){.is_whole = true};
+    text_init(&found->scenario);
+    arena_init(&shrink.arena);
+    trials_run_init(&shrink.run);
+    shrink.run.seed = options->seed;
+    shrink.run.operations = UINT64_MAX;
+    snprintf(shrink.trials.check, sizeof(shrink.trials.check), "%s",
+             options->check != NULL ? options->check : "");
+    shrink.tree = yaml_parse_own(options->cell->spec.canonical, &shrink.arena);
+    const bool is_valid = trials_open(shrink.trials.file, shrink.tree, &opened, diag);
+    if (is_valid) {
+        trials_close(&opened);
+    }
+    if (is_valid && shrink_attempt(&shrink, &(const struct yaml_node *){shrink.tree}, 1,
+                                   &(struct shrink_effort){.seeds = 1})) {
+        shrink.keeps_end = needs_time(shrink.trials.check);
+        judge_less(&shrink);
+        found->before = size_of(&shrink);
+        found->before.faults = shrink.run.faults.count;
+        shrink_all(&shrink, options);
+        found->after = size_of(&shrink);
+        found->is_whole = !shrink.trials.is_over;
+        found->runs = shrink.trials.runs;
+        found->seed = shrink.run.seed;
+        leave_defaults_out(&shrink);
+        write_scenario(&shrink, options, found);
+        snprintf(found->check, sizeof(found->check), "%s", shrink.trials.check);
+    }
+    found->is_whole = found->is_whole && shrink.trials.runs > 0;
+    *err = shrink.trials.err;
+    trials_run_release(&shrink.run);
+    arena_release(&shrink.arena);
+    return is_valid && err->code == ERR_NONE;
+}
+
+void shrink_found_release(struct shrink_found *found)
+{
+    text_release(&found->scenario);
+}

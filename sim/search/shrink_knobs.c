@@ -1,0 +1,397 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The numeric settings of a scenario, and how each is reduced. For readability the candidates are
+ * round values (1, 2, 5, 10 and so on), and finally the current value with fewer digits. */
+#include "sim/search/shrink_knobs.h"
+
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/search/branch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define INSTANTS_MAX 256
+#define SETTLE_NS    (10 * NS_PER_MS) /* for a process to be ready again */
+
+static void add_value(struct shrink_knob *knob, int64_t value, int64_t below)
+{
+    const int64_t last = knob->count > 0 ? knob->values[knob->count - 1] : -1;
+    if (value > last && value < below && knob->count < SHRINK_VALUES) {
+        knob->values[knob->count++] = value;
+    }
+}
+
+/* Round values from `least`, a power of ten, up to what is below the present one. */
+static void add_values(struct shrink_knob *knob, int64_t least, int64_t present)
+{
+    int64_t power = least;
+    for (; power <= present / 10; power *= 10) {
+        add_value(knob, power, present);
+        add_value(knob, 2 * power, present);
+        add_value(knob, 5 * power, present);
+    }
+    add_value(knob, power, present);
+    for (int64_t digit = power; digit >= least && digit >= power / 100; digit /= 10) {
+        add_value(knob, present / digit * digit, present);
+    }
+}
+
+static const char *duration_text(struct shrink *shrink, int64_t ns)
+{
+    char text[32];
+    return arena_strdup(&shrink->arena, units_format_duration(ns, text, sizeof(text)));
+}
+
+static int64_t duration_at(const struct yaml_node *tree, const char *path, int64_t otherwise)
+{
+    const char *text = branch_text(tree, path);
+    int64_t ns = otherwise;
+    return text != NULL && units_duration(text, &ns, NULL) ? ns : otherwise;
+}
+
+static const struct yaml_node *put_count(struct shrink *shrink, const struct shrink_knob *knob,
+                                         int64_t value)
+{
+    return branch_put(&shrink->arena, knob->base, knob->path,
+                      arena_printf(&shrink->arena, "%lld", (long long)value));
+}
+
+/* ----------------------------------------------------------------------------------------- nodes
+ */
+
+/* "[n1, n2]" with names up to `count`: a fault that struck another node strikes one of these. */
+static const char *rename_nodes(struct shrink *shrink, const struct yaml_node *names,
+                                uint32_t count)
+{
+    const char *text = "";
+    for (uint32_t i = 0; i < names->count; i++) {
+        const char *name = names->items[i]->text;
+        const size_t stem = name != NULL ? strcspn(name, "0123456789") : 0;
+        const unsigned long number = name != NULL ? strtoul(name + stem, NULL, 10) : 0;
+        if (number == 0) {
+            return NULL;
+        }
+        text = arena_printf(&shrink->arena, "%s%s%.*s%lu", text, i > 0 ? ", " : "", (int)stem, name,
+                            (number - 1) % count + 1);
+    }
+    return arena_printf(&shrink->arena, "[%s]", text);
+}
+
+static const struct yaml_node *put_nodes(struct shrink *shrink, const struct shrink_knob *knob,
+                                         int64_t value)
+{
+    static const char *const sides[] = {"selector", "target"};
+    const struct yaml_node *tree = put_count(shrink, knob, value);
+    const struct yaml_node *faults = branch_at(tree, "faults");
+    const bool is_one_group = strcmp(knob->path, "system.nodes") == 0;
+    for (uint32_t i = 0; is_one_group && faults != NULL && i < faults->count; i++) {
+        for (uint32_t side = 0; side < ARRAY_COUNT(sides); side++) {
+            const char *path = arena_printf(&shrink->arena, "faults[%u].%s.node", i, sides[side]);
+            const struct yaml_node *names = branch_at(tree, path);
+            const char *text = names != NULL && names->kind == YAML_SEQUENCE
+                                   ? rename_nodes(shrink, names, (uint32_t)value)
+                                   : NULL;
+            tree = text != NULL ? branch_put(&shrink->arena, tree, path, text) : tree;
+        }
+    }
+    return tree;
+}
+
+/* Fewer copies of a group. Returns how many there were. */
+static uint32_t lower_copies(struct shrink *shrink, const char *path)
+{
+    uint64_t copies = 0;
+    const char *text = branch_text(shrink->tree, path);
+    if (text == NULL || !units_u64(text, &copies, NULL)) {
+        return 1;
+    }
+    struct shrink_knob knob = {.make = put_count, .path = path, .effort = {.seeds = shrink->seeds}};
+    add_values(&knob, 1, (int64_t)copies);
+    shrink_lower(shrink, &knob);
+    return (uint32_t)copies;
+}
+
+void shrink_nodes(struct shrink *shrink)
+{
+    struct trials_plan opened;
+    if (!trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+        return;
+    }
+    const struct run_spec *spec = &opened.plan.cells[0].spec;
+    const bool has_groups = branch_at(shrink->tree, "system.groups") != NULL;
+    uint32_t group = 0;
+    for (uint32_t i = 0; group < spec->group_count; i++) {
+        const char *path =
+            has_groups ? arena_printf(&shrink->arena, "system.groups[%u]", i) : "system";
+        struct shrink_knob knob = {.make = put_nodes,
+                                   .path = arena_printf(&shrink->arena, "%s.nodes", path),
+                                   .effort = {.seeds = shrink->seeds}};
+        for (uint32_t count = 1; count < spec->groups[group].count; count++) {
+            add_value(&knob, count, spec->groups[group].count);
+        }
+        group += lower_copies(shrink, arena_printf(&shrink->arena, "%s.copies", path));
+        shrink_lower(shrink, &knob);
+    }
+    trials_close(&opened);
+}
+
+/* ----------------------------------------------------------------------------------------- loads
+ */
+
+/* The load as so many operations at one instant. */
+static const struct yaml_node *put_burst(struct shrink *shrink, const struct shrink_knob *knob,
+                                         int64_t value)
+{
+    static const char *const others[] = {"rate",     "timeUnit", "arrivals",  "startRate", "stages",
+                                         "startVUs", "vus",      "thinkTime", "duration"};
+    struct arena *arena = &shrink->arena;
+    const struct yaml_node *load = branch_at(knob->base, knob->path);
+    for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
+        load = branch_with(arena, load, others[i], NULL);
+    }
+    load = branch_with(arena, load, "executor", "burst");
+    load = branch_with(arena, load, "operations", arena_printf(arena, "%lld", (long long)value));
+    load = branch_with(arena, load, "startTime", duration_text(shrink, knob->at_ns));
+    return branch_put_node(arena, knob->base, knob->path, load);
+}
+
+static const struct yaml_node *put_rate(struct shrink *shrink, const struct shrink_knob *knob,
+                                        int64_t value)
+{
+    return branch_put(&shrink->arena, knob->base, knob->path,
+                      arena_printf(&shrink->arena, "%lld/s", (long long)value));
+}
+
+static const struct yaml_node *put_duration(struct shrink *shrink, const struct shrink_knob *knob,
+                                            int64_t value)
+{
+    return branch_put(&shrink->arena, knob->base, knob->path, duration_text(shrink, value));
+}
+
+static int64_t first_fault(const struct yaml_node *tree)
+{
+    const struct yaml_node *faults = branch_at(tree, "faults");
+    int64_t first_ns = INT64_MAX;
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        const int64_t at_ns = duration_at(faults->items[i], "at", INT64_MAX);
+        first_ns = at_ns < first_ns ? at_ns : first_ns;
+    }
+    return first_ns;
+}
+
+/* A few operations at once: where the load begins, or shortly before the first fault. */
+static bool make_burst(struct shrink *shrink, const char *path, int64_t start_ns)
+{
+    static const int64_t before_ns[] = {NS_PER_S, 100 * NS_PER_MS, 10 * NS_PER_MS};
+    const int64_t first_ns = first_fault(shrink->tree);
+    struct shrink_knob knob = {.make = put_burst,
+                               .path = path,
+                               .at_ns = start_ns,
+                               .effort = {.seeds = shrink->seeds, .has_fewer_operations = true}};
+    add_values(&knob, 1, (int64_t)shrink->run.operations);
+    bool is_found = shrink_lower(shrink, &knob);
+    for (uint32_t i = 0; i < ARRAY_COUNT(before_ns) && !is_found; i++) {
+        knob.at_ns = first_ns - before_ns[i];
+        is_found = first_ns < INT64_MAX && knob.at_ns > start_ns && shrink_lower(shrink, &knob);
+    }
+    return is_found;
+}
+
+/* Lower numbers of a load that stays what it is. */
+static void thin_load(struct shrink *shrink, const char *path, const struct spec_load *load)
+{
+    struct arena *arena = &shrink->arena;
+    const struct shrink_effort fewer = {.seeds = shrink->seeds, .has_fewer_operations = true};
+    const int64_t end_ns = shrink->run.limit_ns - load->start_ns;
+    struct shrink_knob rate = {
+        .make = put_rate, .path = arena_printf(arena, "%s.rate", path), .effort = fewer};
+    struct shrink_knob duration = {
+        .make = put_duration, .path = arena_printf(arena, "%s.duration", path), .effort = fewer};
+    struct shrink_knob users = {
+        .make = put_count, .path = arena_printf(arena, "%s.vus", path), .effort = fewer};
+    if (load->executor == SPEC_CONSTANT_ARRIVAL_RATE) {
+        add_values(&rate, 1, load->rate_per_1000s / 1000);
+        shrink_lower(shrink, &rate);
+    } else if (load->executor == SPEC_CONSTANT_VUS) {
+        add_values(&users, 1, load->vus);
+        shrink_lower(shrink, &users);
+    }
+    if (load->executor == SPEC_CONSTANT_ARRIVAL_RATE || load->executor == SPEC_CONSTANT_VUS) {
+        add_values(&duration, NS_PER_MS, end_ns < load->duration_ns ? end_ns : load->duration_ns);
+        shrink_lower(shrink, &duration);
+    }
+}
+
+/* One key is easier to follow than a thousand, and updates are what is lost. */
+static void simplify_workload(struct shrink *shrink, const char *path, const struct spec_load *load)
+{
+    struct arena *arena = &shrink->arena;
+    const char *reads = arena_printf(arena, "%s.workload.readProportion", path);
+    const char *updates = arena_printf(arena, "%s.workload.updateProportion", path);
+    const struct yaml_node *tree =
+        branch_put(arena, branch_drop(arena, shrink->tree, reads), updates, "100%");
+    struct shrink_knob keys = {.make = put_count,
+                               .path = arena_printf(arena, "%s.workload.recordCount", path),
+                               .effort = {.seeds = shrink->seeds}};
+    if (load->update_proportion != RNG_ALWAYS && tree != NULL) {
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds});
+    }
+    add_values(&keys, 1, load->record_count);
+    shrink_lower(shrink, &keys);
+}
+
+void shrink_loads(struct shrink *shrink)
+{
+    struct trials_plan opened;
+    if (!trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+        return;
+    }
+    const struct run_spec *spec = &opened.plan.cells[0].spec;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_load *load = &spec->loads[i];
+        const char *path = arena_printf(&shrink->arena, "load.%s", load->name);
+        const struct yaml_node *tree = branch_drop(&shrink->arena, shrink->tree, path);
+        const bool is_single = branch_at(shrink->tree, "load")->count == 1;
+        if (!is_single &&
+            shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds})) {
+            continue;
+        }
+        simplify_workload(shrink, path, load);
+        if (!make_burst(shrink, path, load->start_ns)) {
+            thin_load(shrink, path, load);
+        }
+    }
+    trials_close(&opened);
+}
+
+/* ----------------------------------------------------------------------------------------- times
+ */
+
+/* Paths of everything that happens at a fixed time: faults, spans, loads, the end. */
+static uint32_t list_instants(struct shrink *shrink, const char *paths[INSTANTS_MAX])
+{
+    static const char *const of_faults[] = {"at", "between[0]", "between[1]"};
+    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    const struct yaml_node *loads = branch_at(shrink->tree, "load");
+    const uint32_t fault_count = faults != NULL ? faults->count : 0;
+    uint32_t count = 0;
+    paths[count++] = "time.limit";
+    for (uint32_t i = 0; loads != NULL && i < loads->count && count < INSTANTS_MAX; i++) {
+        paths[count++] = arena_printf(&shrink->arena, "load.%s.startTime", loads->keys[i]->text);
+    }
+    for (uint32_t i = 0; i < fault_count * ARRAY_COUNT(of_faults) && count < INSTANTS_MAX; i++) {
+        paths[count++] =
+            arena_printf(&shrink->arena, "faults[%u].%s", i / (uint32_t)ARRAY_COUNT(of_faults),
+                         of_faults[i % ARRAY_COUNT(of_faults)]);
+    }
+    return count;
+}
+
+/* What happens at knob->at_ns or later happens so much earlier that only `value` of the gap before
+ * it is left. */
+static const struct yaml_node *close_gap(struct shrink *shrink, const struct shrink_knob *knob,
+                                         int64_t value)
+{
+    const char *paths[INSTANTS_MAX];
+    const uint32_t count = list_instants(shrink, paths);
+    const struct yaml_node *tree = knob->base;
+    for (uint32_t i = 0; i < count; i++) {
+        const int64_t time_ns = duration_at(tree, paths[i], -1);
+        if (time_ns >= knob->at_ns) {
+            tree = branch_put(&shrink->arena, tree, paths[i],
+                              duration_text(shrink, time_ns - knob->gap_ns + value));
+        }
+    }
+    return tree;
+}
+
+/* The first instant after `after_ns`; INT64_MAX: none. */
+static int64_t next_instant(struct shrink *shrink, int64_t after_ns)
+{
+    const char *paths[INSTANTS_MAX];
+    const uint32_t count = list_instants(shrink, paths);
+    int64_t next_ns = INT64_MAX;
+    for (uint32_t i = 0; i < count; i++) {
+        const int64_t time_ns = duration_at(shrink->tree, paths[i], -1);
+        next_ns = time_ns > after_ns && time_ns < next_ns ? time_ns : next_ns;
+    }
+    return next_ns;
+}
+
+/* When the last fault is over that ends by itself. */
+static int64_t last_end(const struct shrink *shrink)
+{
+    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    int64_t last_ns = 0;
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        const int64_t end_ns =
+            duration_at(faults->items[i], "at", 0) + duration_at(faults->items[i], "duration", 0);
+        last_ns = end_ns > last_ns ? end_ns : last_ns;
+    }
+    return last_ns;
+}
+
+/* Leaves out values below the least. */
+static void raise_values(struct shrink_knob *knob, int64_t least)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < knob->count; i++) {
+        knob->values[count] = knob->values[i];
+        count += knob->values[i] >= least ? 1 : 0;
+    }
+    knob->count = count;
+}
+
+/* Brings what follows a gap nearer; returns when it happens then. The run does not end before its
+ * faults do, and a little later: what is cut off is hard to read. */
+static int64_t shrink_gap(struct shrink *shrink, int64_t from_ns, int64_t until_ns, uint32_t seeds)
+{
+    struct shrink_knob knob = {.make = close_gap,
+                               .at_ns = until_ns,
+                               .gap_ns = until_ns - from_ns,
+                               .effort = {.seeds = seeds}};
+    if (!shrink->keeps_end || until_ns < shrink->run.limit_ns) {
+        const bool is_end = until_ns == shrink->run.limit_ns;
+        add_values(&knob, NS_PER_MS, knob.gap_ns);
+        raise_values(&knob, is_end ? last_end(shrink) + SETTLE_NS - from_ns : 0);
+        shrink_lower(shrink, &knob);
+    }
+    return next_instant(shrink, from_ns);
+}
+
+void shrink_end(struct shrink *shrink)
+{
+    int64_t last_ns = 0;
+    int64_t end_ns = next_instant(shrink, 0);
+    for (int64_t next_ns = end_ns; next_ns != INT64_MAX; next_ns = next_instant(shrink, next_ns)) {
+        last_ns = next_ns < shrink->run.limit_ns ? next_ns : last_ns;
+        end_ns = shrink->run.limit_ns;
+    }
+    shrink_gap(shrink, last_ns, end_ns, 1);
+}
+
+static void shorten_faults(struct shrink *shrink)
+{
+    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
+        struct shrink_knob knob = {
+            .make = put_duration,
+            .path = arena_printf(&shrink->arena, "faults[%u].duration", i),
+            .effort = {.seeds = shrink->seeds},
+        };
+        add_values(&knob, NS_PER_MS, duration_at(faults->items[i], "duration", 0));
+        shrink_lower(shrink, &knob);
+    }
+}
+
+void shrink_times(struct shrink *shrink)
+{
+    shorten_faults(shrink);
+    int64_t before_ns = 0;
+    int64_t next_ns = next_instant(shrink, 0);
+    while (next_ns != INT64_MAX && !shrink->trials.is_over) {
+        before_ns = shrink_gap(shrink, before_ns, next_ns, shrink->seeds);
+        next_ns = next_instant(shrink, before_ns);
+    }
+}

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Internal interface of shrinking: the smallest scenario so far, and the reduction of one value. */
+#ifndef SQUALL_SEARCH_SHRINK_KNOBS_H
+#define SQUALL_SEARCH_SHRINK_KNOBS_H
+
+#include "sim/search/trials.h"
+
+#define SHRINK_SEEDS_MAX 100
+#define SHRINK_VALUES    80
+
+struct shrink {
+    struct arena arena; /* of all trees */
+    struct trials trials;
+    const struct yaml_node *tree; /* the smallest so far ... */
+    struct trials_run run;        /* ... and its run that violates the check */
+    const char *canonical;        /* its text while defaults are left out */
+    bool keeps_end;               /* the check needs time after the last fault */
+    uint32_t seeds;               /* seeds to try after a change that shifts random choices */
+};
+
+struct shrink_effort {
+    uint32_t seeds;            /* to try: that of the run, and further ones */
+    bool has_fewer_operations; /* require fewer operations; else at most as many */
+};
+
+/* Tries the scenarios. The first that violates the check with no more operations becomes the
+ * smallest so far. */
+bool shrink_attempt(struct shrink *shrink, const struct yaml_node *const *trees, uint32_t count,
+                    const struct shrink_effort *effort);
+
+struct shrink_knob {
+    /* The scenario `base` with this value; NULL: there is none. */
+    const struct yaml_node *(*make)(struct shrink *shrink, const struct shrink_knob *knob,
+                                    int64_t value);
+    const struct yaml_node *base; /* set by shrink_lower */
+    const char *path;
+    int64_t at_ns; /* further arguments of `make` */
+    int64_t gap_ns;
+    struct shrink_effort effort;
+    int64_t values[SHRINK_VALUES]; /* ascending, all below the current value */
+    uint32_t count;
+};
+
+/* Finds the lowest of the values that still violates the check. Returns false if none does. */
+bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob);
+
+/* The reduction passes, in order: fewer nodes per group; fewer and simpler operations; earlier
+ * times and an earlier end; only an earlier end. */
+void shrink_nodes(struct shrink *shrink);
+void shrink_loads(struct shrink *shrink);
+void shrink_times(struct shrink *shrink);
+void shrink_end(struct shrink *shrink);
+
+#endif

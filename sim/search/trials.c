@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * All scenarios of a trials_question become cells of one plan. Results are examined in that order.
+ * Runs beyond the first hit are discarded and not counted. */
+#include "sim/search/trials.h"
+
+#include "sim/base/base.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/interrupt.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/pool.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct batch {
+    struct trials *trials;
+    const struct trials_question *question;
+    const uint32_t *origins; /* of each cell: its tree */
+    const struct cell *cells;
+    uint32_t cell_count;
+    uint64_t next; /* order to give */
+    uint64_t runs_before;
+    bool is_found;
+    struct trials_run *run;
+    bool *breaks; /* of each cell; NULL: the first one that does is looked for */
+};
+
+void trials_run_init(struct trials_run *run)
+{
+    *run = (struct trials_run){0};
+    vec_init(&run->faults, sizeof(struct result_fault), RESULT_FAULTS_MAX);
+}
+
+void trials_run_release(struct trials_run *run)
+{
+    vec_release(&run->faults);
+}
+
+bool trials_open(const char *file, const struct yaml_node *tree, struct trials_plan *opened,
+                 struct diag *diag)
+{
+    static const struct plan_options none = {0};
+    struct diag own;
+    struct text text;
+    text_init(&text);
+    diag_init(&own);
+    diag = diag != NULL ? diag : &own;
+    yaml_write(tree, &text);
+    opened->scenario = scenario_parse(file, text_of(&text), text.length, catalog_get(), diag);
+    const bool is_built =
+        opened->scenario != NULL && plan_build(&opened->plan, opened->scenario, &none, diag);
+    if (!is_built) {
+        scenario_free(opened->scenario);
+    }
+    diag_release(&own);
+    text_release(&text);
+    return is_built;
+}
+
+void trials_close(struct trials_plan *opened)
+{
+    plan_release(&opened->plan);
+    scenario_free(opened->scenario);
+}
+
+static bool next_order(void *context, struct order *order)
+{
+    struct batch *batch = context;
+    const struct trials_question *question = batch->question;
+    if (batch->next == (uint64_t)batch->cell_count * question->seed_count ||
+        batch->runs_before + batch->next >= batch->trials->runs_max) {
+        return false;
+    }
+    *order = (struct order){
+        .cell = (uint32_t)(batch->next / question->seed_count),
+        .seed = question->seeds[batch->next % question->seed_count],
+    };
+    batch->next++;
+    return true;
+}
+
+const struct result_violation *trials_violation(const char *check, const struct run_result *result)
+{
+    for (uint32_t i = 0; i < result->violations.count; i++) {
+        const struct result_violation *violation = vec_at(&result->violations, i);
+        if (!violation->is_known && (check[0] == '\0' || strcmp(check, violation->check) == 0)) {
+            return violation;
+        }
+    }
+    return NULL;
+}
+
+static void on_delivery(void *context, const struct delivery *delivery)
+{
+    struct batch *batch = context;
+    struct trials *trials = batch->trials;
+    const struct run_result *result = delivery->result;
+    if (batch->is_found) {
+        return;
+    }
+    trials->runs++;
+    const struct result_violation *violation = trials_violation(trials->check, result);
+    const bool is_dead = violation == NULL && result->verdict == VERDICT_ERROR &&
+                         (trials->check[0] == '\0' || strcmp(trials->check, result->reason) == 0);
+    if (batch->breaks != NULL) {
+        batch->breaks[delivery->order.cell] = violation != NULL || is_dead;
+        return;
+    }
+    const uint64_t operations = result->offered + result->cut_off;
+    if ((violation == NULL && !is_dead) || operations > batch->question->operations_max) {
+        return;
+    }
+    const struct run_spec *spec = &batch->cells[delivery->order.cell].spec;
+    struct trials_run *run = batch->run;
+    batch->is_found = true;
+    run->tree = batch->origins[delivery->order.cell];
+    run->seed = delivery->order.seed;
+    run->node_count = spec->node_count;
+    run->limit_ns = spec->limit_ns;
+    run->operations = operations;
+    run->violation = is_dead ? (struct result_violation){.event = RESULT_EVENT_NONE} : *violation;
+    if (is_dead) {
+        snprintf(run->violation.check, sizeof(run->violation.check), "%s", result->reason);
+    }
+    snprintf(trials->check, sizeof(trials->check), "%s", run->violation.check);
+    vec_clear(&run->faults);
+    for (uint32_t i = 0; i < result->faults.count; i++) {
+        vec_append(&run->faults, vec_at(&result->faults, i));
+    }
+}
+
+static void on_idle(void *context)
+{
+    (void)context;
+}
+
+static bool is_cancelled(void *context)
+{
+    struct batch *batch = context;
+    struct trials *trials = batch->trials;
+    trials->is_over = trials->is_over || interrupt_seen() || real_wall_ns() >= trials->deadline_ns;
+    return batch->is_found || trials->is_over;
+}
+
+static void run_batch(struct batch *batch)
+{
+    struct trials *trials = batch->trials;
+    const struct plan plan = {.cells = (struct cell *)(uintptr_t)batch->cells,
+                              .cell_count = batch->cell_count};
+    const struct pool_options options = {
+        .plan = &plan,
+        .jobs = trials->jobs,
+        .windows = JUDGE_WINDOWS_NONE,
+        .is_in_order = true,
+        .next = next_order,
+        .on_delivery = on_delivery,
+        .on_idle = on_idle,
+        .is_cancelled = is_cancelled,
+        .context = batch,
+    };
+    const bool is_fine = pool_run(&options, &trials->err);
+    trials->is_over = trials->is_over || !is_fine || trials->runs >= trials->runs_max;
+}
+
+bool trials_each(struct trials *trials, const struct cell *cells, uint32_t count, uint64_t seed,
+                 bool *breaks)
+{
+    const struct trials_question question = {.seeds = &seed, .seed_count = 1};
+    struct batch batch = {.trials = trials,
+                          .question = &question,
+                          .cells = cells,
+                          .cell_count = count,
+                          .runs_before = trials->runs,
+                          .breaks = breaks};
+    if (!trials->is_over) {
+        run_batch(&batch);
+    }
+    return trials->runs - batch.runs_before == count;
+}
+
+bool trials_find(struct trials *trials, const struct trials_question *question,
+                 struct trials_run *run)
+{
+    if (trials->is_over || question->tree_count == 0) {
+        return false;
+    }
+    struct trials_plan *opened = calloc(question->tree_count, sizeof(*opened));
+    struct cell *cells = calloc(question->tree_count, sizeof(*cells));
+    uint32_t *origins = calloc(question->tree_count, sizeof(*origins));
+    if (opened == NULL || cells == NULL || origins == NULL) {
+        machine_refused("out of memory (%u trials)", question->tree_count);
+    }
+    struct batch batch = {.trials = trials,
+                          .question = question,
+                          .origins = origins,
+                          .cells = cells,
+                          .runs_before = trials->runs,
+                          .run = run};
+    for (uint32_t i = 0; i < question->tree_count; i++) {
+        struct trials_plan *one = &opened[batch.cell_count];
+        if (question->trees[i] != NULL &&
+            trials_open(trials->file, question->trees[i], one, NULL)) {
+            origins[batch.cell_count] = i;
+            cells[batch.cell_count++] = one->plan.cells[0];
+        }
+    }
+    if (batch.cell_count > 0) {
+        run_batch(&batch);
+    }
+    for (uint32_t i = 0; i < batch.cell_count; i++) {
+        trials_close(&opened[i]);
+    }
+    free(origins);
+    free(cells);
+    free(opened);
+    return batch.is_found;
+}

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Runs variants of a scenario to find the first that violates a check. They use the campaign
+ * workers, and the result does not depend on the number of workers. */
+#ifndef SQUALL_SEARCH_TRIALS_H
+#define SQUALL_SEARCH_TRIALS_H
+
+#include "analysis/result.h"
+#include "sim/input/plan.h"
+
+struct trials {
+    const char *file; /* of the scenario; plugins are searched in its directory */
+    char
+        /* the check to violate; "": any, and the first one violated is stored here */
+        check[RESULT_NAME_SIZE];
+    uint32_t jobs;
+    uint64_t runs;       /* runs used so far */
+    uint64_t runs_max;   /* the run budget */
+    int64_t deadline_ns; /* of real_wall_ns */
+    bool is_over;        /* out of runs or time, interrupted or failed: nothing more is found */
+    struct err err;      /* a host error, else ERR_NONE */
+};
+
+/* The runs to try: each scenario with each seed, all seeds of the first scenario first. Invalid
+ * scenarios are skipped. */
+struct trials_question {
+    const struct yaml_node *const *trees;
+    uint32_t tree_count;
+    const uint64_t *seeds;
+    uint32_t seed_count;
+    uint64_t operations_max; /* runs with more operations do not count; UINT64_MAX: any */
+};
+
+struct trials_run {
+    uint32_t tree;
+    uint64_t seed;
+    uint32_t node_count;
+    int64_t limit_ns;
+    uint64_t operations; /* that clients requested */
+    struct vec faults;   /* struct result_fault */
+    struct result_violation violation;
+};
+
+void trials_run_init(struct trials_run *run);
+void trials_run_release(struct trials_run *run);
+/* Finds the first run that violates the check. If none does, returns false and leaves `run`
+ * unchanged. */
+bool trials_find(struct trials *trials, const struct trials_question *question,
+                 struct trials_run *run);
+/* Runs each cell once with the seed, and sets `breaks` for those that violate the check. Returns
+ * false if the trials ended early (is_over). */
+bool trials_each(struct trials *trials, const struct cell *cells, uint32_t count, uint64_t seed,
+                 bool *breaks);
+/* The violation that is looked for; NULL: the run has none. */
+const struct result_violation *trials_violation(const char *check, const struct run_result *result);
+/* Compiles the tree into a plan. On failure `diag`, which may be NULL, has the reason. */
+struct trials_plan {
+    struct scenario *scenario;
+    struct plan plan;
+};
+bool trials_open(const char *file, const struct yaml_node *tree, struct trials_plan *opened,
+                 struct diag *diag);
+void trials_close(struct trials_plan *opened);
+
+#endif

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The run as the scenario has it is the trigger arm: asking for a verdict changes neither it nor
+ * its digest.
+ *
+ * A control arm is a function of the seed and of all that is not the trigger, so a campaign over
+ * sizes of a trigger would run the same one again for each of them. The caller says by a key which
+ * cells have the same; the last few are kept. What is kept is the result as a worker would send it,
+ * so a shared arm has the rows and the digest that a run of its own would have. */
+#include "sim/worker/arms.h"
+
+#include "analysis/metastability.h"
+#include "analysis/result_flat.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/fault/fault.h"
+
+#include <string.h>
+
+void arms_init(struct arms *arms)
+{
+    *arms = (struct arms){0};
+    arena_init(&arms->arena);
+    result_init(&arms->result);
+    for (uint32_t i = 0; i < ARMS_CONTROLS; i++) {
+        result_init(&arms->controls[i].result);
+    }
+}
+
+void arms_release(struct arms *arms)
+{
+    for (uint32_t i = 0; i < ARMS_CONTROLS; i++) {
+        result_release(&arms->controls[i].result);
+    }
+    result_release(&arms->result);
+    arena_release(&arms->arena);
+}
+
+static const struct run_result *find_control(const struct arms *arms, uint64_t seed)
+{
+    for (uint32_t i = 0; i < ARMS_CONTROLS && arms->control_key != 0; i++) {
+        const struct arms_control *control = &arms->controls[i];
+        if (control->key == arms->control_key && control->seed == seed) {
+            return &control->result;
+        }
+    }
+    return NULL;
+}
+
+/* One that a limit has cut is nobody else's. */
+static const struct run_result *keep_control(struct arms *arms, uint64_t seed)
+{
+    struct arms_control *control = &arms->controls[arms->next_control];
+    struct vec bytes;
+    vec_init(&bytes, 1, UINT32_MAX);
+    result_encode(&arms->result, &bytes);
+    struct err err = {0};
+    bool is_kept = result_decode(&control->result, bytes.items, bytes.count, &err);
+    vec_release(&bytes);
+    ASSERT(is_kept);
+    control->key = arms->result.is_cut ? 0 : arms->control_key;
+    control->seed = seed;
+    arms->next_control = (arms->next_control + 1) % ARMS_CONTROLS;
+    return &control->result;
+}
+
+static void run_derived(struct arms *arms, const struct run_spec *spec, enum run_arm arm,
+                        arms_run_fn *run, void *context)
+{
+    struct run_spec *derived = arena_alloc(&arms->arena, sizeof(*derived));
+    metastability_derive(spec, arm, &arms->arena, derived);
+    run(context, arm, derived, &arms->result);
+}
+
+void arms_begin(struct arms *arms, const struct run_spec *spec, uint64_t seed, arms_run_fn *run,
+                void *context)
+{
+    arms->control = NULL;
+    if (!spec->metastability.is_asked) {
+        return;
+    }
+    arena_reset(&arms->arena);
+    arms->control = find_control(arms, seed);
+    if (arms->control == NULL) {
+        run_derived(arms, spec, ARM_CONTROL, run, context);
+        arms->control = keep_control(arms, seed);
+    }
+}
+
+void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result *result,
+              arms_run_fn *run, void *context)
+{
+    if (!spec->metastability.is_asked) {
+        return;
+    }
+    arena_reset(&arms->arena);
+    metastability_add_arm(spec, ARM_TRIGGER, result, result);
+    struct run_spec current = *spec; /* with the probe's current length */
+    enum run_arm arm;
+    bool has_probe = spec->metastability.probe != SPEC_PROBE_NONE;
+    while (metastability_next(result, &arm) && (arm != ARM_PROBE || has_probe)) {
+        const bool is_known = arm == ARM_CONTROL && arms->control != NULL;
+        if (!is_known) {
+            run_derived(arms, &current, arm, run, context);
+        }
+        metastability_add_arm(&current, arm, is_known ? arms->control : &arms->result, result);
+        metastability_extend_probe(spec, &current, result);
+    }
+    arms->control = NULL;
+    metastability_decide(spec, result);
+}
+
+/* Those of the last span whose fate is known are looked at. When they are well, the run has
+ * recovered, and there is nothing to go on with; should that be wrong, the arms run alone. */
+static bool is_well(const struct run_spec *spec, const struct judge *judge)
+{
+    const struct spec_metastability *asked = &spec->metastability;
+    int64_t timeout_ns = 0;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const int64_t own_ns = spec->loads[i].client.timeout_ns;
+        timeout_ns = own_ns > timeout_ns ? own_ns : timeout_ns;
+    }
+    const int64_t until_ns = spec->limit_ns - timeout_ns;
+    return until_ns > 0 &&
+           judge_is_served(judge, until_ns - asked->hold_ns, until_ns, asked->ratio_millionths);
+}
+
+bool arms_may_part(struct arms *arms, const struct run_spec *spec, const struct runner *runner)
+{
+    struct run_spec doubled;
+    arena_reset(&arms->arena);
+    metastability_derive(spec, ARM_DOUBLED, &arms->arena, &doubled);
+    return runner->world->end == WORLD_RUNNING && metastability_shares_past(spec, &doubled) &&
+           !fault_awaits_end(runner->world->faults) && !is_well(spec, runner->judge);
+}
+
+bool arms_digest(const struct run_result *result, uint64_t *digest)
+{
+    bool is_whole = true;
+    *digest = 0;
+    for (uint32_t i = 0; i < result->arms.count; i++) {
+        const struct result_arm *arm = vec_at(&result->arms, i);
+        is_whole = is_whole && arm->digest != RUNNER_NO_DIGEST;
+        *digest = hash_mix(*digest, hash_mix(arm->arm, arm->digest));
+    }
+    return is_whole;
+}
+
+bool arms_find(const char *name, enum run_arm *arm)
+{
+    for (uint32_t i = 0; i < ARM_COUNT; i++) {
+        if (strcmp(arm_name((enum run_arm)i), name) == 0) {
+            *arm = (enum run_arm)i;
+            return true;
+        }
+    }
+    return false;
+}

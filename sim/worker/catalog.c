@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Resolves names: built-in models, plugins by path, checks and thresholds. */
+#include "sim/worker/catalog.h"
+
+#include "analysis/check/names.h"
+#include "analysis/measure/threshold.h"
+#include "models/models.h"
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+#include "sim/host/plugin/checker.h"
+#include "sim/host/plugin/plugin.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/model.h"
+#include "sim/worker/guest.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const char *model_names[64];
+static bool is_refusing;
+static bool may_run_programs;
+static bool runs_nothing;
+
+static bool is_path(const char *name)
+{
+    size_t length = strlen(name);
+    return strchr(name, '/') != NULL || (length > 3 && strcmp(name + length - 3, ".so") == 0);
+}
+
+#define PATH_SIZE 4096
+
+/* The file that the scenario in the folder `base` means; false: it must not be opened. */
+static bool find_file(const char *name, const char *base, char path[PATH_SIZE], struct err *err)
+{
+    if (is_refusing) {
+        return err_set(err, ERR_INPUT, "the plug-in '%s' is not opened, as --no-plugins says",
+                       name);
+    }
+    bool is_relative = name[0] != '/' && base != NULL && base[0] != '\0';
+    int length =
+        snprintf(path, PATH_SIZE, "%s%s%s", is_relative ? base : "", is_relative ? "/" : "", name);
+    if (length < 0 || (size_t)length >= PATH_SIZE) {
+        return err_set(err, ERR_INPUT, "path of plug-in '%s' is too long", name);
+    }
+    if (strchr(path, '/') == NULL) {
+        char local[PATH_SIZE];
+        snprintf(local, sizeof(local), "./%.4000s", path);
+        memcpy(path, local, strlen(local) + 1);
+    }
+    return true;
+}
+
+static const struct sq_model *load_plugin(const char *name, const char *base, struct err *err)
+{
+    char path[PATH_SIZE];
+    return find_file(name, base, path, err) ? plugin_load(path, err) : NULL;
+}
+
+static bool find_checker(struct spec_checker *checker, const char *name, const char *base,
+                         struct err *err)
+{
+    char path[PATH_SIZE];
+    checker->call = guest_call;
+    checker->table = find_file(name, base, path, err) ? checker_load(path, err) : NULL;
+    if (checker->table == NULL) {
+        return false;
+    }
+    const char *wrong = checker->table->refuse != NULL ? checker->table->refuse(checker->options)
+                        : checker->options[0] != '\0'  ? "it takes no options"
+                                                       : NULL;
+    return wrong == NULL || err_set(err, ERR_INPUT, "plug-in '%s': %s", name, wrong);
+}
+
+static const struct sq_model *find_model(void *context, const char *name, const char *base,
+                                         struct err *err)
+{
+    (void)context;
+    if (is_path(name)) {
+        return load_plugin(name, base, err);
+    }
+    uint32_t count = 0;
+    for (; models_builtin[count] != NULL; count++) {
+        if (strcmp(models_builtin[count]->name, name) == 0) {
+            return models_builtin[count];
+        }
+    }
+    for (const struct models_absent *absent = models_absent; absent->name != NULL; absent++) {
+        if (strcmp(absent->name, name) == 0) {
+            err_set(err, ERR_INPUT,
+                    "the model '%s' is not in this squall, which was built without %s: `make deps "
+                    "all` builds one with it",
+                    name, absent->library);
+            return NULL;
+        }
+    }
+    const char *nearest = text_nearest(name, model_names, count);
+    if (nearest != NULL) {
+        err_set(err, ERR_INPUT, "unknown model '%s'; did you mean '%s'?", name, nearest);
+    } else {
+        err_set(err, ERR_INPUT,
+                "unknown model '%s'; `squall list models` shows them, './name.so' loads a plug-in",
+                name);
+    }
+    return NULL;
+}
+
+void catalog_refuse_plugins(void)
+{
+    is_refusing = true;
+}
+
+bool catalog_refuses_plugins(void)
+{
+    return is_refusing;
+}
+
+void catalog_allow_programs(void)
+{
+    may_run_programs = true;
+}
+
+bool catalog_allows_programs(void)
+{
+    return may_run_programs;
+}
+
+static bool is_program(const struct sq_model *model)
+{
+    return model == &model_process;
+}
+
+bool catalog_runs_programs(const struct run_spec *spec)
+{
+    uint32_t i = 0;
+    while (i < spec->group_count && !is_program(spec->groups[i].model)) {
+        i++;
+    }
+    return i < spec->group_count;
+}
+
+void catalog_run_nothing(void)
+{
+    runs_nothing = true;
+}
+
+bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
+{
+    const struct spec_place place = {spec->file, 0, 0};
+    if (catalog_runs_programs(spec) && !may_run_programs && !runs_nothing) {
+        diag_error(diag, place, 1,
+                   "it runs programs of this machine ('model: process'), in folders of their own "
+                   "and without a network: --allow-processes lets it");
+        return false;
+    }
+    for (uint32_t i = 0; i < spec->group_count && !runs_nothing; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        const char *refusal = spec_refusal(group->model, group->options);
+        if (refusal != NULL) {
+            diag_error(diag, place, 1, "%s", refusal);
+            return false;
+        }
+    }
+    return true;
+}
+
+static uint32_t group_limit(const struct sq_model *model)
+{
+    const struct models_limit *limit = models_limits;
+    while (limit->name != NULL && strcmp(limit->name, model->name) != 0) {
+        limit++;
+    }
+    return limit->nodes;
+}
+
+const struct catalog *catalog_get(void)
+{
+    static struct catalog catalog;
+    if (catalog.find_model == NULL) {
+        uint32_t count = 0;
+        for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
+            ASSERT(i + 1 < ARRAY_COUNT(model_names));
+            model_names[i] = models_builtin[i]->name;
+            count++;
+        }
+        for (uint32_t i = 0; models_absent[i].name != NULL; i++) {
+            ASSERT(count + 1 < ARRAY_COUNT(model_names));
+            model_names[count++] = models_absent[i].name;
+        }
+        catalog = (struct catalog){.find_model = find_model,
+                                   .find_checker = find_checker,
+                                   .foreign_calls = plugin_foreign_calls,
+                                   .group_limit = group_limit,
+                                   .is_program = is_program,
+                                   .model_names = model_names,
+                                   .check_names = checks_names,
+                                   .read_threshold = threshold_read,
+                                   .shown = checks_shown};
+    }
+    return &catalog;
+}
+
+static void take_signal(struct sq_env *env, const char *name, int64_t value)
+{
+    (void)env;
+    (void)name;
+    (void)value;
+}
+
+static const struct sq_model absent = {
+    .abi_version = 0, /* of no version: nothing boots it */
+    .size = sizeof(struct sq_model),
+    .name = "absent",
+    .version = "",
+    .description = "a model that is not there",
+    .signal = take_signal,
+};
+
+static const struct sq_model *find_or_absent(void *context, const char *name, const char *base,
+                                             struct err *err)
+{
+    const struct sq_model *model = is_path(name) ? NULL : find_model(context, name, base, err);
+    return model != NULL ? model : &absent;
+}
+
+/* Stored runs need none. */
+static bool find_no_checker(struct spec_checker *checker, const char *path, const char *base,
+                            struct err *err)
+{
+    static const struct sq_checker nobody;
+    (void)path, (void)base, (void)err;
+    checker->table = &nobody;
+    return true;
+}
+
+const struct catalog *catalog_for_judging(void)
+{
+    static struct catalog catalog;
+    catalog = *catalog_get();
+    catalog.find_model = find_or_absent;
+    catalog.find_checker = find_no_checker;
+    return &catalog;
+}

@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The state of an input is a hash of a file's contents or of a directory's names, or one of the
+ * constants below. Times, owners and permissions are not part of it. */
+#include "sim/worker/inputs.h"
+
+#include "analysis/results/input_rows.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/text.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/code.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum {
+    STATE_UNSTABLE, /* it changed during the run; no file has this state */
+    STATE_MISSING,
+    STATE_UNREADABLE,
+    STATE_DIRECTORY,
+    STATE_SPECIAL, /* a device, pipe or socket, which is never opened here */
+    STATE_EMPTY,
+};
+
+/* ---------------------------------------------------------------------------------------- states
+ */
+
+static bool ends_with(const char *name, const char *suffix)
+{
+    const size_t length = strlen(name);
+    return length >= strlen(suffix) && strcmp(name + length - strlen(suffix), suffix) == 0;
+}
+
+static bool is_module(const char *name)
+{
+    return ends_with(name, ".py") || ends_with(name, ".pyc") || ends_with(name, ".so");
+}
+
+static bool is_package(DIR *parent, const char *name)
+{
+    const int file = strchr(name, '.') != NULL
+                         ? -1
+                         : openat(dirfd(parent), name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    DIR *directory = file < 0 ? NULL : fdopendir(file);
+    if (directory == NULL) {
+        return false;
+    }
+    const struct dirent *entry = readdir(directory);
+    while (entry != NULL && !is_module(entry->d_name)) {
+        entry = readdir(directory);
+    }
+    const bool has_module = entry != NULL;
+    closedir(directory);
+    return has_module;
+}
+
+/* A sum, so that the order of the names does not matter. */
+static uint64_t state_of_listing(const char *path, bool is_for_modules)
+{
+    DIR *directory = opendir(path);
+    if (directory == NULL) {
+        return STATE_UNREADABLE;
+    }
+    uint64_t state = STATE_EMPTY;
+    for (const struct dirent *entry = readdir(directory); entry != NULL;
+         entry = readdir(directory)) {
+        if (!is_for_modules || is_module(entry->d_name) || is_package(directory, entry->d_name)) {
+            state += hash_text(entry->d_name);
+        }
+    }
+    closedir(directory);
+    return state;
+}
+
+static uint64_t state_of_file(struct map *hashes, const char *path, const struct stat *status)
+{
+    const int64_t version[] = {(int64_t)status->st_dev, (int64_t)status->st_ino, status->st_size,
+                               status->st_ctim.tv_sec, status->st_ctim.tv_nsec};
+    const uint64_t key = hash_bytes(version, sizeof(version));
+    const uint64_t *known = map_find(hashes, key);
+    if (known != NULL) {
+        return *known;
+    }
+    const uint64_t state =
+        access(path, R_OK) != 0 ? STATE_UNREADABLE : code_hash_file(path) + STATE_EMPTY;
+    map_put(hashes, key, state);
+    return state;
+}
+
+static bool is_later(const struct timespec *left, const struct timespec *right)
+{
+    return left->tv_sec != right->tv_sec ? left->tv_sec > right->tv_sec
+                                         : left->tv_nsec > right->tv_nsec;
+}
+
+/* `since`: a file that changed after this time is unstable. NULL: no file is. */
+static uint64_t state_of(struct map *hashes, enum sq_input kind, const char *path,
+                         const struct timespec *since)
+{
+    struct stat status;
+    if (stat(path, &status) != 0) {
+        return STATE_MISSING;
+    }
+    if (S_ISDIR(status.st_mode)) {
+        return kind == SQ_INPUT_FILE ? STATE_DIRECTORY
+                                     : state_of_listing(path, kind == SQ_INPUT_PYTHON_MODULES);
+    }
+    if (!S_ISREG(status.st_mode)) {
+        return STATE_SPECIAL;
+    }
+    return since != NULL && is_later(&status.st_ctim, since) ? STATE_UNSTABLE
+                                                             : state_of_file(hashes, path, &status);
+}
+
+/* ------------------------------------------------------------------------------------- new runs */
+
+void inputs_init(struct inputs *inputs)
+{
+    vec_init(&inputs->paths, 1, UINT32_MAX);
+    map_init(&inputs->hashes);
+}
+
+void inputs_begin(struct inputs *inputs)
+{
+    vec_clear(&inputs->paths);
+    clock_gettime(CLOCK_REALTIME, &inputs->began);
+}
+
+void inputs_add(struct inputs *inputs, const struct vec *paths)
+{
+    if (paths->count > 0) {
+        vec_append_all(&inputs->paths, paths->items, paths->count);
+    }
+}
+
+static int compare_texts(const void *left, const void *right)
+{
+    return strcmp(*(const char *const *)left, *(const char *const *)right);
+}
+
+void inputs_finish(struct inputs *inputs, struct run_result *result)
+{
+    const char *paths = inputs->paths.items;
+    struct vec sorted; /* const char *; runs with the same inputs share their rows */
+    if (inputs->paths.count == 0) {
+        return;
+    }
+    vec_init(&sorted, sizeof(const char *), UINT32_MAX);
+    for (const char *at = paths; at < paths + inputs->paths.count; at += strlen(at) + 1) {
+        vec_append(&sorted, &at);
+    }
+    vec_sort(&sorted, compare_texts);
+    const char *const *entries = sorted.items;
+    for (uint32_t i = 0; i < sorted.count; i++) {
+        if (i == 0 || strcmp(entries[i - 1], entries[i]) != 0) {
+            struct result_input input = {.kind = (enum sq_input)(entries[i][0] - '0'),
+                                         .path = entries[i] + 1};
+            input.state = state_of(&inputs->hashes, input.kind, input.path, &inputs->began);
+            result_add_input(result, &input);
+        }
+    }
+    vec_release(&sorted);
+}
+
+/* ---------------------------------------------------------------------------------- stored runs */
+
+struct comparison {
+    struct map hashes;
+    struct text changed; /* the first path that has changed */
+};
+
+static bool has_changed(void *context, const struct result_input *input)
+{
+    struct comparison *comparison = context;
+    const bool is_same =
+        state_of(&comparison->hashes, input->kind, input->path, NULL) == input->state;
+    if (!is_same && comparison->changed.length == 0) {
+        text_add(&comparison->changed, input->path);
+    }
+    return !is_same;
+}
+
+bool inputs_drop_stale(struct results *results, const struct plan *plan,
+                       const struct results_found *found, struct err *err)
+{
+    struct comparison comparison;
+    uint64_t total = 0;
+    bool is_fine = true;
+    map_init(&comparison.hashes);
+    text_init(&comparison.changed);
+    const struct input_test test = {has_changed, &comparison};
+    for (uint32_t i = 0; i < plan->cell_count && is_fine; i++) {
+        uint64_t dropped = 0;
+        if (found[i].cell_id != 0) {
+            is_fine = input_rows_drop(results, found[i].cell_id, &test,
+                                      catalog_runs_programs(&plan->cells[i].spec), &dropped, err);
+        }
+        total += dropped;
+    }
+    if (is_fine && comparison.changed.length > 0) {
+        (void)fprintf(stderr, "squall: '%s' has changed; rerunning %" PRIu64 " stored %s of '%s'\n",
+                      text_of(&comparison.changed), total, total == 1 ? "run" : "runs", plan->name);
+    }
+    text_release(&comparison.changed);
+    map_release(&comparison.hashes);
+    return is_fine;
+}
+
+bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_changed,
+                         struct err *err)
+{
+    struct comparison comparison;
+    map_init(&comparison.hashes);
+    text_init(&comparison.changed);
+    const bool is_fine = input_rows_test(
+        results, run_id, &(struct input_test){has_changed, &comparison}, have_changed, err);
+    text_release(&comparison.changed);
+    map_release(&comparison.hashes);
+    return is_fine;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Inputs are the files of the host that the programs of a run have read or looked for. A stored
+ * run is reused only while each of its inputs has the same contents. Inputs enter no digest. */
+#ifndef SQUALL_WORKER_INPUTS_H
+#define SQUALL_WORKER_INPUTS_H
+
+#include "analysis/result.h"
+#include "analysis/results/results.h"
+#include "sim/base/map.h"
+#include "sim/input/plan.h"
+
+#include <time.h>
+
+/* Collects the inputs of a run and of its arms and episodes. */
+struct inputs {
+    struct vec paths;  /* char, as in struct notes */
+    struct map hashes; /* of file contents, by inode and change time; kept between runs */
+    struct timespec began;
+};
+
+/* It lives as long as its worker. */
+void inputs_init(struct inputs *inputs);
+/* Call this before the run starts. */
+void inputs_begin(struct inputs *inputs);
+/* `paths`: notes.inputs of a world. */
+void inputs_add(struct inputs *inputs, const struct vec *paths);
+/* Fills result->inputs. A file that changed during the run gets a state that never matches. */
+void inputs_finish(struct inputs *inputs, struct run_result *result);
+
+/* Deletes the stored runs of the plan whose inputs have changed, and says so on stderr. `found`:
+ * the plan's cells in the results file. */
+bool inputs_drop_stale(struct results *results, const struct plan *plan,
+                       const struct results_found *found, struct err *err);
+/* Has an input of this stored run changed? */
+bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_changed,
+                         struct err *err);
+
+#endif

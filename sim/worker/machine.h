@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The host of a campaign: its real clocks, and the version of the running program. */
+#ifndef SQUALL_WORKER_MACHINE_H
+#define SQUALL_WORKER_MACHINE_H
+
+#include <stdint.h>
+
+#define SQUALL_VERSION "0.1.0"
+
+/* "0.1.0 (build 9f1c...)": the version and a hash of this program's own file, so that results of
+ * different code never mix in one cell. */
+const char *build_version(void);
+
+/* Real clocks of this process, ns. */
+int64_t real_wall_ns(void);
+int64_t real_cpu_ns(void);
+
+#endif

@@ -1,0 +1,756 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Attributes messages to operations. A message belongs to an operation if it is a request or
+ * response of its calls, or if its bytes contain the operation's key and value side by side, as in
+ * struct sq_kv_request and struct sq_step. This also matches logs that replicate requests. Models
+ * that store the two apart name the key in their description (sq_model.describe), which counts
+ * while the operation is in flight. */
+#include "sim/worker/recorder.h"
+
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/units.h"
+#include "sim/host/node.h"
+#include "sim/worker/trace_words.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define BEFORE_NS INT64_C(1000000000) /* how far back messages of a node matter */
+
+/* --------------------------------------------------------------------------------------- focus */
+
+static void add_key(struct focus *focus, uint64_t key, uint64_t value)
+{
+    if (focus->key_count < FOCUS_KEYS_MAX) {
+        focus->keys[focus->key_count++] = (struct focus_key){key, value};
+    }
+}
+
+static bool is_write(const struct sq_step *step)
+{
+    return step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST && step->kind != SQ_STEP_TAKE &&
+           step->kind != SQ_STEP_SCAN && step->kind != SQ_STEP_ID;
+}
+
+/* Who calls the group by its keys calls other shards as well, whose lives have nothing to do with
+ * it. */
+static void leave_out_shards(struct focus *focus, const struct run_spec *spec, uint32_t group)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        const struct spec_client *client = &spec->loads[i].client;
+        const struct spec_group *first = &spec->groups[client->target_group];
+        if (group >= client->target_group && group - client->target_group < spec_copies(client)) {
+            const struct node_set shards =
+                node_set_range(first->first, spec_copies(client) * first->count);
+            node_set_join(&focus->others, &shards);
+        }
+    }
+}
+
+/* The group that has the key of the operation. */
+static uint32_t group_of(const struct run_spec *spec, const struct sq_operation *operation)
+{
+    return spec_group_of(&spec->loads[operation->load % spec->load_count].client, operation->key);
+}
+
+static void find_others(struct focus *focus, const struct world *world)
+{
+    const struct run_spec *spec = world->spec;
+    struct node_set own = {{0}};
+    for (uint32_t i = 0; i <= focus->operation_count; i++) {
+        uint32_t group = 0;
+        if (i < focus->operation_count) {
+            group = group_of(spec, vec_at(&world->history.operations, focus->operations[i]));
+        } else if (focus->node < spec->node_count) {
+            group = world->nodes[focus->node].group_index;
+        } else {
+            continue;
+        }
+        const struct node_set nodes =
+            node_set_range(spec->groups[group].first, spec->groups[group].count);
+        node_set_join(&own, &nodes);
+        leave_out_shards(focus, spec, group);
+    }
+    node_set_take(&focus->others, &own);
+}
+
+void focus_init(struct focus *focus, const struct world *world,
+                const struct result_violation *violation)
+{
+    const struct vec *operations = &world->history.operations;
+    *focus = (struct focus){
+        .from_ns = violation->time_ns, .until_ns = violation->time_ns, .node = violation->node};
+    for (uint32_t i = 0; i < violation->operation_count; i++) {
+        if (violation->operations[i] >= operations->count) {
+            continue;
+        }
+        const struct sq_operation *operation = vec_at(operations, violation->operations[i]);
+        focus->operations[focus->operation_count++] = violation->operations[i];
+        focus->from_ns = operation->invoked < focus->from_ns ? operation->invoked : focus->from_ns;
+        if (operation->kind != SQ_KV_STEPS) {
+            add_key(focus, operation->key, operation->argument);
+        }
+        for (uint32_t k = 0; k < operation->step_count; k++) {
+            const struct sq_step *step = &operation->steps[k];
+            add_key(focus, step->key, is_write(step) ? step->value : 0);
+        }
+    }
+    if (focus->operation_count == 0) {
+        focus->from_ns -= BEFORE_NS;
+    }
+    find_others(focus, world);
+}
+
+static bool has_key(const struct focus *focus, uint64_t key)
+{
+    uint32_t i = 0;
+    while (i < focus->key_count && focus->keys[i].key != key) {
+        i++;
+    }
+    return i < focus->key_count;
+}
+
+static enum story_weight weight_of(const struct focus *focus, const struct sq_operation *operation)
+{
+    for (uint32_t i = 0; i < focus->operation_count; i++) {
+        if (focus->operations[i] == operation->id) {
+            return STORY_SHOWS;
+        }
+    }
+    bool is_near = operation->kind != SQ_KV_STEPS && has_key(focus, operation->key);
+    for (uint32_t i = 0; i < operation->step_count; i++) {
+        is_near = is_near || has_key(focus, operation->steps[i].key);
+    }
+    return is_near ? STORY_NEAR : STORY_ASIDE;
+}
+
+/* Does the message have a key and its new value? */
+static bool carries(const struct focus *focus, const struct packet *packet)
+{
+    for (uint32_t i = 0; i < focus->key_count; i++) {
+        if (focus->keys[i].value != 0 &&
+            memmem(packet->data, packet->size, &focus->keys[i], sizeof(focus->keys[i])) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Do the words name one of the keys? */
+static bool names_key(const struct focus *focus, const char *words)
+{
+    for (uint32_t i = 0; i < focus->key_count; i++) {
+        char name[32];
+        const int length = snprintf(name, sizeof(name), "key %" PRIu64, focus->keys[i].key);
+        const char *at = strstr(words, name);
+        if (at != NULL && (at[length] < '0' || at[length] > '9')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* -------------------------------------------------------------------------------------- events */
+
+static bool is_heard(const struct recorder *recorder, int64_t time_ns)
+{
+    return time_ns >= recorder->from_ns && time_ns <= recorder->until_ns;
+}
+
+/* A new event, unless it is too early, or has nothing to do with what is looked for. */
+static struct story_event *add(struct recorder *recorder, enum story_kind kind,
+                               enum story_weight weight, uint32_t who, int64_t time_ns)
+{
+    if (!is_heard(recorder, time_ns) || (recorder->focus != NULL && weight == STORY_ASIDE)) {
+        return NULL;
+    }
+    /* Of a window all is shown that there is room for. */
+    static const enum story_weight usual[STORY_KIND_COUNT] = {
+        [STORY_OPERATION] = STORY_SHOWS, [STORY_MESSAGE] = STORY_CARRIES,
+        [STORY_LIFE] = STORY_AROUND,     [STORY_FAULT] = STORY_AROUND,
+        [STORY_DISK] = STORY_NEAR,       [STORY_NOTE] = STORY_NEAR};
+    struct story_event *event = story_add(recorder->story, kind, who, time_ns);
+    if (event != NULL) {
+        event->weight = recorder->focus != NULL ? weight : usual[kind];
+        event->start_order = recorder->order;
+        event->end_order = recorder->order;
+    }
+    return event;
+}
+
+/* What becomes of a node is around the violation, unless that is about another shard. */
+static enum story_weight weight_of_node(const struct recorder *recorder, uint32_t node)
+{
+    const bool is_other = recorder->focus != NULL && node_set_has(&recorder->focus->others, node);
+    return is_other ? STORY_ASIDE : STORY_AROUND;
+}
+
+static void set_words(struct recorder *recorder, struct story_event *event)
+{
+    story_set_text(recorder->story, event, text_of(&recorder->words));
+}
+
+/* Goes on until finish. */
+static uint32_t keep_open(const struct recorder *recorder, struct story_event *event)
+{
+    event->end_ns = STORY_OPEN;
+    event->end_order = UINT64_MAX;
+    return recorder->story->events.count - 1;
+}
+
+static struct story_event *finish(struct recorder *recorder, uint32_t index, int64_t time_ns)
+{
+    struct story_event *event = story_at(recorder->story, index);
+    event->end_ns = time_ns;
+    event->end_order = recorder->order;
+    return event;
+}
+
+/* -------------------------------------------------------------------------------- operations */
+
+/* Loads have the lanes behind the nodes; the audits of all of them share the last one. */
+static uint32_t lane_of(const struct recorder *recorder, uint32_t who)
+{
+    const uint32_t last = recorder->story->lanes.count - 1;
+    return who < last ? who : last;
+}
+
+/* Judges of several steps call operations by their numbers. */
+static void add_operation(struct recorder *recorder, const struct sq_operation *operation)
+{
+    if (operation->kind == SQ_KV_STEPS) {
+        text_printf(&recorder->words, "#%" PRIu64 " ", operation->id);
+    }
+    trace_add_operation(&recorder->words, recorder->world, operation);
+}
+
+static void set_operation(struct recorder *recorder, struct story_event *event,
+                          const struct sq_operation *operation)
+{
+    add_operation(recorder, operation);
+    set_words(recorder, event);
+}
+
+static void on_invoke(struct recorder *recorder, const struct trace_record *record,
+                      const struct sq_operation *operation)
+{
+    const enum story_weight weight =
+        recorder->focus == NULL ? STORY_ASIDE : weight_of(recorder->focus, operation);
+    struct story_event *event =
+        add(recorder, STORY_OPERATION, weight, lane_of(recorder, record->node), record->time_ns);
+    if (event != NULL) {
+        event->operation = (uint32_t)operation->id;
+        set_operation(recorder, event, operation);
+        map_put(&recorder->operations, operation->id, keep_open(recorder, event));
+        recorder->shown += weight == STORY_SHOWS ? 1 : 0;
+    }
+}
+
+static void on_complete(struct recorder *recorder, const struct trace_record *record,
+                        const struct sq_operation *operation)
+{
+    const uint64_t *index = map_find(&recorder->operations, operation->id);
+    if (index != NULL) {
+        struct story_event *event = finish(recorder, (uint32_t)*index, record->time_ns);
+        set_operation(recorder, event, operation);
+        recorder->shown -= event->weight == STORY_SHOWS ? 1 : 0;
+        map_remove(&recorder->operations, operation->id);
+    }
+}
+
+/* ---------------------------------------------------------------------------------- messages */
+
+static uint32_t lane_at(const struct recorder *recorder, const struct packet *packet, uint32_t end)
+{
+    const bool is_audit = end >= recorder->world->node_count && packet->slot == 1;
+    return is_audit ? recorder->story->lanes.count - 1 : lane_of(recorder, end);
+}
+
+static uint64_t call_of(const struct packet *packet)
+{
+    return hash_mix(packet->reply_to.call, packet->reply_to.caller);
+}
+
+/* The operation of a client that the message is for, or NOBODY. */
+static uint32_t operation_of(struct recorder *recorder, const struct packet *packet)
+{
+    if (packet->kind == PACKET_REQUEST && recorder->attempted != 0 &&
+        packet->from >= recorder->world->node_count) {
+        map_put(&recorder->calls, call_of(packet), recorder->attempted - 1);
+        recorder->attempted = 0;
+    }
+    const uint64_t *id = packet->kind == PACKET_REQUEST || packet->kind == PACKET_REPLY
+                             ? map_find(&recorder->calls, call_of(packet))
+                             : NULL;
+    return id != NULL ? (uint32_t)*id : STORY_NOBODY;
+}
+
+static bool shows(const struct recorder *recorder, uint32_t operation)
+{
+    for (uint32_t i = 0; recorder->focus != NULL && i < recorder->focus->operation_count; i++) {
+        if (recorder->focus->operations[i] == operation) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `words` are those of the packet. */
+static enum story_weight weigh(const struct recorder *recorder, const struct packet *packet,
+                               uint32_t operation)
+{
+    const struct focus *focus = recorder->focus;
+    if (focus == NULL) {
+        return STORY_ASIDE;
+    }
+    if (focus->operation_count == 0) {
+        return packet->kind == PACKET_MESSAGE &&
+                       (packet->from == focus->node || packet->to == focus->node)
+                   ? STORY_CARRIES
+                   : STORY_ASIDE;
+    }
+    const bool is_between = packet->kind == PACKET_MESSAGE ||
+                            (operation == STORY_NOBODY && packet->kind == PACKET_REQUEST);
+    const bool is_theirs =
+        shows(recorder, operation) ||
+        (is_between && (carries(focus, packet) ||
+                        (recorder->shown > 0 && names_key(focus, text_of(&recorder->words)))));
+    return is_theirs ? STORY_CARRIES : STORY_ASIDE;
+}
+
+static void on_send(struct recorder *recorder, const struct trace_record *record,
+                    const struct packet *packet)
+{
+    const uint32_t operation = operation_of(recorder, packet);
+    if (!is_heard(recorder, record->time_ns)) {
+        return;
+    }
+    trace_add_packet(&recorder->words, recorder->world, packet);
+    const struct sq_operation *asks = packet->kind == PACKET_REQUEST && operation != STORY_NOBODY
+                                          ? vec_at(&recorder->world->history.operations, operation)
+                                          : NULL;
+    if (asks != NULL && asks->kind == SQ_KV_STEPS) { /* the words of a packet have no room for it */
+        text_add(&recorder->words, ": ");
+        add_operation(recorder, asks);
+    }
+    struct story_event *event = add(recorder, STORY_MESSAGE, weigh(recorder, packet, operation),
+                                    lane_at(recorder, packet, packet->from), record->time_ns);
+    if (event != NULL) {
+        event->whom = lane_at(recorder, packet, packet->to);
+        event->operation = operation;
+        set_words(recorder, event);
+        map_put(&recorder->messages, packet->number, keep_open(recorder, event));
+    }
+    if (packet->kind == PACKET_REPLY && packet->from < recorder->world->node_count &&
+        shows(recorder, operation) && recorder->serving[packet->from] > 0) {
+        recorder->serving[packet->from]--;
+    }
+}
+
+static void on_arrival(struct recorder *recorder, const struct trace_record *record,
+                       const struct packet *packet)
+{
+    const uint64_t *index = map_find(&recorder->messages, packet->number);
+    const bool is_lost = record->kind == TRACE_DROP;
+    if (index == NULL) {
+        return;
+    }
+    struct story_event *event = story_at(recorder->story, (uint32_t)*index);
+    if (event->end_ns == STORY_OPEN || event->is_lost) { /* not a second copy */
+        finish(recorder, (uint32_t)*index, record->time_ns);
+        event->is_lost = is_lost;
+    }
+    if (!is_lost && packet->kind == PACKET_REQUEST && packet->to < recorder->world->node_count &&
+        shows(recorder, event->operation)) {
+        recorder->serving[packet->to]++;
+    }
+}
+
+/* ------------------------------------------------------------------------------------- nodes */
+
+static void show_inbox(struct recorder *recorder, const struct trace_record *record)
+{
+    const uint32_t waiting = recorder->world->nodes[record->node].inbox_count;
+    if (recorder->focus != NULL || waiting == recorder->waiting[record->node]) {
+        return;
+    }
+    struct story_event *event =
+        add(recorder, STORY_VALUE, STORY_ASIDE, record->node, record->time_ns);
+    if (event != NULL) {
+        recorder->waiting[record->node] = waiting;
+        event->value = waiting;
+        story_set_text(recorder->story, event, "inbox");
+    }
+}
+
+static void stop_handling(struct recorder *recorder, const struct trace_record *record)
+{
+    uint32_t *handling = &recorder->handling[record->node];
+    if (*handling != STORY_NOBODY) {
+        finish(recorder, *handling, record->time_ns);
+        *handling = STORY_NOBODY;
+    }
+}
+
+static void on_begin(struct recorder *recorder, const struct trace_record *record,
+                     const struct item *item)
+{
+    show_inbox(recorder, record);
+    struct story_event *event =
+        add(recorder, STORY_HANDLING, STORY_ASIDE, record->node, record->time_ns);
+    if (event == NULL) {
+        return;
+    }
+    trace_add_words(&recorder->words, recorder->world, record, item);
+    set_words(recorder, event);
+    recorder->handling[record->node] = keep_open(recorder, event);
+    const uint64_t *message =
+        item->packet != NULL ? map_find(&recorder->messages, item->packet->number) : NULL;
+    if (message != NULL) {
+        struct story_event *sent = story_at(recorder->story, (uint32_t)*message);
+        sent->handling =
+            sent->handling == STORY_NOBODY ? recorder->handling[record->node] : sent->handling;
+    }
+}
+
+/* A transaction writes a file again and again: that is told once, with how often and from where. */
+static void add_write(struct recorder *recorder, const struct trace_record *record,
+                      const struct disk_call *call)
+{
+    struct story *story = recorder->story;
+    struct text *words = &recorder->words;
+    text_printf(words, "write %s at ", call->path != NULL ? call->path : "a file");
+    struct story_event *last =
+        story->events.count > 0 ? story_at(story, story->events.count - 1) : NULL;
+    if (last != NULL && last->kind == STORY_DISK && last->who == record->node && last->value > 0 &&
+        strncmp(story_text(story, last), text_of(words), words->length) == 0) {
+        const char *before = story_text(story, last);
+        last->value++;
+        text_clear(words);
+        text_add_bytes(words, before, strcspn(before, ","));
+        text_printf(words, ", %" PRId64 " times", last->value);
+        finish(recorder, story->events.count - 1, record->time_ns);
+        set_words(recorder, last);
+        return;
+    }
+    struct story_event *event =
+        add(recorder, STORY_DISK, STORY_NEAR, record->node, record->time_ns);
+    if (event != NULL) {
+        text_printf(words, "%" PRIu64, call->offset);
+        event->value = 1;
+        event->start_ns = call->began_ns;
+        set_words(recorder, event);
+    }
+}
+
+/* Is the node at work for what is looked for? */
+static bool is_serving(const struct recorder *recorder, uint32_t node)
+{
+    const struct focus *focus = recorder->focus;
+    return focus != NULL &&
+           (focus->operation_count > 0 ? recorder->serving[node] > 0 : focus->node == node);
+}
+
+static uint64_t file_key(uint32_t node, const char *name)
+{
+    return hash_mix(hash_text(name != NULL ? name : ""), node);
+}
+
+/* Does the call take away, for the first time, what an operation that is looked for has written?
+ * It may have been synced, and be gone all the same. A file that is renamed keeps it. */
+static bool takes_away(struct recorder *recorder, uint32_t node, const struct disk_call *call)
+{
+    if (call->status != SQ_OK || recorder->written.count == 0) {
+        return false;
+    }
+    const uint64_t file = file_key(node, call->method == DISK_TRUNCATE ? call->path : call->name);
+    const uint64_t *at = map_find(&recorder->written, file);
+    if (call->method == DISK_RENAME) {
+        const uint64_t target = file_key(node, call->name_to);
+        const bool is_replaced = map_remove(&recorder->written, target);
+        if (at != NULL) {
+            map_put(&recorder->written, target, *map_find(&recorder->written, file));
+            map_remove(&recorder->written, file);
+        }
+        return is_replaced;
+    }
+    const bool is_gone = call->method == DISK_REMOVE ||
+                         (call->method == DISK_TRUNCATE && at != NULL && call->offset <= *at);
+    return is_gone && map_remove(&recorder->written, file);
+}
+
+static void on_disk(struct recorder *recorder, const struct trace_record *record,
+                    const struct disk_call *call)
+{
+    const bool is_change = call->method == DISK_WRITE || call->method == DISK_SYNC ||
+                           call->method == DISK_TRUNCATE || call->method == DISK_REMOVE ||
+                           call->method == DISK_RENAME || call->method == DISK_SYNC_DIR;
+    const bool is_near = is_change && is_serving(recorder, record->node);
+    if (is_near && call->method == DISK_WRITE && call->status == SQ_OK) {
+        map_put(&recorder->written, file_key(record->node, call->path), call->offset);
+        add_write(recorder, record, call);
+        return;
+    }
+    const enum story_weight usual = is_near ? STORY_NEAR : STORY_ASIDE;
+    struct story_event *event =
+        add(recorder, STORY_DISK,
+            takes_away(recorder, record->node, call) && !is_near ? STORY_AROUND : usual,
+            record->node, record->time_ns);
+    if (event != NULL) {
+        trace_add_words(&recorder->words, recorder->world, record, call);
+        set_words(recorder, event);
+        event->start_ns = call->began_ns;
+    }
+}
+
+/* A node that was found booting is ready: that is no event of its own. */
+static void end_boot(struct recorder *recorder, const struct trace_record *record)
+{
+    char when[32];
+    struct story_event *event = story_at(recorder->story, recorder->booting[record->node]);
+    text_add(&recorder->words, story_text(recorder->story, event));
+    text_printf(&recorder->words, ", ready at %s",
+                units_format_instant(record->time_ns, when, sizeof(when)));
+    set_words(recorder, event);
+}
+
+static void on_life(struct recorder *recorder, const struct trace_record *record)
+{
+    const bool is_end = record->word == SQ_LIFE_CRASH || record->word == SQ_LIFE_POWER ||
+                        record->word == SQ_LIFE_EXIT;
+    /* Every story begins with nodes that start. */
+    const bool is_beginning = !is_end && record->extra == 1;
+    if (is_end) {
+        stop_handling(recorder, record);
+        recorder->serving[record->node] = 0;
+    }
+    if (recorder->focus != NULL && record->word == SQ_LIFE_READY &&
+        recorder->booting[record->node] != STORY_NOBODY) {
+        end_boot(recorder, record);
+        return;
+    }
+    const enum story_weight weight =
+        is_beginning ? STORY_ASIDE : weight_of_node(recorder, record->node);
+    struct story_event *event = add(recorder, STORY_LIFE, weight, record->node, record->time_ns);
+    if (event != NULL) {
+        trace_add_words(&recorder->words, recorder->world, record, NULL);
+        set_words(recorder, event);
+        event->is_lost = is_end;
+    }
+    recorder->booting[record->node] = event != NULL && record->word == SQ_LIFE_BOOT
+                                          ? recorder->story->events.count - 1
+                                          : STORY_NOBODY;
+}
+
+/* The node of that name, sought from `first` on, as most names stand in the order of nodes; their
+ * count when it is that of a load. */
+static uint32_t find_node(const struct world *world, uint32_t first, const char *name,
+                          size_t length)
+{
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const uint32_t node = (first + i) % world->node_count;
+        const char *own = world->nodes[node].env.name;
+        if (strlen(own) == length && memcmp(own, name, length) == 0) {
+            return node;
+        }
+    }
+    return world->node_count;
+}
+
+/* Adds the names of one side of a fault's target, of other shards only how many there are; false:
+ * there is nobody else. */
+static bool add_side(struct recorder *recorder, const char *side, const char *end)
+{
+    const struct world *world = recorder->world;
+    struct text own;
+    uint32_t other_count = 0;
+    uint32_t node = 0;
+    text_init(&own);
+    for (const char *name = side; name < end;) {
+        const size_t length = strcspn(name, ", ");
+        node = find_node(world, node, name, length);
+        if (node < world->node_count && node_set_has(&recorder->focus->others, node)) {
+            other_count++;
+        } else {
+            text_printf(&own, "%s%.*s", own.length > 0 ? "," : "", (int)length, name);
+        }
+        name += length + 1;
+    }
+    const bool has_own = own.length > 0;
+    trace_add_target(&recorder->words, text_of(&own));
+    if (other_count > 0) {
+        text_printf(&recorder->words, "%s%u %s", has_own ? " and " : "", other_count,
+                    other_count == 1 ? "other" : "others");
+    }
+    text_release(&own);
+    return has_own;
+}
+
+/* Whom a fault strikes. Of many shards those nodes are named that the violation is about; false:
+ * there are none. */
+static bool add_target(struct recorder *recorder, const char *target)
+{
+    static const char bar[] = " | ";
+    if (recorder->focus == NULL || node_set_is_empty(&recorder->focus->others)) {
+        trace_add_target(&recorder->words, target);
+        return true;
+    }
+    const char *end = strstr(target, bar);
+    if (end == NULL) {
+        return add_side(recorder, target, target + strlen(target));
+    }
+    const char *other = end + strlen(bar);
+    const bool has_own = add_side(recorder, target, end);
+    text_add(&recorder->words, bar);
+    return add_side(recorder, other, other + strlen(other)) || has_own;
+}
+
+static void on_fault(struct recorder *recorder, const struct trace_record *record,
+                     const struct sq_fault_event *fault)
+{
+    const uint64_t *index = map_find(&recorder->faults, fault->id);
+    if (index != NULL) {
+        finish(recorder, (uint32_t)*index, record->time_ns);
+        return;
+    }
+    /* One that began before, and goes on, matters as well. */
+    struct story_event *event =
+        record->time_ns <= recorder->until_ns
+            ? story_add(recorder->story, STORY_FAULT, STORY_NOBODY, record->time_ns)
+            : NULL;
+    if (event != NULL) {
+        event->start_order = recorder->order;
+        text_printf(&recorder->words, "%s: %s of ", fault->name, fault->action);
+        event->weight = add_target(recorder, fault->target) ? STORY_AROUND : STORY_ASIDE;
+        set_words(recorder, event);
+        map_put(&recorder->faults, fault->id, keep_open(recorder, event));
+    }
+}
+
+static void on_seen(struct recorder *recorder, const struct trace_record *record, const char *name)
+{
+    const uint64_t what = record->word >> 48;
+    const bool is_value = what == SQ_SEE_GAUGE;
+    const bool is_around = what == SQ_SEE_LEADER || record->word == (uint64_t)SQ_SEE_INTEGRITY
+                                                                        << 48;
+    struct story_event *event =
+        add(recorder, is_value ? STORY_VALUE : STORY_NOTE,
+            is_around ? weight_of_node(recorder, record->node) : STORY_ASIDE, record->node,
+            record->time_ns);
+    if (event == NULL) {
+        return;
+    }
+    if (is_value && name != NULL) {
+        event->value = (int64_t)(record->word & ((UINT64_C(1) << 48) - 1));
+        text_add(&recorder->words, name);
+    } else {
+        trace_add_words(&recorder->words, recorder->world, record, name);
+    }
+    set_words(recorder, event);
+}
+
+static void on_log(struct recorder *recorder, const struct trace_record *record, const char *line)
+{
+    struct story_event *event =
+        add(recorder, STORY_NOTE, STORY_ASIDE, record->node, record->time_ns);
+    if (event != NULL) {
+        story_set_text(recorder->story, event, line);
+    }
+}
+
+static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
+                      const void *subject)
+{
+    struct recorder *recorder = (struct recorder *)sink;
+    (void)number;
+    if (record->time_ns > recorder->until_ns) {
+        recorder->world->stop_asked = true;
+        return;
+    }
+    recorder->order++;
+    text_clear(&recorder->words);
+    if (record->kind == TRACE_LIFE) {
+        on_life(recorder, record);
+    } else if (record->kind == TRACE_SEEN) {
+        on_seen(recorder, record, subject);
+    } else if (record->kind == TRACE_END) {
+        stop_handling(recorder, record);
+    } else if (subject == NULL) {
+        return; /* it says nothing that another record does not say */
+    } else if (record->kind == TRACE_INVOKE) {
+        on_invoke(recorder, record, subject);
+    } else if (record->kind == TRACE_ATTEMPT) {
+        recorder->attempted = record->word + 1;
+    } else if (record->kind == TRACE_COMPLETE) {
+        on_complete(recorder, record, subject);
+    } else if (record->kind == TRACE_SEND) {
+        on_send(recorder, record, subject);
+    } else if (record->kind == TRACE_DELIVER || record->kind == TRACE_DROP) {
+        on_arrival(recorder, record, subject);
+    } else if (record->kind == TRACE_BEGIN) {
+        on_begin(recorder, record, subject);
+    } else if (record->kind == TRACE_DISK) {
+        on_disk(recorder, record, subject);
+    } else if (record->kind == TRACE_FAULT) {
+        on_fault(recorder, record, subject);
+    } else if (record->kind == TRACE_LOG) {
+        on_log(recorder, record, subject);
+    }
+}
+
+void recorder_begin(struct recorder *recorder, struct world *world, struct story *story,
+                    const struct focus *focus)
+{
+    ASSERT(world->node_count <= NODE_SET_MAX);
+    *recorder = (struct recorder){.sink = {.on_record = on_record},
+                                  .world = world,
+                                  .story = story,
+                                  .focus = focus,
+                                  .until_ns = INT64_MAX};
+    if (focus != NULL) {
+        recorder->from_ns = focus->from_ns;
+        recorder->until_ns = focus->until_ns;
+    }
+    map_init(&recorder->messages);
+    map_init(&recorder->calls);
+    map_init(&recorder->operations);
+    map_init(&recorder->faults);
+    map_init(&recorder->written);
+    text_init(&recorder->words);
+    story_clear(story);
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        story_add_lane(story, world->nodes[i].env.name, false);
+        recorder->handling[i] = STORY_NOBODY;
+        recorder->booting[i] = STORY_NOBODY;
+    }
+    for (uint32_t i = 0; i < world->spec->load_count; i++) {
+        story_add_lane(story, world->spec->loads[i].name, true);
+    }
+    story_add_lane(story, "audit", true);
+    trace_sink_add(&world->trace, &recorder->sink);
+}
+
+/* Faults that were over before it began have nothing to do with it. */
+static void drop_old_faults(const struct recorder *recorder)
+{
+    for (uint32_t i = 0; i < recorder->story->events.count; i++) {
+        struct story_event *event = story_at(recorder->story, i);
+        if (event->kind == STORY_FAULT && event->end_ns < recorder->from_ns) {
+            event->weight = STORY_ASIDE;
+        }
+    }
+}
+
+void recorder_end(struct recorder *recorder, struct world *world)
+{
+    trace_sink_remove(&world->trace, &recorder->sink);
+    drop_old_faults(recorder);
+    map_release(&recorder->messages);
+    map_release(&recorder->calls);
+    map_release(&recorder->operations);
+    map_release(&recorder->faults);
+    map_release(&recorder->written);
+    text_release(&recorder->words);
+}

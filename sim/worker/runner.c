@@ -1,0 +1,321 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Also sets the assertion context: whatever fails inside a run names the scenario, the seed, the
+ * instant and the command that repeats it. */
+#include "sim/worker/runner.h"
+
+#include "analysis/fleet/estimate.h"
+#include "analysis/history/ordering.h"
+#include "analysis/outcome/asked.h"
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/fault/fault.h"
+#include "sim/fault/fleet.h"
+#include "sim/host/heap.h"
+#include "sim/host/node.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/machine.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void print_quoted(FILE *out, const char *word)
+{
+    bool is_plain = word[0] != '\0' &&
+                    strspn(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+                                 "-_=./,:%+@") == strlen(word);
+    if (is_plain) {
+        fputs(word, out);
+        return;
+    }
+    fputc('\'', out);
+    for (; *word != '\0'; word++) {
+        fputs(*word == '\'' ? "'\\''" : (char[]){*word, '\0'}, out);
+    }
+    fputc('\'', out);
+}
+
+static const char *path_of(const char *setting, size_t *length)
+{
+    *length = strcspn(setting, "=");
+    return setting;
+}
+
+/* Does a later setting of the cell decide the same key? */
+static bool is_decided(const struct cell *cell, const char *setting)
+{
+    size_t length;
+    path_of(setting, &length);
+    for (uint32_t i = 0; i < cell->set_count; i++) {
+        size_t other;
+        path_of(cell->sets[i], &other);
+        if (other == length && strncmp(cell->sets[i], setting, length) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_command(FILE *out, const struct cell *cell, const char *const *sets,
+                          uint32_t set_count, const char *folder)
+{
+    fputs("squall replay ", out);
+    print_quoted(out, cell->spec.file);
+    for (uint32_t i = 0; i < set_count; i++) {
+        if (!is_decided(cell, sets[i])) {
+            fputs(" --set ", out);
+            print_quoted(out, sets[i]);
+        }
+    }
+    for (uint32_t i = 0; i < cell->set_count; i++) {
+        fputs(" --set ", out);
+        print_quoted(out, cell->sets[i]);
+    }
+    if (catalog_runs_programs(&cell->spec)) {
+        fputs(" --allow-processes", out);
+    }
+    if (folder != NULL) {
+        fputs(" --out ", out);
+        print_quoted(out, folder);
+    }
+}
+
+void replay_line(FILE *out, const struct cell *cell, const char *const *sets, uint32_t set_count,
+                 const char *folder, uint64_t seed)
+{
+    print_command(out, cell, sets, set_count, folder);
+    fprintf(out, " --seed 0x%016llx", (unsigned long long)seed);
+}
+
+const char *replay_command(struct arena *arena, const struct cell *cell, const char *const *sets,
+                           uint32_t set_count, const char *folder)
+{
+    char *line = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&line, &size);
+    ASSERT(out != NULL);
+    print_command(out, cell, sets, set_count, folder);
+    fclose(out);
+    const char *command = arena_strndup(arena, line, size);
+    free(line);
+    return command;
+}
+
+static void print_context(void *user, FILE *out)
+{
+    const struct runner *runner = user;
+    if (runner->cell == NULL) {
+        return;
+    }
+    char now[32];
+    units_format_duration(world_now(runner->world), now, sizeof(now));
+    fprintf(out, "  scenario %s, seed 0x%016llx, at %s, event %llu\n  ", runner->cell->spec.name,
+            (unsigned long long)runner->seed, now, (unsigned long long)world_event(runner->world));
+    const bool is_episode = runner->episode != NULL;
+    replay_line(out, runner->cell, runner->sets, runner->set_count, NULL,
+                is_episode ? runner->episode_of : runner->seed);
+    fprintf(out, "%s%s\n", is_episode ? " --episode " : "", is_episode ? runner->episode : "");
+}
+
+static void pass_refusal(void *user, const char *text)
+{
+    const struct assert_context *outer = ((const struct runner *)user)->outer;
+    if (outer != NULL && outer->on_refusal != NULL) {
+        outer->on_refusal(outer->user, text);
+    }
+}
+
+void runner_init(struct runner *runner, const char *const *sets, uint32_t set_count)
+{
+    *runner = (struct runner){
+        .world = world_new(), .judge = judge_new(), .sets = sets, .set_count = set_count};
+    runner->world->cpu_clock_ns = real_cpu_ns;
+    static struct assert_context context;
+    context = (struct assert_context){print_context, runner, pass_refusal};
+    runner->outer = assert_context_set(&context);
+}
+
+void runner_release(struct runner *runner)
+{
+    runner->cell = NULL;
+    assert_context_set(runner->outer);
+    judge_free(runner->judge);
+    world_free(runner->world);
+    if (runner->other != NULL) {
+        world_free(runner->other);
+    }
+}
+
+void runner_begin(struct runner *runner, const struct cell *cell, uint64_t seed)
+{
+    runner_begin_spec(runner, cell, &cell->spec, seed);
+}
+
+void runner_begin_spec(struct runner *runner, const struct cell *cell, const struct run_spec *spec,
+                       uint64_t seed)
+{
+    runner->cell = cell;
+    runner->seed = seed;
+    judge_begin(runner->judge, spec, seed);
+    world_reset(runner->world, spec, seed, judge_observer(runner->judge));
+}
+
+static const char *limit_of(enum world_end end)
+{
+    switch (end) {
+    case WORLD_EVENT_LIMIT:
+        return "event-limit";
+    case WORLD_CPU_LIMIT:
+        return "cpu-limit";
+    case WORLD_RUNNING:
+    case WORLD_STOPPED:
+        return "stopped";
+    case WORLD_TIME_LIMIT:
+        return NULL;
+    }
+    UNREACHABLE();
+}
+
+static void add_call(const struct world *world, uint32_t caller, const char *name,
+                     const struct spec_client *client, struct run_result *result)
+{
+    const struct run_spec *spec = world->spec;
+    const int64_t now_ns = world_now(world); /* earlier than the end where nothing was left to do */
+    const bool is_whole = world->end == WORLD_TIME_LIMIT || now_ns > spec->limit_ns;
+    const int64_t end_ns = is_whole ? spec->limit_ns : now_ns;
+    const int64_t measured_ns = end_ns - spec->warmup_ns;
+    const bool is_load = caller < spec->load_count;
+    const struct stub_count *counts = &world_calls(world, caller)[client->target_group];
+    struct result_call *call = vec_push(&result->calls);
+    *call = (struct result_call){
+        .is_load = is_load,
+        .measured_ns = measured_ns > 0 ? measured_ns : 0,
+    };
+    for (uint32_t i = 0; i < spec_copies(client); i++) {
+        call->sent += counts[i].sent;
+        call->ok += counts[i].ok;
+    }
+    result_copy_text(call->caller, sizeof(call->caller), name);
+    result_copy_text(call->callee, sizeof(call->callee),
+                     client->copies > 0 ? client->target : spec->groups[client->target_group].name);
+}
+
+/* Who called whom: every pair that the spec provides for, also those that were silent. */
+static void add_calls(const struct world *world, struct run_result *result)
+{
+    const struct run_spec *spec = world->spec;
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        add_call(world, i, spec->loads[i].name, &spec->loads[i].client, result);
+    }
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        for (uint32_t k = 0; k < group->client_count; k++) {
+            add_call(world, spec->load_count + i, group->name, &group->clients[k], result);
+        }
+    }
+}
+
+static void add_notes(const struct world *world, struct run_result *result)
+{
+    for (uint32_t i = 0; i < world->notes.items.count; i++) {
+        const struct notes_item *note = vec_at(&world->notes.items, i);
+        struct result_note *row = vec_push(&result->notes);
+        *row = (struct result_note){.kind = note->kind, .count = note->count};
+        result_copy_text(row->node, sizeof(row->node), world->nodes[note->node].env.name);
+        result_copy_text(row->subject, sizeof(row->subject), note->subject);
+        result_copy_text(row->text, sizeof(row->text), note->text);
+    }
+}
+
+/* struct ordering_again */
+static bool run_again(void *context, uint64_t order, const struct sq_observer *observer)
+{
+    struct runner *runner = context;
+    struct run_spec spec = *runner->world->spec;
+    spec.delivery_order ^= order;
+    if (spec.node_count > HEAP_PLACES / 2) { /* there is no room for both */
+        return false;
+    }
+    if (runner->other == NULL) {
+        runner->other = world_new();
+        runner->other->heap_slot = runner->world->heap_slot + HEAP_PLACES / 64 / 2;
+        runner->other->cpu_clock_ns = runner->world->cpu_clock_ns;
+    }
+    world_reset(runner->other, &spec, runner->seed, observer);
+    const enum world_end end = world_run(runner->other, INT64_MAX, UINT64_MAX);
+    world_finish(runner->other);
+    return end == WORLD_TIME_LIMIT;
+}
+
+void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *result)
+{
+    struct world *world = runner->world;
+    const struct ordering_again again = {run_again, runner};
+    world_finish(world);
+    struct judge_end end = {
+        .digest = world->end == WORLD_CPU_LIMIT ? RUNNER_NO_DIGEST : world_digest(world),
+        .events = world->sched.stats.fired,
+        .sim_ns = world_now(world),
+        .cpu_ns = cpu_ns,
+        .limit = limit_of(world->end),
+        .disks = &world->disks,
+        .faults = fault_counts(world->faults),
+        .powers = fault_power_counts(world->faults),
+        .again = &again,
+    };
+    judge_finish(runner->judge, &end, result);
+    add_calls(world, result);
+    add_notes(world, result);
+    runner->cell = NULL;
+}
+
+void print_violations(const struct vec *violations)
+{
+    for (uint32_t i = 0; i < violations->count; i++) {
+        const struct result_violation *violation = vec_at(violations, i);
+        char when[32];
+        printf("  %s %s at %s", violation->is_known ? "known " : "FAIL  ", violation->check,
+               units_format_instant(violation->time_ns, when, sizeof(when)));
+        if (violation->event != RESULT_EVENT_NONE) {
+            printf(", event %llu", (unsigned long long)violation->event);
+        }
+        if (violation->node_name[0] != '\0') {
+            printf(", %s", violation->node_name);
+        }
+        printf(": %s\n", violation->message);
+    }
+}
+
+bool runner_estimate(const struct run_spec *spec, uint64_t seed, struct run_result *result)
+{
+    const struct spec_fleet *fleet = &spec->fleet;
+    struct err err = {0};
+    struct estimate_sums sums[FLEET_SERVICES];
+    if (!asked_is_estimate(spec)) {
+        return false;
+    }
+    const int64_t started_ns = real_cpu_ns();
+    result_clear(result);
+    result->seed = seed;
+    if (!estimate_run(fleet, seed, sums, &result->digest, &result->events, &err)) {
+        result_set_error(result, seed, err.text);
+        return true;
+    }
+    for (uint32_t i = 0; i < fleet->service_count; i++) {
+        vec_append(&result->estimates, &sums[i]);
+    }
+    result->cpu_ns = real_cpu_ns() - started_ns;
+    return true;
+}
+
+void runner_run(struct runner *runner, const struct cell *cell, uint64_t seed,
+                struct run_result *result)
+{
+    int64_t started = real_cpu_ns();
+    if (runner_estimate(&cell->spec, seed, result)) {
+        return;
+    }
+    runner_begin(runner, cell, seed);
+    world_run(runner->world, INT64_MAX, UINT64_MAX);
+    runner_finish(runner, real_cpu_ns() - started, result);
+}

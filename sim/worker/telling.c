@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
+ * operations that show the violation, and once to record their events. This is done only for the
+ * few runs that a report shows first, and not for slow ones. */
+#include "sim/worker/telling.h"
+
+#include "sim/base/base.h"
+#include "sim/worker/recorder.h"
+
+#include <string.h>
+
+#define TOLD_MAX   5
+#define EVENTS_MAX 2000000 /* of a run: a second or two */
+#define RUNS_EACH  20      /* a longer one is told when so many more were made */
+
+void telling_make(const struct telling *telling, const struct result_violation *violation,
+                  struct story *story)
+{
+    struct world *world = telling->runner->world;
+    struct focus focus;
+    struct recorder recorder;
+    struct story whole;
+    char text[RESULT_NAME_SIZE + 16];
+    focus_init(&focus, world, violation);
+    story_init(&whole);
+    telling->runner->cell = telling->cell; /* for what fails meanwhile */
+    telling->runner->seed = telling->seed;
+    world_reset(world, telling->spec, telling->seed, NULL);
+    recorder_begin(&recorder, world, &whole, &focus);
+    world_run(world, INT64_MAX, UINT64_MAX); /* the recorder ends it */
+    recorder_end(&recorder, world);
+    telling->runner->cell = NULL;
+    const uint32_t who = violation->node < world->node_count ? violation->node : STORY_NOBODY;
+    struct story_event *finding = story_add(&whole, STORY_FINDING, who, violation->time_ns);
+    if (finding != NULL) {
+        finding->weight = STORY_SHOWS;
+        finding->start_order = recorder.order + 1;
+        finding->end_order = recorder.order + 1;
+        (void)snprintf(text, sizeof(text), "%s", violation->check);
+        story_set_text(&whole, finding, text);
+    }
+    story_choose(&whole, TELLING_EVENTS, story);
+    story_release(&whole);
+}
+
+/* ---------------------------------------------------------------------------- of a campaign */
+
+struct teller {
+    struct results *results;
+    const struct pool_options *pool;
+    const struct outcome *outcome;
+    struct order orders[TOLD_MAX];
+    uint32_t count;
+    uint32_t given;
+    bool is_failed;
+    struct err *err;
+};
+
+static bool is_new(const struct teller *teller, uint32_t index)
+{
+    const struct outcome_failure *failures = teller->outcome->failures;
+    uint32_t i = 0;
+    while (i < index && (failures[i].cell != failures[index].cell ||
+                         strcmp(failures[i].reason, failures[index].reason) != 0)) {
+        i++;
+    }
+    return i == index;
+}
+
+/* The place in the plan of a cell of the outcome. */
+static bool find_cell(const struct teller *teller, uint32_t index, uint32_t *cell)
+{
+    const struct plan *plan = teller->pool->plan;
+    const char *label = teller->outcome->cells[index].label;
+    for (uint32_t i = 0; i < plan->cell_count; i++) {
+        if (strcmp(plan->cells[i].label, label) == 0) {
+            *cell = i;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_worth(const struct teller *teller, const struct outcome_failure *failure)
+{
+    return failure->events <= EVENTS_MAX ||
+           teller->outcome->runs >= (int64_t)(teller->count + 1) * RUNS_EACH;
+}
+
+static void choose(struct teller *teller)
+{
+    for (uint32_t i = 0; i < teller->outcome->failure_count && teller->count < TOLD_MAX; i++) {
+        const struct outcome_failure *failure = &teller->outcome->failures[i];
+        struct order order = {.seed = failure->seed, .is_told = true};
+        const bool is_wanted =
+            strcmp(failure->verdict, "fail") == 0 && is_worth(teller, failure) && is_new(teller, i);
+        if (is_wanted && find_cell(teller, failure->cell, &order.cell) &&
+            !results_has_story(teller->results,
+                               results_run_id(teller->results,
+                                              teller->outcome->cells[failure->cell].id,
+                                              failure->seed))) {
+            order.seed_index = failure->cell; /* it comes back with the delivery */
+            teller->orders[teller->count++] = order;
+        }
+    }
+}
+
+static bool next_order(void *context, struct order *order)
+{
+    struct teller *teller = context;
+    if (teller->given == teller->count) {
+        return false;
+    }
+    *order = teller->orders[teller->given++];
+    return true;
+}
+
+static void on_delivery(void *context, const struct delivery *delivery)
+{
+    struct teller *teller = context;
+    const int64_t cell_id = teller->outcome->cells[delivery->order.seed_index].id;
+    if (!teller->is_failed && delivery->result->moments.count > 0) {
+        teller->is_failed = !results_set_story(
+            teller->results, results_run_id(teller->results, cell_id, delivery->order.seed),
+            &delivery->result->moments, teller->err);
+    }
+}
+
+static void on_idle(void *context)
+{
+    (void)context;
+}
+
+static bool is_cancelled(void *context)
+{
+    const struct teller *teller = context;
+    return teller->is_failed;
+}
+
+bool telling_store(struct results *results, const struct pool_options *pool,
+                   const struct outcome *outcome, struct err *err)
+{
+    struct teller teller = {.results = results, .pool = pool, .outcome = outcome, .err = err};
+    struct pool_options own = *pool;
+    choose(&teller);
+    if (teller.count == 0) {
+        return true;
+    }
+    own.jobs = own.jobs < teller.count ? own.jobs : teller.count;
+    own.windows = JUDGE_WINDOWS_NONE;
+    own.next = next_order;
+    own.on_delivery = on_delivery;
+    own.on_idle = on_idle;
+    own.is_cancelled = is_cancelled;
+    own.context = &teller;
+    return pool_run(&own, err) && !teller.is_failed;
+}

@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Describes trace records. A record's subject is available only during the run. A record from the
+ * flight recorder has only its numbers, which are printed raw. */
+#include "sim/worker/trace_words.h"
+
+#include "analysis/history/record.h"
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/host/node.h"
+#include "sim/spec/model.h"
+#include "sim/spec/status.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define WORDS_ROOM    256
+#define TARGETS_SHOWN 16 /* so many names are written out, ... */
+#define TARGETS_FIRST 3  /* ... and of more these */
+
+const char *trace_who(const struct world *world, uint32_t who)
+{
+    if (who < world->node_count) {
+        return world->nodes[who].env.name;
+    }
+    if (who == TRACE_NOBODY) {
+        return "-";
+    }
+    const uint32_t load = who - world->node_count;
+    return load < world->spec->load_count ? world->spec->loads[load].name : "audit";
+}
+
+static const char *status_word(uint32_t status)
+{
+    return status == SQ_OK ? "ok" : status < SQ_STATUS_COUNT ? status_failure_name(status) : "?";
+}
+
+static void add_duration(struct text *out, int64_t ns)
+{
+    char room[32];
+    text_add(out, units_format_duration(ns, room, sizeof(room)));
+}
+
+/* ---------------------------------------------------------------------------------- operations */
+
+/* Several steps: as judges of histories write them. */
+static void add_steps(struct text *out, const struct world *world,
+                      const struct sq_operation *operation)
+{
+    struct chronicle chronicle;
+    struct sq_operation first = *operation;
+    first.id = 0;
+    chronicle_init(&chronicle);
+    record_on_invoke(&chronicle, world->spec, &first);
+    if (operation->outcome != SQ_OUTCOME_OPEN) {
+        record_on_complete(&chronicle, &first);
+    }
+    const struct chronicle_operation *made = chronicle_at(&chronicle, 0);
+    for (uint32_t i = 0; i < made->step_count; i++) {
+        text_add(out, i > 0 ? ", " : "");
+        chronicle_print_step(out, &chronicle, chronicle_step_at(&chronicle, made, i));
+    }
+    chronicle_release(&chronicle);
+}
+
+static void add_request(struct text *out, const struct sq_kv_request *request)
+{
+    if (request->kind == SQ_KV_READ) {
+        text_printf(out, "read key %" PRIu64, request->key);
+    } else {
+        text_printf(out, "update key %" PRIu64 " := %" PRIu64, request->key, request->value);
+    }
+}
+
+void trace_add_operation(struct text *out, const struct world *world,
+                         const struct sq_operation *operation)
+{
+    if (operation->kind == SQ_KV_STEPS) {
+        add_steps(out, world, operation);
+    } else {
+        add_request(out, &(struct sq_kv_request){.kind = operation->kind,
+                                                 .key = operation->key,
+                                                 .value = operation->argument});
+    }
+    if (operation->outcome == SQ_OUTCOME_OPEN) {
+        return;
+    }
+    if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ) {
+        text_printf(out, " -> %s", status_word(operation->status));
+    } else if (operation->result == 0) {
+        text_add(out, " -> nothing");
+    } else {
+        text_printf(out, " -> %" PRIu64, operation->result);
+    }
+}
+
+/* ------------------------------------------------------------------------------------ messages */
+
+static void add_answer(struct text *out, const struct world *world, const struct packet *packet)
+{
+    text_printf(out, "answer: %s", status_word(packet->status));
+    if (packet->leader != SQ_NODE_NONE) {
+        text_printf(out, ", ask %s", trace_who(world, packet->leader));
+    }
+    if (packet->is_turned_away) {
+        text_add(out, ", its inbox is full");
+    }
+}
+
+void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet)
+{
+    char words[WORDS_ROOM];
+    struct sq_kv_request request;
+    switch ((enum packet_kind)packet->kind) {
+    case PACKET_MESSAGE:
+        spec_describe(world->nodes[packet->from].group->model, packet->data, packet->size, words,
+                      sizeof(words));
+        text_add(out, words[0] != '\0' ? words : "message");
+        return;
+    case PACKET_REQUEST:
+        if (acceptor_is_meant(packet)) {
+            text_add(out, "connection");
+        } else if (sq_kv_decode(packet->data, packet->size, &request)) {
+            text_add(out, "request: ");
+            add_request(out, &request);
+        } else {
+            text_add(out, "request");
+        }
+        return;
+    case PACKET_REPLY:
+        add_answer(out, world, packet);
+        return;
+    case PACKET_HANG_UP:
+        text_add(out, "hang-up");
+        return;
+    }
+    UNREACHABLE();
+}
+
+static const char *loss_word(uint64_t why)
+{
+    static const char *const names[] = {"?",
+                                        "lost on the way",
+                                        "the queue for the wire is full",
+                                        "no process takes it",
+                                        "no machine takes it",
+                                        "the inbox is full",
+                                        "given up"};
+    return why < ARRAY_COUNT(names) ? names[why] : names[0];
+}
+
+static void add_message(struct text *out, const struct world *world,
+                        const struct trace_record *record, const struct packet *packet)
+{
+    if (packet == NULL) {
+        text_printf(out, "%s %s, %" PRIu32 " bytes", record->kind == TRACE_DELIVER ? "from" : "to",
+                    trace_who(world, (uint32_t)(record->word >> 32)), (uint32_t)record->word);
+        return;
+    }
+    if (record->kind == TRACE_DROP) {
+        text_printf(out, "%s to %s: ", trace_who(world, packet->from),
+                    trace_who(world, packet->to));
+        trace_add_packet(out, world, packet);
+        text_printf(out, ": %s", loss_word(record->extra));
+        return;
+    }
+    const bool is_arrival = record->kind == TRACE_DELIVER;
+    text_printf(out, "%s %s: ", is_arrival ? "from" : "to",
+                trace_who(world, is_arrival ? packet->from : packet->to));
+    trace_add_packet(out, world, packet);
+    text_printf(out, " (%" PRIu32 " bytes)", packet->size);
+}
+
+/* -------------------------------------------------------------------------- the life of a node */
+
+static const char *life_word(uint64_t what)
+{
+    static const char *const names[] = {"boots",   "is ready",   "pauses",   "goes on",
+                                        "crashed", "lost power", "is wiped", "has ended"};
+    return what < ARRAY_COUNT(names) ? names[what] : "?";
+}
+
+void trace_add_call(struct text *out, const struct disk_call *call)
+{
+    static const char *const names[] = {"open",     "close", "read",   "write",  "sync",
+                                        "truncate", "size",  "remove", "rename", "sync-dir"};
+    const char *path = call->path != NULL ? call->path : call->name;
+    text_add(out, names[call->method]);
+    if (path != NULL) {
+        text_printf(out, " %s", path);
+    }
+    if (call->method == DISK_READ || call->method == DISK_WRITE) {
+        text_printf(out, ", %zu bytes at %" PRIu64, call->size, call->offset);
+    } else if (call->method == DISK_RENAME) {
+        text_printf(out, " to %s", call->name_to);
+    }
+    if (call->status != SQ_OK) {
+        text_printf(out, " -> %s", status_word(call->status));
+    }
+}
+
+void trace_add_target(struct text *out, const char *target)
+{
+    for (const char *side = target; *side != '\0';) {
+        const char *bar = strstr(side, " | ");
+        const char *end = bar != NULL ? bar : side + strlen(side);
+        const char *shown = side; /* the end of the first names */
+        uint32_t count = 0;
+        for (const char *name = side; name < end; count++) {
+            const size_t length = strcspn(name, ", ");
+            shown = count < TARGETS_FIRST ? name + length : shown;
+            name += length + 1;
+        }
+        if (count > TARGETS_SHOWN) {
+            text_printf(out, "%.*s,... (%u nodes)", (int)(shown - side), side, count);
+        } else {
+            text_printf(out, "%.*s", (int)(end - side), side);
+        }
+        text_add(out, bar != NULL ? " | " : "");
+        side = bar != NULL ? bar + strlen(" | ") : end;
+    }
+}
+
+static void add_fault(struct text *out, const struct sq_fault_event *fault)
+{
+    text_printf(out, "%s: %s of ", fault->name, fault->action);
+    trace_add_target(out, fault->target);
+    text_add(out, fault->end == INT64_MAX ? " begins" : " ends");
+}
+
+/* What nodes say of themselves, with the first word that belongs to it. */
+static void add_seen(struct text *out, const struct trace_record *record, const char *name)
+{
+    static const char *const forms[] = {
+#define SEE_TEXT(code, name) name,
+        SQ_SEE_MAP(SEE_TEXT)
+#undef SEE_TEXT
+    };
+    const uint64_t what = record->word >> 48;
+    const uint64_t first = record->word & ((UINT64_C(1) << 48) - 1);
+    if (what == SQ_SEE_INTEGRITY) {
+        text_add(out, first != 0 ? "its data is sound" : "its data is corrupt");
+    } else if (what == SQ_SEE_LEADER || what == SQ_SEE_VOTE) {
+        text_printf(out, "%s of term %" PRIu64, forms[what], first);
+    } else {
+        text_printf(out, "%s %s%s%" PRIu64, what < ARRAY_COUNT(forms) ? forms[what] : "?",
+                    name != NULL ? name : "", name != NULL ? " " : "", first);
+    }
+}
+
+static void add_item(struct text *out, const struct world *world, const struct item *item)
+{
+    switch (item->kind) {
+    case ITEM_MESSAGE:
+    case ITEM_REQUEST:
+    case ITEM_REPLY:
+    case ITEM_HANG_UP:
+        trace_add_packet(out, world, item->packet);
+        return;
+    case ITEM_TIMER:
+        text_printf(out, "timer %" PRIu64, item->tag);
+        return;
+    case ITEM_POST:
+        text_add(out, "posted call");
+        return;
+    case ITEM_SIGNAL:
+        text_printf(out, "signal %s %" PRId64, item->name, item->value);
+        return;
+    case ITEM_BROKEN:
+        text_printf(out, "connection to %s broken", world->nodes[item->tag].env.name);
+        return;
+    }
+    UNREACHABLE();
+}
+
+/* Of a record whose subject is known; false: its numbers say it all. */
+static bool add_subject(struct text *out, const struct world *world,
+                        const struct trace_record *record, const void *subject)
+{
+    switch ((enum trace_kind)record->kind) {
+    case TRACE_SEND:
+    case TRACE_DELIVER:
+    case TRACE_DROP:
+        add_message(out, world, record, subject);
+        return true;
+    case TRACE_INVOKE:
+    case TRACE_ATTEMPT:
+    case TRACE_COMPLETE:
+        trace_add_operation(out, world, subject);
+        text_printf(out, " (#%" PRIu64 ")", record->word);
+        return true;
+    case TRACE_DISK:
+        trace_add_call(out, subject);
+        return true;
+    case TRACE_FAULT:
+        add_fault(out, subject);
+        return true;
+    case TRACE_BEGIN:
+    case TRACE_END:
+        add_item(out, world, subject);
+        return true;
+    case TRACE_LOG:
+        text_add(out, subject);
+        return true;
+    default:
+        return false;
+    }
+}
+
+void trace_add_words(struct text *out, const struct world *world, const struct trace_record *record,
+                     const void *subject)
+{
+    if (subject != NULL && add_subject(out, world, record, subject)) {
+        return;
+    }
+    switch ((enum trace_kind)record->kind) {
+    case TRACE_SEND:
+    case TRACE_DELIVER:
+        add_message(out, world, record, NULL);
+        return;
+    case TRACE_LIFE:
+        text_printf(out, "%s, incarnation %" PRIu64, life_word(record->word), record->extra);
+        return;
+    case TRACE_SEEN:
+        add_seen(out, record, subject);
+        return;
+    case TRACE_CPU:
+        add_duration(out, (int64_t)record->word);
+        text_add(out, " of work");
+        return;
+    case TRACE_TIMER:
+        text_printf(out, "timer %" PRIu64, record->word);
+        return;
+    case TRACE_WAKE:
+    case TRACE_DISK: /* it has waited for the disk */
+        text_printf(out, "fiber %" PRIu64 " goes on", record->word);
+        return;
+    case TRACE_STUB:
+        text_add(out, "timer of a call");
+        return;
+    case TRACE_LOAD:
+        text_printf(out, "%" PRIu64 " operations so far", record->extra);
+        return;
+    default:
+        text_printf(out, "%" PRIu64 " %016" PRIx64, record->word, record->extra);
+        return;
+    }
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Records of the trace in words: names of nodes, files and faults, operations as a client would
+ * write them, messages by what their model calls them. */
+#ifndef SQUALL_WORKER_TRACE_WORDS_H
+#define SQUALL_WORKER_TRACE_WORDS_H
+
+#include "sim/base/text.h"
+#include "sim/core/world.h"
+
+struct packet;
+
+/* Names an actor: "n1", the name of a load, "audit", or "-" for none. */
+const char *trace_who(const struct world *world, uint32_t who);
+/* "update key 7 := 596 -> ok"; without an end: "update key 7 := 596". */
+void trace_add_operation(struct text *out, const struct world *world,
+                         const struct sq_operation *operation);
+/* "AppendEntries, term 2, entry 17, commit 16", "request: read key 7", "answer: ok". */
+void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet);
+/* A fault's targets: "n1,n2 | n3". Long lists are shortened: "n1,n2,n3,... (500 nodes)". */
+void trace_add_target(struct text *out, const char *target);
+/* "write kv.db-wal, 4096 bytes at 0". */
+void trace_add_call(struct text *out, const struct disk_call *call);
+/* Describes the event, without its time and actor. `subject` is that of the record, or NULL. */
+void trace_add_words(struct text *out, const struct world *world, const struct trace_record *record,
+                     const void *subject);
+
+#endif

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A twin is a fork of this process, made during a run, that finishes the run in its own way. It has
+ * a copy-on-write copy of the whole simulation, including the memory of the code under test, while
+ * the run stays paused in the parent. Runs that diverge at that instant thus compute their common
+ * prefix only once. */
+#ifndef SQUALL_WORKER_TWIN_H
+#define SQUALL_WORKER_TWIN_H
+
+#include "analysis/result.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* Called in the twin to finish the run in the given way. The twin's state afterwards is
+ * irrelevant. */
+typedef void twin_way_fn(void *context, uint32_t way, struct run_result *result);
+
+/* Returns false if there is no result, for example because the code under test crashed or hung, or
+ * fork failed. The finding is then the result of the same run made on its own. */
+bool twin_run(twin_way_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
+              struct run_result *result);
+
+/* Makes this process end when its parent does. */
+void twin_follow(pid_t parent);
+
+#endif

@@ -1,0 +1,410 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The worker. An order is one run, plus the arms or episodes that its scenario requires. The
+ * doubled arm and the mitigation arm share their prefix with the run itself, up to the instant
+ * before its end. If they will be needed, the run pauses there. Forks continue from that point one
+ * after another, each to the end of one of these runs, and the last one runs in this process. No
+ * page is therefore copied needlessly. */
+#include "sim/worker/work.h"
+
+#include "analysis/metastability.h"
+#include "analysis/result_flat.h"
+#include "analysis/story/moments.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/units.h"
+#include "sim/client/audit.h"
+#include "sim/worker/arms.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/death.h"
+#include "sim/worker/episodes.h"
+#include "sim/worker/inputs.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/runner.h"
+#include "sim/worker/socket.h"
+#include "sim/worker/telling.h"
+#include "sim/worker/twin.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#define JUDGE_S      600   /* processor time that judging may take */
+#define WORTH_EVENTS 10000 /* a past of fewer is run again sooner than a process is copied */
+
+/* What a worker hands over. Not on the stack: violations are found on that of a fiber. */
+struct mouth {
+    int socket;
+    uint64_t number; /* of the order */
+    struct run_result early;
+    struct vec bytes;
+};
+
+static void say(struct mouth *mouth, const struct run_result *result)
+{
+    vec_clear(&mouth->bytes);
+    result_encode(result, &mouth->bytes);
+}
+
+static bool send_said(const struct mouth *mouth, const struct answer *answer)
+{
+    return socket_write(mouth->socket, answer, sizeof(*answer)) &&
+           socket_write(mouth->socket, mouth->bytes.items, mouth->bytes.count);
+}
+
+/* A parent that is gone is noticed with the result. */
+static void on_violation(void *context, const struct result_violation *violation)
+{
+    struct mouth *mouth = context;
+    vec_clear(&mouth->early.violations);
+    vec_append(&mouth->early.violations, violation);
+    say(mouth, &mouth->early);
+    send_said(mouth, &(struct answer){.number = mouth->number, .kind = ANSWER_VIOLATION});
+}
+
+/* Takes no memory: there is none. */
+static void on_refusal(void *context, const char *text)
+{
+    const struct mouth *mouth = context;
+    const struct answer answer = {.number = mouth->number, .kind = ANSWER_REFUSAL};
+    char padded[REFUSAL_SIZE] = "";
+    snprintf(padded, sizeof(padded), "%s", text);
+    if (socket_write(mouth->socket, &answer, sizeof(answer))) {
+        socket_write(mouth->socket, padded, sizeof(padded));
+    }
+    _exit(MACHINE_REFUSED);
+}
+
+/* Dies of SIGPROF once it has used so much more processor time; 0: never. */
+static void watch(int64_t cpu_ns)
+{
+    struct itimerval timer = {.it_value = {cpu_ns / NS_PER_S, cpu_ns % NS_PER_S / 1000}};
+    setitimer(ITIMER_PROF, &timer, NULL);
+}
+
+/* Of a run that has used `spent_ns` of its limit. */
+static void watch_run(const struct run_spec *spec, int64_t spent_ns)
+{
+    const int64_t left_ns = spec->cpu_limit_ns > spent_ns ? spec->cpu_limit_ns - spent_ns : 0;
+    watch(spec->cpu_limit_ns > 0 ? left_ns + NS_PER_S : 0);
+}
+
+/* A worker: with one runner for all its runs. */
+struct work {
+    const struct pool_options *options;
+    struct runner runner;
+    struct arms arms;
+    struct episodes episodes;
+    struct mouth mouth;
+    struct inputs inputs;
+    const struct cell *cell; /* of the order in progress */
+    uint64_t seed;
+    bool is_told; /* the run is made to tell what led to its failure */
+    struct run_spec own; /* of the run as the scenario has it, then of who goes on from it */
+    uint64_t own_seed;
+    bool is_standing; /* that run stands at an instant from which others go on: before its end, or
+                         where its chance is renewed */
+};
+
+/* A fleet is estimated without a world. */
+static bool estimate(const struct run_spec *spec, uint64_t seed, struct run_result *result)
+{
+    watch_run(spec, 0);
+    const bool is_estimate = runner_estimate(spec, seed, result);
+    watch(0);
+    return is_estimate;
+}
+
+static void begin(struct work *work, const struct run_spec *spec, uint64_t seed)
+{
+    work->is_standing = false;
+    watch_run(spec, 0);
+    runner_begin_spec(&work->runner, work->cell, spec, seed);
+}
+
+/* Who asks for the operations of a run when they have ended? The closing audit, checkers of the
+ * user's own, and who tells of a violation that names them. */
+static void forget_operations(const struct work *work)
+{
+    struct world *world = work->runner.world;
+    if (!work->is_told && !audit_is_wanted(world->spec) &&
+        !judge_has_plugins(work->runner.judge)) {
+        history_forget(&world->history);
+    }
+}
+
+/* `spent_ns`: processor time of the run so far. */
+static void end(struct work *work, int64_t spent_ns, struct run_result *result)
+{
+    const int64_t started_ns = real_cpu_ns() - spent_ns;
+    work->runner.world->cpu_spent_ns = spent_ns;
+    world_run(work->runner.world, INT64_MAX, UINT64_MAX);
+    watch(JUDGE_S * NS_PER_S);
+    runner_finish(&work->runner, real_cpu_ns() - started_ns, result);
+    watch(0);
+    inputs_add(&work->inputs, &work->runner.world->notes.inputs);
+}
+
+/* From the beginning to the end. */
+static void run_alone(struct work *work, const struct run_spec *spec, uint64_t seed,
+                      struct run_result *result)
+{
+    begin(work, spec, seed);
+    forget_operations(work);
+    end(work, 0, result);
+}
+
+/* The run goes on from where it stands, as that arm has it. */
+static void go_on(struct work *work, enum run_arm arm, struct run_result *result)
+{
+    const int64_t spent_ns = work->runner.world->cpu_spent_ns;
+    if (arm != ARM_TRIGGER) {
+        metastability_derive(&work->cell->spec, arm, &work->arms.arena, &work->own);
+        judge_series_only(work->runner.judge);
+    }
+    watch_run(&work->own, spent_ns);
+    end(work, spent_ns, result);
+}
+
+/* In a twin: what it finds is in its result, and not for the pool to hear. */
+static void go_on_apart(void *context, uint32_t arm, struct run_result *result)
+{
+    struct work *work = context;
+    close(work->mouth.socket);
+    work->mouth.socket = -1;
+    judge_on_violation(work->runner.judge, NULL, NULL);
+    go_on(work, (enum run_arm)arm, result);
+}
+
+/* Begins the run of the order, and stops when all before that instant has happened. Is what it has
+ * cost so far worth a copy of the process? */
+static bool stand_before(struct work *work, int64_t at_ns)
+{
+    struct world *world = work->runner.world;
+    const int64_t started_ns = real_cpu_ns();
+    work->own = work->cell->spec;
+    work->own_seed = work->seed;
+    begin(work, &work->own, work->seed);
+    forget_operations(work);
+    world_run(world, at_ns - 1, UINT64_MAX);
+    world->cpu_spent_ns = real_cpu_ns() - started_ns;
+    return world->end == WORLD_RUNNING && world_event(world) >= WORTH_EVENTS &&
+           !catalog_runs_programs(world->spec); /* fork does not copy a node's processes */
+}
+
+/* Does the run that stands differ from that of the order in nothing but the chance to come? */
+static bool is_past_of_order(const struct work *work)
+{
+    const struct run_spec *own = &work->own;
+    const struct run_spec *spec = &work->cell->spec;
+    return work->is_standing && work->own_seed == work->seed &&
+           own->renewal.at_ns == spec->renewal.at_ns && own->canonical == spec->canonical &&
+           own->groups == spec->groups && own->loads == spec->loads &&
+           own->faults == spec->faults && own->checks == spec->checks &&
+           own->limit_ns == spec->limit_ns;
+}
+
+/* The run as the scenario has it. Where others will go on from an instant of it, it stays there,
+ * and a twin ends it. When nothing comes of that, it ends here, and whatever is wrong shows as in
+ * any run. */
+static void run_scenario(struct work *work, struct run_result *result)
+{
+    const struct run_spec *spec = &work->cell->spec;
+    bool is_shared = false;
+    if (estimate(spec, work->seed, result)) {
+        return;
+    }
+    if (spec->metastability.is_asked) {
+        is_shared =
+            stand_before(work, spec->limit_ns) && arms_may_part(&work->arms, spec, &work->runner);
+    } else if (spec->renewal.chance != 0 && spec->renewal.at_ns > 0) {
+        is_shared = is_past_of_order(work) || stand_before(work, spec->renewal.at_ns);
+        work->own.renewal = spec->renewal;
+    } else {
+        run_alone(work, spec, work->seed, result);
+        return;
+    }
+    work->is_standing =
+        is_shared && twin_run(go_on_apart, work, ARM_TRIGGER, spec->cpu_limit_ns, result);
+    if (!work->is_standing) {
+        go_on(work, ARM_TRIGGER, result);
+    }
+}
+
+/* Goes on from the past that the arm has in common with the run as the scenario has it, if the
+ * run stands there. The probe comes last, so it does that here. */
+static bool run_from_past(struct work *work, enum run_arm arm, const struct run_spec *derived,
+                          struct run_result *result)
+{
+    const struct run_spec *whole = &work->cell->spec;
+    if (!work->is_standing || !metastability_shares_past(whole, derived)) {
+        return false;
+    }
+    if (arm != ARM_PROBE && whole->metastability.probe != SPEC_PROBE_NONE) {
+        return twin_run(go_on_apart, work, arm, derived->cpu_limit_ns, result);
+    }
+    work->is_standing = false;
+    go_on(work, arm, result);
+    return true;
+}
+
+static void run_arm(void *context, enum run_arm arm, const struct run_spec *spec,
+                    struct run_result *result)
+{
+    struct work *work = context;
+    if (!run_from_past(work, arm, spec, result)) {
+        begin(work, spec, work->seed);
+        judge_series_only(work->runner.judge);
+        forget_operations(work);
+        end(work, 0, result);
+    }
+}
+
+static void run_episode(void *context, const struct run_spec *spec, uint64_t seed,
+                        struct run_result *result)
+{
+    struct work *work = context;
+    judge_keep_windows(work->runner.judge, JUDGE_WINDOWS_NONE);
+    begin(work, spec, seed);
+    judge_series_only(work->runner.judge);
+    end(work, 0, result);
+}
+
+/* The run of an order, with all arms or episodes when the scenario asks for them. */
+static void run_order(struct work *work, const struct order *order, struct run_result *result)
+{
+    const struct run_spec *spec = &work->cell->spec;
+    struct judge *judge = work->runner.judge;
+    const enum judge_windows keep =
+        order->keep_windows ? JUDGE_WINDOWS_ALL : work->options->windows;
+    judge_keep_windows(judge, spec->metastability.is_asked ? JUDGE_WINDOWS_ALL : keep);
+    work->mouth.number = order->number;
+    inputs_begin(&work->inputs);
+    work->arms.control_key = work->cell->control_key;
+    arms_begin(&work->arms, spec, work->seed, run_arm, work);
+    judge_on_violation(judge, on_violation, &work->mouth);
+    run_scenario(work, result);
+    judge_on_violation(judge, NULL, NULL);
+    arms_run(&work->arms, spec, result, run_arm, work);
+    episodes_run(&work->episodes, work->cell, order->seed, result, run_episode, work);
+    inputs_finish(&work->inputs, result);
+    bool is_kept = keep == JUDGE_WINDOWS_ALL ||
+                   (keep == JUDGE_WINDOWS_FAILING && result->verdict != VERDICT_PASS);
+    if (!is_kept) {
+        vec_clear(&result->windows);
+        vec_clear(&result->arm_windows);
+    }
+}
+
+/* Of all runs of an order; false: where one was cut is no function of the seed. */
+static bool digest_of(const struct run_result *result, uint64_t *digest)
+{
+    uint64_t arms;
+    const bool is_whole = arms_digest(result, &arms) && result->digest != RUNNER_NO_DIGEST;
+    *digest = hash_mix(hash_mix(result->digest, arms), episodes_digest(result));
+    return is_whole;
+}
+
+/* Digest of the same order run again, each of its runs from the beginning. Those of arms and
+ * episodes are not in the run's own, so another one of theirs must show in it. */
+static uint64_t run_again(struct work *work, struct run_result *result)
+{
+    const uint64_t digest = result->digest;
+    const struct run_spec *spec = &work->cell->spec;
+    uint64_t before;
+    uint64_t after;
+    const bool is_whole = digest_of(result, &before);
+    judge_keep_windows(work->runner.judge, JUDGE_WINDOWS_ALL);
+    if (!estimate(spec, work->seed, result)) {
+        run_alone(work, spec, work->seed, result);
+    }
+    work->arms.control_key = 0;
+    arms_run(&work->arms, spec, result, run_arm, work);
+    episodes_run(&work->episodes, work->cell, work->seed, result, run_episode, work);
+    if (!digest_of(result, &after) || !is_whole || before == after) {
+        return digest;
+    }
+    return result->digest != digest ? result->digest : ~digest;
+}
+
+/* A worker ends with its parent, whatever ends that. */
+static void follow(pid_t parent)
+{
+    twin_follow(parent);
+    signal(SIGINT, SIG_IGN); /* the parent decides */
+    signal(SIGHUP, SIG_IGN);
+    signal(SIGPROF, SIG_DFL);
+}
+
+/* Only what one run shows: of several the world has the last. */
+static void tell(struct work *work, struct run_result *result)
+{
+    const struct result_violation *first = result_first_violation(result);
+    const struct cell *cell = work->cell;
+    struct story story;
+    if (first == NULL || result->arms.count > 0 || result->episodes.count > 0) {
+        return;
+    }
+    story_init(&story);
+    work->is_standing = false; /* the run is made again */
+    watch(JUDGE_S * NS_PER_S);
+    telling_make(&(struct telling){&work->runner, cell, &cell->spec, work->seed}, first, &story);
+    watch(0);
+    moments_of(&story, &result->moments);
+    story_release(&story);
+}
+
+static struct work *work_new(const struct pool_options *options, int socket)
+{
+    struct work *work = calloc(1, sizeof(*work));
+    ASSERT(work != NULL);
+    work->options = options;
+    work->mouth.socket = socket;
+    static struct assert_context context;
+    context = (struct assert_context){.on_refusal = on_refusal, .user = &work->mouth};
+    assert_context_set(&context);
+    death_watch(NULL);
+    runner_init(&work->runner, options->sets, options->set_count);
+    arms_init(&work->arms);
+    inputs_init(&work->inputs);
+    episodes_init(&work->episodes, &work->runner);
+    result_init(&work->mouth.early);
+    vec_init(&work->mouth.bytes, 1, UINT32_MAX);
+    return work;
+}
+
+_Noreturn void work_serve(const struct pool_options *options, int socket, pid_t parent)
+{
+    const uint32_t deaths = death_count(); /* of tests in the same process */
+    follow(parent);
+    struct work *work = work_new(options, socket);
+    struct run_result result;
+    result_init(&result);
+    struct order order;
+    while (socket_read(socket, &order, sizeof(order))) {
+        const int64_t began_ns = real_wall_ns();
+        struct answer answer = {.number = order.number};
+        work->cell = &options->plan->cells[order.cell];
+        work->seed = order.seed;
+        work->is_told = order.is_told;
+        run_order(work, &order, &result);
+        if (order.is_told) {
+            tell(work, &result);
+        }
+        say(&work->mouth, &result);
+        if (order.is_recheck) {
+            answer.digest_again = run_again(work, &result);
+        }
+        answer.took_ns = real_wall_ns() - began_ns + 1;
+        answer.is_last = death_count() > deaths;
+        if (!send_said(&work->mouth, &answer) || answer.is_last) {
+            break;
+        }
+    }
+    if (death_count() == deaths) {
+        runner_release(&work->runner); /* nodes may have something outside, such as a program */
+    }
+    _exit(0);
+}

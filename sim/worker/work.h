@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The worker side of the pool: executes orders and sends responses. */
+#ifndef SQUALL_WORKER_WORK_H
+#define SQUALL_WORKER_WORK_H
+
+#include "sim/worker/pool.h"
+
+#include <sys/types.h>
+
+enum answer_kind {
+    ANSWER_RESULT,    /* an encoded result follows */
+    ANSWER_VIOLATION, /* the same with one violation in it; the run continues */
+    /* the host refuses a resource that the run needs; a text of REFUSAL_SIZE follows */
+    ANSWER_REFUSAL,
+};
+#define REFUSAL_SIZE 256
+
+struct answer {
+    uint64_t number;
+    uint64_t digest_again;
+    int64_t took_ns; /* real time for the order; > 0 */
+    enum answer_kind kind;
+    bool is_last; /* the worker now exits normally */
+};
+
+/* Serves orders from the socket until it is closed. The worker ends when `parent` does. */
+_Noreturn void work_serve(const struct pool_options *options, int socket, pid_t parent);
+
+#endif
