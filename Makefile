@@ -65,7 +65,7 @@ ENGINE_SOURCES := $(sort $(filter-out sim/cli/%,$(wildcard sim/*.c sim/*/*.c sim
   reports/*.c reports/*/*.c)))
 CLI_SOURCES := $(sort $(wildcard sim/cli/*.c))
 MODEL_SOURCES := $(sort $(filter-out models/example/% models/raft/%,$(wildcard models/*.c models/*/*.c \
-  models/process/protocol/*.c)) \
+  models/merging/*/*.c models/process/protocol/*.c)) \
   $(if $(HAVE_RAFT),$(filter-out $(if $(HAVE_DQLITE),,models/raft/raft_dqlite.c),$(wildcard models/raft/*.c))))
 UNIT_SOURCES := $(sort $(wildcard tests/unit/*.c))
 BENCH_SOURCES := $(sort $(wildcard tests/bench/*.c))
@@ -191,7 +191,7 @@ $(OUT)/planted-%.so: $(OUT)/planted/%.o $(PLANTED_OBJECTS)
 	$(Q)$(CC) $(MODE_$(MODE)) -shared -o $@ $^ $(LDFLAGS) $(LIB_SQLITE) $(LIB_OBJECTS) $(LIB_RAFT)
 
 # The merges once more beside the sound ones, for tests/unit/test_merge.c.
-$(OUT)/planted-merge.o: $(filter $(OUT)/planted/models/merge/%,$(PLANTED_OBJECTS))
+$(OUT)/planted-merge.o: $(filter $(OUT)/planted/models/merging/merge/%,$(PLANTED_OBJECTS))
 	$(Q)$(CC) -r -nostdlib -o $@ $^
 	$(Q)$(OBJCOPY) --redefine-sym merge_type_find=planted_type_find --keep-global-symbol=planted_type_find $@
 

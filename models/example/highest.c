@@ -3,7 +3,7 @@
  * Example of a custom merge type for `model: branch`: a value that only grows, such as a high score
  * or the latest version number. Its merges never conflict, unlike those of a register. README.md in
  * this directory explains how to build it. highest.yaml compares it with a register. */
-#include "../merge/merge.h"
+#include "../merging/merge/merge.h"
 #include "../models.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  *
  * Benchmarks merges of states of different length. The time per line must not grow with the length.
  * Each side has removed 1% of the elements and appended as many; in a log it has only appended. */
-#include "models/merge/merge.h"
+#include "models/merging/merge/merge.h"
 #include "sim/base/base.h"
 #include "tests/bench/bench.h"
 

@@ -2,7 +2,7 @@
  *
  * Benchmarks commits of a small tree on the simulated disk, as model `branch` makes them: a value,
  * the tree, the commit and the ref. Disks take no time, so only squall's own work is measured. */
-#include "models/objects/draft.h"
+#include "models/merging/objects/draft.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"

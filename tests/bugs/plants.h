@@ -39,7 +39,7 @@
     X(MESSAGE_CUT_SHORT, "message-cut-short")                                                      \
     /* models/quorum */                                                                            \
     X(OWN_COPY_FORETOLD, "own-copy-foretold")                                                      \
-    /* models/merge */                                                                             \
+    /* models/merging/merge */                                                                     \
     X(EQUAL_SUMS_ARE_ONE, "equal-sums-are-one")                                                    \
     X(RIVALS_DROPPED, "rivals-dropped")                                                            \
     X(ONE_NAME_FOR_EACH, "one-name-for-each")                                                      \
@@ -47,27 +47,27 @@
     X(TAKEN_COMES_BACK, "taken-comes-back")                                                        \
     X(ONE_INSERTION_A_PLACE, "one-insertion-a-place")                                              \
     X(REMOVAL_WINS, "removal-wins")                                                                \
-    /* models/gossip, models/crdt */                                                               \
+    /* models/merging/gossip, models/merging/crdt */                                               \
     X(REMOVAL_NOT_PASSED_ON, "removal-not-passed-on")                                              \
     X(ADDED_TWICE, "added-twice")                                                                  \
     X(ONE_AUTHOR_A_MESSAGE, "one-author-a-message")                                                \
-    /* models/presence */                                                                          \
+    /* models/merging/presence */                                                                  \
     X(OLD_PROCESS_STAYS, "old-process-stays")                                                      \
-    /* models/living */                                                                            \
+    /* models/merging/living */                                                                    \
     X(LATE_CHANGE_SKIPPED, "late-change-skipped")                                                  \
     X(OLD_PART_STAYS, "old-part-stays")                                                            \
     X(REMINDED_ONCE, "reminded-once")                                                              \
     X(TOLD_AGAIN, "told-again")                                                                    \
-    /* models/branch */                                                                            \
+    /* models/merging/branch */                                                                    \
     X(OBJECT_NOT_SYNCED, "object-not-synced")                                                      \
     X(PUSH_OVERWRITES, "push-overwrites")                                                          \
     X(PARENT_FORGOTTEN, "parent-forgotten")                                                        \
-    /* models/content */                                                                           \
+    /* models/merging/content */                                                                   \
     X(ANSWERS_NOT_CHECKED, "answers-not-checked")                                                  \
-    /* models/tree */                                                                              \
+    /* models/merging/tree */                                                                      \
     X(TEST_FORGOTTEN, "test-forgotten")                                                            \
     X(UNSENT_FORGOTTEN, "unsent-forgotten")                                                        \
-    /* models/facts */                                                                             \
+    /* models/merging/facts */                                                                     \
     X(CAUSES_FORGOTTEN, "causes-forgotten")                                                        \
     /* models/sqlite */                                                                            \
     X(JOURNAL_NOT_SYNCED, "journal-not-synced")                                                    \

@@ -8,8 +8,8 @@ plugin -o applied-index.so "$root/models/example/applied-index.c"
 cp "$root/models/example/applied-index.yaml" .
 expect 0 ' atomic=false +25 +2[0-4] ' ' atomic=true +25 +25 ' -- squall run applied-index.yaml --seed 1..25
 # A type of values that merge in their own way.
-plugin -O0 -fvisibility=hidden -o highest.so "$root/models/example/highest.c" "$root"/models/merge/*.c "$root"/models/branch/*.c \
-    "$root"/models/objects/*.c "$root/models/shared/cells.c" -lz -lmd
+plugin -O0 -fvisibility=hidden -o highest.so "$root/models/example/highest.c" "$root"/models/merging/merge/*.c "$root"/models/merging/branch/*.c \
+    "$root"/models/merging/objects/*.c "$root/models/merging/cells.c" -lz -lmd
 cp "$root/models/example/highest.yaml" .
 expect 0 'branch.conflicts.* 0 +type=highest' '^    conflicts: [0-9]+ when replicas merged, .*, all with type=register$' '^PASS' -- \
     squall run highest.yaml --seed 1

@@ -36,7 +36,7 @@ LAYERS = {
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'squall'],
     'models/': ['squall.h', './'],
     'models/example/': ['squall'],
-    'models/example/highest.c': ['../merge/merge.h', '../models.h'],  # built together with models/branch
+    'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],
     'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
     'analysis/measure/': ['sim/base/', 'sim/spec/', 'analysis/measure/', 'analysis/result.h', 'analysis/statistics.h',

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Minimal nodes for testing code built on models/gossip. They have memory that is freed with the
- * test and skewed clocks, and they record their last reported state. */
+ * Minimal nodes for testing code built on models/merging/gossip. They have memory that is freed
+ * with the test and skewed clocks, and they record their last reported state. */
 #ifndef SQUALL_TESTS_UNIT_GOSSIP_LAB_H
 #define SQUALL_TESTS_UNIT_GOSSIP_LAB_H
 

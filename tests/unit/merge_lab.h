@@ -6,7 +6,7 @@
 #ifndef SQUALL_TESTS_UNIT_MERGE_LAB_H
 #define SQUALL_TESTS_UNIT_MERGE_LAB_H
 
-#include "models/merge/merge.h"
+#include "models/merging/merge/merge.h"
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
 

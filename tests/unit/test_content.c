@@ -2,7 +2,7 @@
  *
  * Model `content` in small scenarios, verified by checks, counters and git. */
 #include "analysis/judge.h"
-#include "models/content/edition.h"
+#include "models/merging/content/edition.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
 #include "tests/unit/git_lab.h"

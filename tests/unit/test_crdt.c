@@ -2,7 +2,7 @@
  *
  * CRDTs on random multi-node histories. Each node exists twice: one copy receives deltas, the other
  * whole states. The expected value is derived from the operations alone (merge_lab.h). */
-#include "models/crdt/values.h"
+#include "models/merging/crdt/values.h"
 #include "tests/unit/gossip_lab.h"
 #include "tests/unit/harness.h"
 

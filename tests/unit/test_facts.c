@@ -2,8 +2,8 @@
  *
  * Model `facts`: its language, derivation from a set of facts, query results compared with a naive
  * evaluator, and full simulations whose repositories git inspects. */
-#include "models/facts/answer.h"
-#include "models/objects/repository.h"
+#include "models/merging/facts/answer.h"
+#include "models/merging/objects/repository.h"
 #include "sim/host/node.h"
 #include "tests/unit/git_lab.h"
 #include "tests/unit/merge_lab.h"

@@ -2,7 +2,7 @@
  *
  * Views of a living database on minimal nodes with any delivery order, compared with the sum of
  * their changes. */
-#include "models/living/view.h"
+#include "models/merging/living/view.h"
 #include "tests/unit/gossip_lab.h"
 #include "tests/unit/harness.h"
 

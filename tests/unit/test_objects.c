@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Repositories of models/objects on the simulated disk, verified by git. */
-#include "models/objects/history.h"
+ * Repositories of models/merging/objects on the simulated disk, verified by git. */
+#include "models/merging/objects/history.h"
 
 #include "tests/unit/git_lab.h"
 #include "tests/unit/sqlite_lab.h"

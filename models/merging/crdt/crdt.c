@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Model `crdt`: replicated data types that need no consensus (Shapiro, Preguica, Baquero &
+ * Zawirski, "Conflict-free replicated data types", 2011). Each node keeps all values in memory and
+ * serves requests from them, even when other nodes are unreachable. Every `interval` it gossips
+ * with another node, and both receive the updates that they lack (models/merging/gossip).
+ *
+ * A response never waits for another node. With `storage: written` or `synced` it waits for the
+ * disk, and concurrent updates share a write.
+ *
+ * GUARANTEES. Nodes that have received the same updates immediately have the same state, whatever
+ * the order of arrival. Once writes stop and all nodes are connected, every node receives every
+ * update. A counter is the sum of all additions. A set contains each added element, unless a node
+ * that had seen the addition removed it. Updates are applied in causal order.
+ *
+ * NOT GUARANTEED. Reads may be stale. An acknowledged update is on one node until that node
+ * gossips, and only as durable as `storage` makes it. Two clients may take the same queue element
+ * on two nodes. A retried update is deduplicated by a node that has it, but applied again by any
+ * other node. A counter never deduplicates. */
+#include "../../models.h"
+#include "../../shared/request.h"
+#include "../gossip/journal.h"
+#include "values.h"
+
+enum {
+    OPTION_TYPE,
+    OPTION_TOPOLOGY,
+    OPTION_INTERVAL,
+    OPTION_PAUSES,
+    OPTION_SEND,
+    OPTION_REMOVALS,
+    OPTION_STORAGE,
+    OPTION_COUNT,
+};
+
+static const struct sq_option options[OPTION_COUNT] = {
+    [OPTION_TYPE] =
+        {"type", SQ_OPTION_CHOICE, "last-writer", VALUES_KINDS,
+         "of the values, which says what becomes of updates that did not see each other"},
+    [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
+                         "who talks to whom: any two, or neighbours alone"},
+    [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1us..1d",
+                         "between two greetings of a node, each to one that chance picks"},
+    [OPTION_PAUSES] = {"pauses", SQ_OPTION_CHOICE, "even", "even|random",
+                       "between greetings: each as long as the interval, or of an exponential law "
+                       "with that mean, as in theories of gossip"},
+    [OPTION_SEND] = {"send", SQ_OPTION_CHOICE, "deltas", "deltas|states",
+                     "what the other lacks, or all there is"},
+    [OPTION_REMOVALS] = {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
+                         "that a node knows one by one; who missed older ones gets a whole state"},
+    [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "memory", "memory|written|synced",
+                        "where an update is when it is answered: in memory, which a crash empties, "
+                        "in a file, or in one that was synced"},
+};
+
+enum storage { STORAGE_MEMORY, STORAGE_WRITTEN, STORAGE_SYNCED };
+
+struct node {
+    struct sq_env *env;
+    struct gossip *gossip;
+    struct values values;
+    struct gossip_journal journal;
+};
+
+static int64_t option(const struct sq_env *env, uint32_t index)
+{
+    return env->options[index].number;
+}
+
+/* ------------------------------------------------------------------------- calls from the world */
+
+static void on_request(struct sq_env *env, const struct sq_request *request)
+{
+    struct node *node = env->state;
+    const struct sq_reply_to to = request->reply_to;
+    const void *steps = (const char *)request->data + sizeof(struct sq_kv_request);
+    struct object reply = {0};
+    struct sq_kv_request kv;
+    enum sq_status status = SQ_E_MALFORMED;
+    bool is_update = false;
+    if (request_decode(request->data, request->size, &kv)) {
+        struct cells cells = values_cells(&node->values);
+        status = values_allow(node->values.kind, &kv, steps)
+                     ? cells_apply(&cells, &kv, steps, &reply)
+                     : SQ_E_NOT_SUPPORTED;
+        is_update = status == SQ_OK && !request_only_looks(&kv, steps);
+        if (is_update) {
+            values_write(&node->values, &cells);
+            gossip_tell_update(node->gossip, &kv);
+            gossip_show(node->gossip);
+        }
+        cells_release(&cells);
+    }
+    env->cpu->charge(env, 1, 0); /* the request is gone from here on */
+    if (is_update && node->journal.writer != 0) {
+        gossip_journal_answer(&node->journal, to, reply.data, reply.size);
+    } else {
+        env->call->reply(env, to, status, SQ_NODE_NONE, reply.data,
+                         status == SQ_OK ? reply.size : 0);
+    }
+    object_release(env, &reply);
+}
+
+static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
+{
+    struct node *node = env->state;
+    (void)gossip_receive(node->gossip, from, data, size);
+}
+
+/* Exponential, by comparisons alone: a falling row of draws that is odd in length begins with the
+ * fraction, and an even one adds a whole (von Neumann, "Various techniques used in connection with
+ * random digits", 1951). */
+static sq_time draw_pause(struct sq_env *env, uint64_t mean)
+{
+    for (sq_time whole = 0;; whole += (sq_time)mean) {
+        const uint64_t first = env->rand->below(env, mean);
+        uint64_t last = first;
+        uint64_t next = env->rand->below(env, mean);
+        bool is_odd = true;
+        for (; next < last; next = env->rand->below(env, mean)) {
+            last = next;
+            is_odd = !is_odd;
+        }
+        if (is_odd) {
+            return whole + (sq_time)first;
+        }
+    }
+}
+
+static void on_timer(struct sq_env *env, uint64_t tag)
+{
+    struct node *node = env->state;
+    const enum gossip_topology topology = (enum gossip_topology)option(env, OPTION_TOPOLOGY);
+    const int64_t interval = option(env, OPTION_INTERVAL);
+    const bool is_random = option(env, OPTION_PAUSES) != 0;
+    gossip_greet(node->gossip, gossip_peer(env, topology));
+    env->clock->start(env, is_random ? draw_pause(env, (uint64_t)interval) : interval, tag);
+}
+
+/* Whoever wrote a register without having seen what is there already. */
+static void on_change(struct sq_env *env, struct gossip_key *key, const struct gossip_entry *entry,
+                      bool is_added)
+{
+    const int64_t kind = option(env, OPTION_TYPE);
+    const bool is_register = kind == VALUES_LAST_WRITER || kind == VALUES_MULTI_VALUE;
+    values_on_change(env, key, entry, is_added);
+    if (is_added && is_register && key->count > 1) {
+        env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "crdt.conflicts");
+    }
+}
+
+static enum sq_status boot(struct sq_env *env)
+{
+    struct node *node = env->mem->alloc(env, sizeof(*node));
+    const struct gossip_options gossip = {
+        .sends_states = option(env, OPTION_SEND) != 0,
+        .removals_max = (uint32_t)option(env, OPTION_REMOVALS),
+        .patience = option(env, OPTION_INTERVAL),
+        .on_change = on_change,
+    };
+    const int64_t storage = option(env, OPTION_STORAGE);
+    enum sq_status status = SQ_OK;
+    *node = (struct node){.env = env, .gossip = gossip_new(env, &gossip)};
+    node->values = (struct values){env, node->gossip, (enum values_kind)option(env, OPTION_TYPE)};
+    env->state = node;
+    if (storage != STORAGE_MEMORY) {
+        status = gossip_journal_open(&node->journal, node->gossip, storage == STORAGE_SYNCED);
+        gossip_journal_start(&node->journal);
+    }
+    gossip_show(node->gossip);
+    env->clock->start(env, (sq_time)env->rand->below(env, (uint64_t)option(env, OPTION_INTERVAL)),
+                      0);
+    return status;
+}
+
+static const struct sq_name names[] = {
+    GOSSIP_NAMES,
+    {SQ_NAME_COUNTER, "crdt.conflicts",
+     "writes of registers that came to a node beside one that had not seen them"},
+    MERGE_LAWS_NAME,
+};
+
+const struct sq_model model_crdt = {
+    .abi_version = SQ_ABI_VERSION,
+    .size = sizeof(struct sq_model),
+    .name = "crdt",
+    .version = "1",
+    .description = "counters, sets and registers on each node, which answers alone and gossips",
+    .options = options,
+    .option_count = OPTION_COUNT,
+    .boot = boot,
+    .deliver = deliver,
+    .request = on_request,
+    .timer = on_timer,
+    .roles = 1 << SQ_ROLE_NONE,
+    .names = names,
+    .name_count = sizeof(names) / sizeof(names[0]),
+    .steps = REQUEST_STEPS & ~(1U << SQ_STEP_ID | 1U << SQ_STEP_SCAN),
+    .describe = gossip_describe,
+};
