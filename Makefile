@@ -29,7 +29,7 @@ PACKAGES_EXTRA := clang libclang-rt-14-dev clang-tidy shellcheck flake8 mypy lib
 
 # What there is to build with is asked when this file is read: `make deps all` has to install it before.
 ifneq ($(filter deps deb,$(MAKECMDGOALS)),)
-$(if $(shell tests/deps.sh $(PACKAGES) >&2 || echo no),$(error packages are missing))
+$(if $(shell .ci/deps.sh $(PACKAGES) >&2 || echo no),$(error packages are missing))
 endif
 
 HAVE_RAFT := $(if $(RAFT_PREFIX),yes,$(shell pkg-config --exists raft 2>/dev/null && echo yes))
@@ -99,13 +99,13 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 deps: ## install the Debian packages that building and running need
-	$(Q)tests/deps.sh $(PACKAGES)
+	$(Q).ci/deps.sh $(PACKAGES)
 
 deps-check: deps
-	$(Q)tests/deps.sh $(PACKAGES_CHECK)
+	$(Q).ci/deps.sh $(PACKAGES_CHECK)
 
 deps-extra: deps-check
-	$(Q)tests/deps.sh $(PACKAGES_EXTRA)
+	$(Q).ci/deps.sh $(PACKAGES_EXTRA)
 
 $(OUT)/models/%.o: models/%.c
 	@mkdir -p $(@D)
@@ -224,7 +224,7 @@ bugs: $(SQUALL) ## plant bugs and see each one found by the check that is there 
 
 demo: deps ## install what is missing, build, run the flagship scenarios, write a report
 	$(Q)$(MAKE) --no-print-directory -j2 all
-	$(Q)tests/demo.sh $(SQUALL)
+	$(Q)scenarios/demo.sh $(SQUALL)
 
 quick: ## unit tests, golden digests, layers and sizes; installs nothing
 	$(Q)tests/check.sh quick
@@ -239,7 +239,7 @@ check-all: deps-extra ## check, plus other compilers, sanitizers, lints, packagi
 	$(Q)tests/check.sh main extra
 
 check-fresh: ## make demo and make check on the last commit in a minimal Debian 12 root; needs root
-	$(Q)tests/deps.sh debootstrap
+	$(Q).ci/deps.sh debootstrap
 	$(Q)tests/fresh_root.sh
 
 unit: $(OUT)/unit ## run the unit tests (T=module or T=module.name)
@@ -269,11 +269,11 @@ $(OUT)/bare: $(OUT)/tests/bench/bare/replay.o
 	$(Q)$(CC) $(MODE_$(MODE)) -o $@ $^ $(LDFLAGS) $(LIB_SQLITE) -lraft
 
 bench-bare: $(OUT)/bare $(OUT)/bare-squall
-	$(Q)tests/deps.sh valgrind
+	$(Q).ci/deps.sh valgrind
 	$(Q)tests/bench/bare.sh $(OUT)
 
 bench-base: $(OUT)/bench
-	$(Q)tests/deps.sh valgrind
+	$(Q).ci/deps.sh valgrind
 	$(Q)CC='$(CC)' tests/bench/base.sh $(OUT) $(BASE)
 
 bench: $(if $(BASE),bench-base,$(if $(filter bare,$(B)),bench-bare,$(OUT)/bench $(SQUALL))) ## measure (B=name for one, BASE=commit to compare)
@@ -287,7 +287,7 @@ $(OUT)/calibration-node: tests/calibration/node.c
 	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -o $@ $< -lraft -luv
 
 calibrate: ## measure anew how long real nodes are away after cuts: as root, half an hour
-	$(Q)tests/deps.sh libraft-dev libuv1-dev iproute2
+	$(Q).ci/deps.sh libraft-dev libuv1-dev iproute2
 	$(Q)$(MAKE) --no-print-directory $(OUT)/calibration-node
 	$(Q)python3 tests/calibration/measure.py $(OUT)/calibration-node tests/calibration/measured.csv
 
@@ -326,7 +326,7 @@ install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PRE
 	install -D -m 644 -t $(ROOT)/lib/squall $(OUT)/squall-node.so
 	install -D -m 644 -t $(ROOT)/include/squall sim/include/squall.h sim/include/squall_check.h
 	install -D -m 644 -t $(ROOT)/share/squall $(SCHEMA)
-	cp -R scenarios $(ROOT)/share/squall/
+	cp -R scenarios $(ROOT)/share/squall/ && rm $(ROOT)/share/squall/scenarios/demo.sh
 	install -D -m 644 -t $(ROOT)/share/doc/squall README.md RESULTS.md LICENSE
 	install -D -m 644 -t $(ROOT)/share/doc/squall/docs docs/*.md
 	install -D -m 644 -t $(ROOT)/share/doc/squall/examples models/example/*
@@ -348,7 +348,7 @@ uninstall: ## remove what install put there
 DEB := $(BUILD)/deb/squall
 MAINTAINER = $(or $(DEBEMAIL),$(shell git log -1 --format='%an <%ae>'))
 deb: $(SQUALL) $(SCHEMA) ## build a Debian package in build/deb
-	$(Q)tests/deps.sh debhelper help2man
+	$(Q).ci/deps.sh debhelper help2man
 	$(Q)rm -rf $(BUILD)/deb && mkdir -p $(DEB) && cp -R .debian $(DEB)/debian
 	$(Q)sed -i 's/@MAINTAINER@/$(MAINTAINER)/' $(DEB)/debian/control
 	$(Q)printf 'squall (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' \
