@@ -2,7 +2,7 @@
  *
  * Counts the processes that exited on their own, for example because they could not boot, and were
  * still down at the end of the run. Clients may not notice, because a majority serves them. Crashes
- * are findings (sim/worker/death.c). Processes kept down by a fault are not counted. */
+ * are findings (sim/worker/fatal_signal.c). Processes kept down by a fault are not counted. */
 #include "analysis/measure/measure.h"
 #include "sim/base/node_set.h"
 

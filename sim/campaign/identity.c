@@ -8,7 +8,7 @@
  *           cells of the sweep. Checks, availability windows and the arms of `metastability` are
  *           included, because they work during a run and their results are in its rows. So is the
  *           cell's expected verdict, which is one of those checks.
- *   code    the bytes of the code under test (code.h). A fleet estimate runs none.
+ *   code    the bytes of the code under test (code_hash.h). A fleet estimate runs none.
  *   engine  the engine number (sim/core/engine.h). An estimate needs none either.
  *   judge   the judge number (analysis/judge.h) and the bytes of checker plugins, so that a cell's
  *           rows never mix two definitions of success or recovery. Fleet estimates have none.
@@ -37,7 +37,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/code.h"
+#include "sim/worker/code_hash.h"
 #include "sim/worker/machine.h"
 
 #include <inttypes.h>

@@ -27,8 +27,8 @@
 #include "sim/worker/arms.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/episodes.h"
+#include "sim/worker/failure_trace.h"
 #include "sim/worker/runner.h"
-#include "sim/worker/telling.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -155,7 +155,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     return exit_worse(status, judge_stored(hex, &stored, arguments->command, arguments->seed));
 }
 
-static void run_whole(const struct telling *run, struct run_result *result)
+static void run_whole(const struct failure_trace *run, struct run_result *result)
 {
     runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
     world_run(run->runner->world, INT64_MAX, UINT64_MAX);
@@ -164,7 +164,7 @@ static void run_whole(const struct telling *run, struct run_result *result)
 
 /* The violation that is meant: of this check, or the first; false: there is none, and
  * `is_judged`, unless NULL, says whether the run had such a check at all. */
-static bool find_failure(const struct telling *run, const char *check,
+static bool find_failure(const struct failure_trace *run, const char *check,
                          struct result_violation *violation, bool *is_judged)
 {
     struct run_result result;
@@ -183,7 +183,7 @@ static bool find_failure(const struct telling *run, const char *check,
 }
 
 /* The same for who wants to stop there, with a word about it. */
-static bool find_stop(const struct telling *run, const char *check,
+static bool find_stop(const struct failure_trace *run, const char *check,
                       struct result_violation *violation)
 {
     bool is_judged = false;
@@ -211,7 +211,8 @@ static struct disk_history_place place_before(const struct result_violation *vio
 
 /* Looks for the failure, when somebody wants to know where it is; lets the run end before it, when
  * that is asked for. */
-static void look_ahead(const struct telling *run, struct replay_arguments *arguments, bool is_whole)
+static void look_ahead(const struct failure_trace *run, struct replay_arguments *arguments,
+                       bool is_whole)
 {
     struct result_violation *failure = &arguments->failure;
     if (arguments->is_stopping) {
@@ -228,7 +229,7 @@ static void look_ahead(const struct telling *run, struct replay_arguments *argum
 }
 
 /* The run, up to where it is to end. False: its disks could not be written. */
-static bool run_to_end(const struct telling *run, const struct replay_arguments *arguments,
+static bool run_to_end(const struct failure_trace *run, const struct replay_arguments *arguments,
                        struct err *err)
 {
     const struct disk_history_place until = {arguments->until_ns, arguments->until_event};
@@ -254,7 +255,7 @@ static bool run_to_end(const struct telling *run, const struct replay_arguments 
 }
 
 /* Finds where gdb is to stop, and becomes gdb. */
-static int debug(const struct telling *run, const struct replay_arguments *arguments)
+static int debug(const struct failure_trace *run, const struct replay_arguments *arguments)
 {
     const bool has_place = arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX;
     struct result_violation violation;
@@ -349,7 +350,7 @@ static int64_t find_probe_ns(const struct replay_arguments *arguments, const str
     result_init(&result);
     judge_keep_windows(runner.judge, JUDGE_WINDOWS_ALL);
     crash_watch(&runner, cpu_limit_of_arms(&cell->spec));
-    run_whole(&(struct telling){&runner, cell, &cell->spec, arguments->seed}, &result);
+    run_whole(&(struct failure_trace){&runner, cell, &cell->spec, arguments->seed}, &result);
     runner.cell = cell;
     arms_run(&arms, &cell->spec, &result, run_arm, &runner);
     runner.cell = NULL;
@@ -495,12 +496,12 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
     }
 }
 
-static void add_story(const struct telling *telling, const struct result_violation *violation,
+static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
                       struct text *out)
 {
     struct story story;
     story_init(&story);
-    telling_make(telling, violation, &story);
+    failure_trace_make(telling, violation, &story);
     text_printf(out, "  what led to %s\n", violation->check);
     story_write_text(&story, out);
     story_release(&story);
@@ -511,8 +512,9 @@ static void add_story(const struct telling *telling, const struct result_violati
         later.event = RESULT_EVENT_NONE;
         later.time_ns += 10 * NS_PER_MS;
         story_init(&story);
-        telling_make(&(struct telling){telling->runner, telling->cell, &other, telling->seed},
-                     &later, &story);
+        failure_trace_make(
+            &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
+            &story);
         text_printf(out, "  the same in delivery order %llu (--order)\n",
                     (unsigned long long)other.delivery_order);
         story_write_text(&story, out);
@@ -522,7 +524,7 @@ static void add_story(const struct telling *telling, const struct result_violati
 
 /* What led to the first violation, and to the first one that clients have seen. That comes from a
  * run of its own for each; the one that needs to know the operations of this run is told first. */
-static void tell_stories(const struct telling *telling, const struct run_result *result,
+static void tell_stories(const struct failure_trace *telling, const struct run_result *result,
                          struct text *out)
 {
     const struct result_violation *first = result_first_violation(result);
@@ -563,7 +565,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     bool is_judged = spec->metastability.is_asked && !arguments->has_arm &&
                      !arguments->has_episode && is_whole && !arguments->is_stopping &&
                      !arguments->is_traced && arguments->record == NULL && arguments->git == NULL;
-    const struct telling run = {&runner, cell, &derived, seed};
+    const struct failure_trace run = {&runner, cell, &derived, seed};
     judge_keep_windows(runner.judge, is_judged ? JUDGE_WINDOWS_ALL : JUDGE_WINDOWS_NONE);
     crash_watch(&runner, is_judged ? cpu_limit_of_arms(spec) : derived.cpu_limit_ns);
     if (arguments->is_debugged && arguments->halt == 0) {

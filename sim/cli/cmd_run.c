@@ -14,7 +14,7 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/search/corpus.h"
-#include "sim/worker/telling.h"
+#include "sim/worker/failure_trace.h"
 
 #include <argp.h>
 #include <stdlib.h>
@@ -398,7 +398,7 @@ static bool tell_failures(const struct ended *ended, struct outcome *outcome, st
         return true;
     }
     return results_commit(ended->results, err) &&
-           telling_store(ended->results, &pool, outcome, err) &&
+           failure_trace_store(ended->results, &pool, outcome, err) &&
            outcome_load_stories(outcome, ended->results, err);
 }
 

@@ -8,8 +8,8 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/worker/crash.h"
+#include "sim/worker/failure_trace.h"
 #include "sim/worker/recorder.h"
-#include "sim/worker/telling.h"
 
 #include <string.h>
 
@@ -100,7 +100,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 /* --------------------------------------------------------------------------------- the story */
 
 /* All that happens in the window. */
-static void record(const struct telling *telling, const struct arguments *arguments,
+static void record(const struct failure_trace *telling, const struct arguments *arguments,
                    struct story *story)
 {
     struct world *world = telling->runner->world;
@@ -117,7 +117,7 @@ static void record(const struct telling *telling, const struct arguments *argume
 }
 
 /* What led to the violation of `check`, NULL: to the first one; false: there is none. */
-static bool tell(const struct telling *telling, const char *check, struct story *story)
+static bool tell(const struct failure_trace *telling, const char *check, struct story *story)
 {
     struct run_result result;
     result_init(&result);
@@ -125,7 +125,7 @@ static bool tell(const struct telling *telling, const char *check, struct story 
     const struct result_violation *first = result_find_violation(&result, check);
     const bool is_found = first != NULL;
     if (is_found) {
-        telling_make(telling, first, story);
+        failure_trace_make(telling, first, story);
     }
     result_release(&result);
     return is_found;
@@ -175,7 +175,7 @@ static int trace(const struct arguments *arguments, const struct failure *failur
     story_init(&shown);
     text_init(&text);
     crash_watch(&runner, cell->spec.cpu_limit_ns * 2);
-    const struct telling telling = {&runner, cell, &cell->spec, failure->seed};
+    const struct failure_trace telling = {&runner, cell, &cell->spec, failure->seed};
     int status = EXIT_HELD;
     if (!is_drawn || arguments->has_window) {
         record(&telling, arguments, &whole);

@@ -5,7 +5,7 @@
 #include "sim/debug/cause.h"
 
 #include "sim/host/node.h"
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include <string.h>
 

@@ -22,7 +22,7 @@
 #include "sim/host/node.h"
 #include "sim/run.h"
 #include "sim/worker/interrupt.h"
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -702,7 +702,7 @@ static void release_branch(struct branch *branch)
 }
 
 /* Begins the run. Nodes boot with it, so what listens to them is there before. */
-static void listen(struct export *export, const struct telling *run)
+static void listen(struct export *export, const struct failure_trace *run)
 {
     struct world *world = export->world;
     const uint32_t count = run->spec->node_count;
@@ -833,7 +833,7 @@ bool disk_history_is_free(const char *folder, struct err *err)
                    folder); /* `.` and `..` */
 }
 
-bool disk_history_write(const struct telling *run, const struct disk_history_order *order,
+bool disk_history_write(const struct failure_trace *run, const struct disk_history_order *order,
                         struct err *err)
 {
     char unfinished[PATH_MAX];

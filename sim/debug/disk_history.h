@@ -8,7 +8,7 @@
 #define SQUALL_DEBUG_DISK_HISTORY_H
 
 #include "sim/base/err.h"
-#include "sim/worker/telling.h"
+#include "sim/worker/failure_trace.h"
 
 /* Larger files end the export. */
 #define DISK_HISTORY_FILE_BYTES (UINT64_C(256) << 20)
@@ -32,7 +32,7 @@ struct disk_history_order {
 /* Runs up to `until` and writes the repositories. runner_finish ends the run. On failure no
  * repository is written, and the run may have stopped anywhere. Failure without an error means an
  * interrupt. */
-bool disk_history_write(const struct telling *run, const struct disk_history_order *order,
+bool disk_history_write(const struct failure_trace *run, const struct disk_history_order *order,
                         struct err *err);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -5,7 +5,7 @@
 #include "sim/debug/trace_text.h"
 
 #include "sim/base/base.h"
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
 

@@ -12,7 +12,7 @@
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
-#include "sim/worker/guest.h"
+#include "sim/worker/checker_guard.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -61,7 +61,7 @@ static bool find_checker(struct spec_checker *checker, const char *name, const c
                          struct err *err)
 {
     char path[PATH_SIZE];
-    checker->call = guest_call;
+    checker->call = checker_guard_call;
     checker->table = find_file(name, base, path, err) ? checker_load(path, err) : NULL;
     if (checker->table == NULL) {
         return false;

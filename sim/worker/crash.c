@@ -3,7 +3,7 @@
  * Signal handlers on a stack of their own, because that of a fiber may be nearly full. They print
  * with stdio, which is not safe in a handler in general; here the process is about to end, and the
  * worst case is a message that is cut. Fatal signals come here when the code of a node did not
- * cause them (death.h), and not at all with a sanitizer, whose own report is better.
+ * cause them (fatal_signal.h), and not at all with a sanitizer, whose own report is better.
  *
  * SIGPROF comes every `cpu_limit_ns` of processor time. If the run has fired an event since the
  * last one, all is well. */
@@ -13,7 +13,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/worker/death.h"
+#include "sim/worker/fatal_signal.h"
 #include "sim/worker/symbol.h"
 
 #include <execinfo.h>
@@ -126,7 +126,7 @@ void crash_watch(const struct runner *runner, int64_t cpu_limit_ns)
         is_registered = true;
         on_exit(on_exit_called, NULL);
     }
-    death_watch(on_signal);
+    fatal_signal_watch(on_signal);
 }
 
 void crash_keep(struct outfile *file)

@@ -9,7 +9,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/text.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/code.h"
+#include "sim/worker/code_hash.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -3,12 +3,12 @@
  * Each worker is a child with one socket. The parent keeps orders ahead at every worker, so many as
  * are done in AHEAD_NS: a worker with short runs never waits for the parent, and long runs are not
  * queued behind each other while another worker has nothing to do. The child answers them in order.
- * Code under test that crashes or exits ends its node and not the child (death.h); as it may leave
- * damage behind, the child ends by itself after that order. When a child dies all the same, the
- * first unanswered order is the one that killed it: it becomes a result with verdict `error`, and
- * the others go to a new child. What a checker finds in the run as the scenario has it goes to the
- * parent at once, as a result of its own with one violation in it: if the process dies later, the
- * error keeps what was found before. Runs that violate nothing send nothing.
+ * Code under test that crashes or exits ends its node and not the child (fatal_signal.h); as it may
+ * leave damage behind, the child ends by itself after that order. When a child dies all the same,
+ * the first unanswered order is the one that killed it: it becomes a result with verdict `error`,
+ * and the others go to a new child. What a checker finds in the run as the scenario has it goes to
+ * the parent at once, as a result of its own with one violation in it: if the process dies later,
+ * the error keeps what was found before. Runs that violate nothing send nothing.
  *
  * Crash, exit and hang are findings about the code under test; what the real machine does to a
  * worker is not. A worker that is refused memory says so before it ends (machine_refused), and one
@@ -27,9 +27,9 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/held.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/patience.h"
+#include "sim/worker/reorder_buffer.h"
 #include "sim/worker/socket.h"
 #include "sim/worker/work.h"
 
@@ -63,7 +63,7 @@ struct pool {
     const struct pool_options *options;
     struct worker workers[JOBS_MAX];
     struct vec again;    /* struct order: of dead workers */
-    struct held held;    /* with options->is_in_order */
+    struct reorder_buffer held; /* with options->is_in_order */
     uint64_t next_order; /* its number */
     struct run_result result;
     bool is_exhausted;
@@ -210,7 +210,7 @@ static void hand_over(struct pool *pool, const struct delivery *delivery)
 static void hand_over_held(struct pool *pool, bool is_last)
 {
     struct delivery delivery;
-    while (held_take(&pool->held, is_last, &pool->result, &delivery)) {
+    while (reorder_buffer_take(&pool->held, is_last, &pool->result, &delivery)) {
         hand_over(pool, &delivery);
     }
 }
@@ -235,7 +235,7 @@ static void deliver(struct pool *pool, struct worker *worker, uint64_t digest_ag
         hand_over(pool, &delivery);
         return;
     }
-    held_put(&pool->held, &delivery);
+    reorder_buffer_put(&pool->held, &delivery);
     hand_over_held(pool, false);
 }
 
@@ -483,7 +483,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     pool->options = options;
     pool->order_ns = INT64_MAX;
     vec_init(&pool->again, sizeof(struct order), UINT32_MAX);
-    held_init(&pool->held);
+    reorder_buffer_init(&pool->held);
     result_init(&pool->result);
     for (uint32_t i = 0; i < options->jobs; i++) {
         text_init(&pool->workers[i].input);
@@ -511,7 +511,7 @@ bool pool_run(const struct pool_options *options, struct err *err)
     }
     clean_up(options->plan);
     vec_release(&pool->again);
-    held_release(&pool->held);
+    reorder_buffer_release(&pool->held);
     result_release(&pool->result);
     free(pool);
     return is_fine;

@@ -11,7 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

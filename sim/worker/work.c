@@ -16,14 +16,14 @@
 #include "sim/client/audit.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/catalog.h"
-#include "sim/worker/death.h"
 #include "sim/worker/episodes.h"
+#include "sim/worker/failure_trace.h"
+#include "sim/worker/fatal_signal.h"
+#include "sim/worker/fork_run.h"
 #include "sim/worker/inputs.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
 #include "sim/worker/socket.h"
-#include "sim/worker/telling.h"
-#include "sim/worker/twin.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -227,7 +227,7 @@ static void run_scenario(struct work *work, struct run_result *result)
         return;
     }
     work->is_standing =
-        is_shared && twin_run(go_on_apart, work, ARM_TRIGGER, spec->cpu_limit_ns, result);
+        is_shared && fork_run(go_on_apart, work, ARM_TRIGGER, spec->cpu_limit_ns, result);
     if (!work->is_standing) {
         go_on(work, ARM_TRIGGER, result);
     }
@@ -243,7 +243,7 @@ static bool run_from_past(struct work *work, enum run_arm arm, const struct run_
         return false;
     }
     if (arm != ARM_PROBE && whole->metastability.probe != SPEC_PROBE_NONE) {
-        return twin_run(go_on_apart, work, arm, derived->cpu_limit_ns, result);
+        return fork_run(go_on_apart, work, arm, derived->cpu_limit_ns, result);
     }
     work->is_standing = false;
     go_on(work, arm, result);
@@ -332,7 +332,7 @@ static uint64_t run_again(struct work *work, struct run_result *result)
 /* A worker ends with its parent, whatever ends that. */
 static void follow(pid_t parent)
 {
-    twin_follow(parent);
+    fork_run_exit_with_parent(parent);
     signal(SIGINT, SIG_IGN); /* the parent decides */
     signal(SIGHUP, SIG_IGN);
     signal(SIGPROF, SIG_DFL);
@@ -350,7 +350,8 @@ static void tell(struct work *work, struct run_result *result)
     story_init(&story);
     work->is_standing = false; /* the run is made again */
     watch(JUDGE_S * NS_PER_S);
-    telling_make(&(struct telling){&work->runner, cell, &cell->spec, work->seed}, first, &story);
+    failure_trace_make(&(struct failure_trace){&work->runner, cell, &cell->spec, work->seed}, first,
+                       &story);
     watch(0);
     moments_of(&story, &result->moments);
     story_release(&story);
@@ -365,7 +366,7 @@ static struct work *work_new(const struct pool_options *options, int socket)
     static struct assert_context context;
     context = (struct assert_context){.on_refusal = on_refusal, .user = &work->mouth};
     assert_context_set(&context);
-    death_watch(NULL);
+    fatal_signal_watch(NULL);
     runner_init(&work->runner, options->sets, options->set_count);
     arms_init(&work->arms);
     inputs_init(&work->inputs);
@@ -377,7 +378,7 @@ static struct work *work_new(const struct pool_options *options, int socket)
 
 _Noreturn void work_serve(const struct pool_options *options, int socket, pid_t parent)
 {
-    const uint32_t deaths = death_count(); /* of tests in the same process */
+    const uint32_t deaths = fatal_signal_count(); /* of tests in the same process */
     follow(parent);
     struct work *work = work_new(options, socket);
     struct run_result result;
@@ -398,12 +399,12 @@ _Noreturn void work_serve(const struct pool_options *options, int socket, pid_t 
             answer.digest_again = run_again(work, &result);
         }
         answer.took_ns = real_wall_ns() - began_ns + 1;
-        answer.is_last = death_count() > deaths;
+        answer.is_last = fatal_signal_count() > deaths;
         if (!send_said(&work->mouth, &answer) || answer.is_last) {
             break;
         }
     }
-    if (death_count() == deaths) {
+    if (fatal_signal_count() == deaths) {
         runner_release(&work->runner); /* nodes may have something outside, such as a program */
     }
     _exit(0);

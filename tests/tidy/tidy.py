@@ -60,7 +60,7 @@ LIBRARIES = {
     'xxhash.h': ['sim/base/'],
     'sha2.h': ['sim/base/'],
     'argp.h': ['sim/cli/'],
-    'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code.c', 'sim/worker/symbol.c',
+    'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c', 'sim/worker/symbol.c',
                 'models/process/preload/'],
     'math.h': ['analysis/', 'reports/'],
     'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'models/process/preload/'],

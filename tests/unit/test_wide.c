@@ -4,7 +4,7 @@
  * Each node greets the next one, and the one opposite it on the ring. */
 #include "tests/unit/scripted_model.h"
 
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #define MS    NS_PER_MS
 #define NODES 1000

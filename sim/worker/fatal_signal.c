@@ -7,11 +7,11 @@
  * thread, which may take them again.
  *
  * The walk may itself fault if the code has corrupted its stack. No location is reported then. */
-#include "sim/worker/death.h"
+#include "sim/worker/fatal_signal.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/worker/guest.h"
+#include "sim/worker/checker_guard.h"
 #include "sim/worker/symbol.h"
 
 #include <execinfo.h>
@@ -139,7 +139,7 @@ static _Noreturn void end_guest(const char *what, const struct scene *scene)
     deaths++;
     is_looking = false;
     sigprocmask(SIG_SETMASK, &usual_mask, NULL);
-    guest_end(how);
+    checker_guard_end(how);
 }
 
 static void on_guest_signal(int number, const ucontext_t *context)
@@ -157,7 +157,7 @@ static void on_guest_signal(int number, const ucontext_t *context)
 static void on_signal(int number, siginfo_t *info, void *context)
 {
     static int first_number;
-    if (guest_is_running() && info->si_code != SI_USER) {
+    if (checker_guard_is_running() && info->si_code != SI_USER) {
         on_guest_signal(number, context);
     }
     struct node *node = node_current();
@@ -188,7 +188,7 @@ static void on_signal(int number, siginfo_t *info, void *context)
 static void on_exit_called(int number, void *user)
 {
     (void)user;
-    if (guest_is_running()) {
+    if (checker_guard_is_running()) {
         char how[32];
         on_exit(on_exit_called, NULL);
         snprintf(how, sizeof(how), "called exit(%d)", number);
@@ -209,7 +209,7 @@ static void on_exit_called(int number, void *user)
     end_node(node, how, what, &scene);
 }
 
-bool death_watch(void (*otherwise)(int number))
+bool fatal_signal_watch(void (*otherwise)(int number))
 {
     static const int crashes[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGSYS, SIGTRAP};
     on_other = otherwise;
@@ -230,7 +230,7 @@ bool death_watch(void (*otherwise)(int number))
     return true;
 }
 
-uint32_t death_count(void)
+uint32_t fatal_signal_count(void)
 {
     return deaths;
 }

@@ -2,7 +2,7 @@
  *
  * Describes trace records. A record's subject is available only during the run. A record from the
  * flight recorder has only its numbers, which are printed raw. */
-#include "sim/worker/trace_words.h"
+#include "sim/worker/trace_format.h"
 
 #include "analysis/history/record.h"
 #include "sim/base/base.h"

@@ -3,8 +3,8 @@
  * A hash of the code under test: a plugin's file and the libraries it depends on, or the library
  * behind a built-in model. Code built into squall is covered by the engine number
  * (sim/core/engine.h). */
-#ifndef SQUALL_WORKER_CODE_H
-#define SQUALL_WORKER_CODE_H
+#ifndef SQUALL_WORKER_CODE_HASH_H
+#define SQUALL_WORKER_CODE_HASH_H
 
 #include "squall_check.h"
 

@@ -2,19 +2,19 @@
  *
  * A guest is user code that checks runs. It belongs to no node, and the run continues if it
  * crashes. */
-#ifndef SQUALL_WORKER_GUEST_H
-#define SQUALL_WORKER_GUEST_H
+#ifndef SQUALL_WORKER_CHECKER_GUARD_H
+#define SQUALL_WORKER_CHECKER_GUARD_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
 /* Calls the guest outside all nodes, even while a node's code is waiting. Returns false if it
  * crashed or called exit, and `how` describes that. Not reentrant. */
-bool guest_call(void (*call)(void *argument), void *argument, char *how, size_t size);
+bool checker_guard_call(void (*call)(void *argument), void *argument, char *how, size_t size);
 
-/* For death.h: true while a guest is running. */
-bool guest_is_running(void);
+/* For fatal_signal.h: true while a guest is running. */
+bool checker_guard_is_running(void);
 /* Aborts the running guest. */
-_Noreturn void guest_end(const char *how);
+_Noreturn void checker_guard_end(const char *how);
 
 #endif

@@ -2,8 +2,8 @@
  *
  * Records of the trace in words: names of nodes, files and faults, operations as a client would
  * write them, messages by what their model calls them. */
-#ifndef SQUALL_WORKER_TRACE_WORDS_H
-#define SQUALL_WORKER_TRACE_WORDS_H
+#ifndef SQUALL_WORKER_TRACE_FORMAT_H
+#define SQUALL_WORKER_TRACE_FORMAT_H
 
 #include "sim/base/text.h"
 #include "sim/core/world.h"

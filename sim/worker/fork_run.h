@@ -4,8 +4,8 @@
  * a copy-on-write copy of the whole simulation, including the memory of the code under test, while
  * the run stays paused in the parent. Runs that diverge at that instant thus compute their common
  * prefix only once. */
-#ifndef SQUALL_WORKER_TWIN_H
-#define SQUALL_WORKER_TWIN_H
+#ifndef SQUALL_WORKER_FORK_RUN_H
+#define SQUALL_WORKER_FORK_RUN_H
 
 #include "analysis/result.h"
 
@@ -15,14 +15,14 @@
 
 /* Called in the twin to finish the run in the given way. The twin's state afterwards is
  * irrelevant. */
-typedef void twin_way_fn(void *context, uint32_t way, struct run_result *result);
+typedef void fork_run_fn(void *context, uint32_t way, struct run_result *result);
 
 /* Returns false if there is no result, for example because the code under test crashed or hung, or
  * fork failed. The finding is then the result of the same run made on its own. */
-bool twin_run(twin_way_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
+bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
               struct run_result *result);
 
 /* Makes this process end when its parent does. */
-void twin_follow(pid_t parent);
+void fork_run_exit_with_parent(pid_t parent);
 
 #endif

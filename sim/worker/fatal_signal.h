@@ -3,17 +3,17 @@
  * Contains crashes of the code under test. A fatal signal, abort, exit or failed assertion ends the
  * simulated process, and not the real one. With a sanitizer, whose own report is better, it ends
  * the real process too. */
-#ifndef SQUALL_WORKER_DEATH_H
-#define SQUALL_WORKER_DEATH_H
+#ifndef SQUALL_WORKER_FATAL_SIGNAL_H
+#define SQUALL_WORKER_FATAL_SIGNAL_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
 /* Installs the handlers permanently. Returns false with a sanitizer. `otherwise` is called for
  * fatal signals outside the code under test, and must not return; NULL: the default action. */
-bool death_watch(void (*otherwise)(int number));
+bool fatal_signal_watch(void (*otherwise)(int number));
 /* The number of processes that died this way. They leave residue: leaked or corrupted C library
  * memory, and half-updated variables. */
-uint32_t death_count(void);
+uint32_t fatal_signal_count(void);
 
 #endif

@@ -2,7 +2,7 @@
  *
  * Forked copies of a running process, and verdict arms forked from a shared prefix, compared with
  * the same arms run separately. */
-#include "sim/worker/twin.h"
+#include "sim/worker/fork_run.h"
 
 #include "analysis/metastability.h"
 #include "sim/base/units.h"
@@ -35,12 +35,12 @@ static uint64_t ask(const uint32_t *begun, uint32_t way)
     uint32_t own = *begun;
     result_init(&result);
     const uint64_t events =
-        twin_run(count_on, &own, way, 0, &result) ? result.events + result.seed : 0;
+        fork_run(count_on, &own, way, 0, &result) ? result.events + result.seed : 0;
     result_release(&result);
     return events;
 }
 
-TEST(twin, goes_on_from_where_it_stands)
+TEST(fork_run, goes_on_from_where_it_stands)
 {
     const uint32_t begun = 10000;
     steps = 5;
@@ -163,7 +163,7 @@ static void run_pool(void (*on_delivery)(void *context, const struct delivery *d
     CHECK(pool_run(&options, &err));
 }
 
-TEST(twin, arms_with_a_common_past_are_what_they_are_alone)
+TEST(fork_run, arms_with_a_common_past_are_what_they_are_alone)
 {
     REQUIRE(planned_open(&planned, text, NULL, &planned_catalog));
     run_pool(compare);
@@ -171,7 +171,7 @@ TEST(twin, arms_with_a_common_past_are_what_they_are_alone)
     planned_close(&planned);
 }
 
-TEST(twin, runs_that_go_on_with_other_chance_are_what_they_are_alone)
+TEST(fork_run, runs_that_go_on_with_other_chance_are_what_they_are_alone)
 {
     REQUIRE(planned_open(&planned, text, NULL, &planned_catalog));
     struct cell *cells = planned.plan.cells;
@@ -186,7 +186,7 @@ TEST(twin, runs_that_go_on_with_other_chance_are_what_they_are_alone)
 }
 
 /* Only what is stuck is worth a copy. */
-TEST(twin, a_run_that_has_come_back_does_not_part)
+TEST(fork_run, a_run_that_has_come_back_does_not_part)
 {
     struct runner runner;
     struct arms arms;

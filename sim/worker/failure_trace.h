@@ -2,17 +2,17 @@
  *
  * Builds the story of a violation: a few dozen events that led to it. The run is repeated with a
  * recorder focused on the violation. */
-#ifndef SQUALL_WORKER_TELLING_H
-#define SQUALL_WORKER_TELLING_H
+#ifndef SQUALL_WORKER_FAILURE_TRACE_H
+#define SQUALL_WORKER_FAILURE_TRACE_H
 
 #include "analysis/outcome/outcome.h"
 #include "analysis/story/story.h"
 #include "sim/worker/pool.h"
 #include "sim/worker/runner.h"
 
-#define TELLING_EVENTS 32
+#define FAILURE_TRACE_EVENTS 32
 
-struct telling {
+struct failure_trace {
     struct runner *runner; /* whose world has just run it */
     const struct cell *cell;
     const struct run_spec *spec; /* of the cell, or derived from it */
@@ -20,12 +20,12 @@ struct telling {
 };
 
 /* Fills an initialised story. */
-void telling_make(const struct telling *telling, const struct result_violation *violation,
-                  struct story *story);
+void failure_trace_make(const struct failure_trace *telling,
+                        const struct result_violation *violation, struct story *story);
 
 /* Builds the stories of the outcome's shortest failures, one per kind of failure, and stores them
  * with their runs. `pool` has the plan and its settings. Sets `err` on failure. */
-bool telling_store(struct results *results, const struct pool_options *pool,
-                   const struct outcome *outcome, struct err *err);
+bool failure_trace_store(struct results *results, const struct pool_options *pool,
+                         const struct outcome *outcome, struct err *err);
 
 #endif

@@ -3,7 +3,7 @@
  * Only one of a process and its twins computes at a time. The waiting process wakes periodically,
  * because the pool treats a process that uses no CPU time as blocked, and because it must detect a
  * blocked twin. */
-#include "sim/worker/twin.h"
+#include "sim/worker/fork_run.h"
 
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
@@ -23,7 +23,7 @@
 
 #define WAKE_MS 200
 
-void twin_follow(pid_t parent)
+void fork_run_exit_with_parent(pid_t parent)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() != parent) { /* it was gone before */
@@ -77,7 +77,7 @@ static bool receive(int socket, struct run_result *result)
     return is_fine;
 }
 
-bool twin_run(twin_way_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
+bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit_ns,
               struct run_result *result)
 {
     int pair[2];
@@ -90,7 +90,7 @@ bool twin_run(twin_way_fn *go_on, void *context, uint32_t way, int64_t cpu_limit
     const pid_t pid = fork();
     if (pid == 0) {
         struct run_result own;
-        twin_follow(parent);
+        fork_run_exit_with_parent(parent);
         close(pair[0]);
         result_init(&own);
         go_on(context, way, &own);

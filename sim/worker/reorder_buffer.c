@@ -2,7 +2,7 @@
  *
  * Buffers results in the encoding that workers send. There are few, because the pool issues no more
  * orders while HELD_MAX results wait for a slow one. */
-#include "sim/worker/held.h"
+#include "sim/worker/reorder_buffer.h"
 
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
@@ -13,14 +13,14 @@ struct held_item {
     struct vec bytes;
 };
 
-void held_init(struct held *held)
+void reorder_buffer_init(struct reorder_buffer *held)
 {
     ASSERT(held != NULL);
     held->next = 0;
     vec_init(&held->items, sizeof(struct held_item), UINT32_MAX);
 }
 
-void held_release(struct held *held)
+void reorder_buffer_release(struct reorder_buffer *held)
 {
     ASSERT(held != NULL);
     while (held->items.count > 0) {
@@ -30,7 +30,7 @@ void held_release(struct held *held)
     vec_release(&held->items);
 }
 
-void held_put(struct held *held, const struct delivery *delivery)
+void reorder_buffer_put(struct reorder_buffer *held, const struct delivery *delivery)
 {
     ASSERT(delivery->order.number >= held->next);
     struct held_item *item = vec_push(&held->items);
@@ -40,8 +40,8 @@ void held_put(struct held *held, const struct delivery *delivery)
     result_encode(delivery->result, &item->bytes);
 }
 
-bool held_take(struct held *held, bool is_last, struct run_result *result,
-               struct delivery *delivery)
+bool reorder_buffer_take(struct reorder_buffer *held, bool is_last, struct run_result *result,
+                         struct delivery *delivery)
 {
     ASSERT(result != NULL);
     struct held_item *first = NULL;

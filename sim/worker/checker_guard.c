@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Runs checker plugins. The handlers of death.c detect a crash and jump back here. The only squall
- * frames in between are those that the plugin itself called. */
-#include "sim/worker/guest.h"
+ * Runs checker plugins. The handlers of fatal_signal.c detect a crash and jump back here. The only
+ * squall frames in between are those that the plugin itself called. */
+#include "sim/worker/checker_guard.h"
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
@@ -18,7 +18,7 @@ struct guest {
 
 static struct guest *running;
 
-bool guest_call(void (*call)(void *argument), void *argument, char *how, size_t size)
+bool checker_guard_call(void (*call)(void *argument), void *argument, char *how, size_t size)
 {
     struct guest guest = {.how = how, .size = size};
     struct node *const node = node_step_aside();
@@ -33,12 +33,12 @@ bool guest_call(void (*call)(void *argument), void *argument, char *how, size_t 
     return is_whole;
 }
 
-bool guest_is_running(void)
+bool checker_guard_is_running(void)
 {
     return running != NULL;
 }
 
-_Noreturn void guest_end(const char *how)
+_Noreturn void checker_guard_end(const char *how)
 {
     ASSERT(running != NULL);
     snprintf(running->how, running->size, "%s", how);

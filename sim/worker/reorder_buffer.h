@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A reorder buffer for results that arrive before those of earlier orders. */
-#ifndef SQUALL_WORKER_HELD_H
-#define SQUALL_WORKER_HELD_H
+#ifndef SQUALL_WORKER_REORDER_BUFFER_H
+#define SQUALL_WORKER_REORDER_BUFFER_H
 
 #include "sim/worker/pool.h"
 
-struct held {
+struct reorder_buffer {
     struct vec items; /* struct held_item */
     uint64_t next;    /* number of the order whose result is due next */
 };
 
-void held_init(struct held *held);
-void held_release(struct held *held);
-void held_put(struct held *held, const struct delivery *delivery);
+void reorder_buffer_init(struct reorder_buffer *held);
+void reorder_buffer_release(struct reorder_buffer *held);
+void reorder_buffer_put(struct reorder_buffer *held, const struct delivery *delivery);
 /* Takes the result that is due. With `is_last` (no more will arrive), takes the earliest one.
  * Returns false if there is none. Fills `result` and points delivery->result at it. */
-bool held_take(struct held *held, bool is_last, struct run_result *result,
-               struct delivery *delivery);
+bool reorder_buffer_take(struct reorder_buffer *held, bool is_last, struct run_result *result,
+                         struct delivery *delivery);
 
 #endif

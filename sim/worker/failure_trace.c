@@ -3,7 +3,7 @@
  * A campaign stores no events, so a failing run is repeated twice in a worker: once to find the
  * operations that show the violation, and once to record their events. This is done only for the
  * few runs that a report shows first, and not for slow ones. */
-#include "sim/worker/telling.h"
+#include "sim/worker/failure_trace.h"
 
 #include "sim/base/base.h"
 #include "sim/worker/recorder.h"
@@ -14,8 +14,8 @@
 #define EVENTS_MAX 2000000 /* of a run: a second or two */
 #define RUNS_EACH  20      /* a longer one is told when so many more were made */
 
-void telling_make(const struct telling *telling, const struct result_violation *violation,
-                  struct story *story)
+void failure_trace_make(const struct failure_trace *telling,
+                        const struct result_violation *violation, struct story *story)
 {
     struct world *world = telling->runner->world;
     struct focus focus;
@@ -40,7 +40,7 @@ void telling_make(const struct telling *telling, const struct result_violation *
         (void)snprintf(text, sizeof(text), "%s", violation->check);
         story_set_text(&whole, finding, text);
     }
-    story_choose(&whole, TELLING_EVENTS, story);
+    story_choose(&whole, FAILURE_TRACE_EVENTS, story);
     story_release(&whole);
 }
 
@@ -138,8 +138,8 @@ static bool is_cancelled(void *context)
     return teller->is_failed;
 }
 
-bool telling_store(struct results *results, const struct pool_options *pool,
-                   const struct outcome *outcome, struct err *err)
+bool failure_trace_store(struct results *results, const struct pool_options *pool,
+                         const struct outcome *outcome, struct err *err)
 {
     struct teller teller = {.results = results, .pool = pool, .outcome = outcome, .err = err};
     struct pool_options own = *pool;

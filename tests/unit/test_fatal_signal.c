@@ -5,7 +5,7 @@
 #include "tests/unit/world_fixture.h"
 
 #include "sim/host/node.h"
-#include "sim/worker/death.h"
+#include "sim/worker/fatal_signal.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -137,7 +137,7 @@ static uint64_t run(struct world *world, const struct run_spec *spec, struct scr
     return world_digest(world);
 }
 
-TEST(death, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
+TEST(fatal_signal, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
 {
     static const struct {
         const char *name;
@@ -151,7 +151,7 @@ TEST(death, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
         [FREE_TWICE] = {"crash:SIGABRT", "n2 freed a block twice"},
         [FREE_NOTHING] = {"crash:SIGABRT", "n2 freed what is no block of memory"},
     };
-    if (!death_watch(NULL)) {
+    if (!fatal_signal_watch(NULL)) {
         return; /* the sanitizer tells */
     }
     struct world_fixture fixture;
@@ -159,10 +159,10 @@ TEST(death, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
     struct world *world = world_new();
     for (enum how how = CRASH; how < HOW_COUNT; how++) {
         const struct script what = {.how = how, .who = 1};
-        const uint32_t before = death_count();
+        const uint32_t before = fatal_signal_count();
         const uint64_t digest = run(world, &fixture.spec, what, 5 * NS_PER_S);
         CHECK_EQUAL(seen.deaths, 1);
-        CHECK_EQUAL(death_count(), before + 1);
+        CHECK_EQUAL(fatal_signal_count(), before + 1);
         CHECK_TEXT(seen.name, expected[how].name);
         CHECK(strstr(seen.text, expected[how].text) == seen.text);
         CHECK_EQUAL(world->nodes[0].state, NODE_UP);
@@ -181,7 +181,7 @@ static void grow(struct sq_env *env, uint64_t tag)
     env->clock->start(env, NS_PER_S, 0);
 }
 
-TEST(death, who_needs_more_than_its_memory_is_killed)
+TEST(fatal_signal, who_needs_more_than_its_memory_is_killed)
 {
     struct sq_model greedy = model;
     greedy.timer = grow;
@@ -214,7 +214,7 @@ static void grow_or_not(struct sq_env *env, uint64_t tag)
     env->clock->start(env, NS_PER_S, 0);
 }
 
-TEST(death, who_minds_a_failed_allocation_lives_on)
+TEST(fatal_signal, who_minds_a_failed_allocation_lives_on)
 {
     struct sq_model careful = model;
     careful.timer = grow_or_not;
@@ -245,7 +245,7 @@ static void stretch(struct sq_env *env, uint64_t tag)
     env->mem->free(env, env->mem->realloc(env, block, 4 << 20));
 }
 
-TEST(death, a_block_that_grows_needs_only_what_is_new)
+TEST(fatal_signal, a_block_that_grows_needs_only_what_is_new)
 {
     struct sq_model elastic = model;
     elastic.timer = stretch;
@@ -259,9 +259,9 @@ TEST(death, a_block_that_grows_needs_only_what_is_new)
     world_free(world);
 }
 
-TEST(death, a_supervisor_waits_and_gives_up_at_its_limit)
+TEST(fatal_signal, a_supervisor_waits_and_gives_up_at_its_limit)
 {
-    if (!death_watch(NULL)) {
+    if (!fatal_signal_watch(NULL)) {
         return;
     }
     struct world_fixture fixture;
@@ -287,9 +287,9 @@ TEST(death, a_supervisor_waits_and_gives_up_at_its_limit)
     world_free(world);
 }
 
-TEST(death, its_delay_doubles_until_a_process_lasts)
+TEST(fatal_signal, its_delay_doubles_until_a_process_lasts)
 {
-    if (!death_watch(NULL)) {
+    if (!fatal_signal_watch(NULL)) {
         return;
     }
     struct world_fixture fixture;
@@ -311,9 +311,9 @@ TEST(death, its_delay_doubles_until_a_process_lasts)
     world_free(world);
 }
 
-TEST(death, an_operators_restart_reaches_who_was_given_up)
+TEST(fatal_signal, an_operators_restart_reaches_who_was_given_up)
 {
-    if (!death_watch(NULL)) {
+    if (!fatal_signal_watch(NULL)) {
         return;
     }
     struct world_fixture fixture;
