@@ -12,8 +12,8 @@
 #include "sim/base/hash.h"
 #include "sim/campaign/identity.h"
 #include "sim/campaign/progress.h"
-#include "sim/campaign/proof.h"
 #include "sim/campaign/question.h"
+#include "sim/campaign/reuse_check.h"
 #include "sim/campaign/stopping.h"
 #include "sim/worker/inputs.h"
 #include "sim/worker/interrupt.h"
@@ -126,7 +126,7 @@ static bool register_cell(struct campaign *campaign, uint32_t index, struct err 
     }
     struct results_found found = campaign->found[index];
     struct results_identity identity = campaign->identities[index];
-    if (campaign->is_unproven && proof_is_needed(&found)) {
+    if (campaign->is_unproven && reuse_check_is_needed(&found)) {
         found = (struct results_found){0}; /* runs that are not known to be ours are no result */
         identity.engine = 0;
     }
@@ -206,8 +206,8 @@ static bool give_up_cells(struct campaign *campaign, const char *difference, str
     bool is_fine = true;
     for (uint32_t i = 0; i < campaign->plan->cell_count && is_fine; i++) {
         const struct results_found *found = &campaign->found[i];
-        is_fine =
-            !proof_is_needed(found) || results_give_up_cell(campaign->results, found->cell_id, err);
+        is_fine = !reuse_check_is_needed(found) ||
+                  results_give_up_cell(campaign->results, found->cell_id, err);
     }
     return is_fine;
 }
@@ -216,17 +216,17 @@ static bool give_up_cells(struct campaign *campaign, const char *difference, str
 static bool register_cells(struct campaign *campaign, const struct pool_options *pool,
                            struct err *err)
 {
-    char difference[PROOF_DIFFERENCE_SIZE];
-    enum proof_outcome outcome = PROOF_FAILED;
-    while (outcome == PROOF_FAILED) {
+    char difference[REUSE_CHECK_DIFFERENCE_SIZE];
+    enum reuse_check_outcome outcome = REUSE_CHECK_FAILED;
+    while (outcome == REUSE_CHECK_FAILED) {
         if (!find_cells(campaign, err) ||
             !inputs_drop_stale(campaign->results, campaign->plan, campaign->found, err) ||
-            !proof_run(campaign->results, pool, campaign->found, &outcome, difference, err) ||
-            (outcome == PROOF_FAILED && !give_up_cells(campaign, difference, err))) {
+            !reuse_check_run(campaign->results, pool, campaign->found, &outcome, difference, err) ||
+            (outcome == REUSE_CHECK_FAILED && !give_up_cells(campaign, difference, err))) {
             return false;
         }
     }
-    campaign->is_unproven = outcome == PROOF_CUT;
+    campaign->is_unproven = outcome == REUSE_CHECK_CUT;
     bool is_fine = results_forget_empty(campaign->results, err);
     for (uint32_t i = 0; i < campaign->plan->cell_count && campaign->options->source == NULL; i++) {
         is_fine = is_fine && register_cell(campaign, i, err);

@@ -22,8 +22,8 @@
  * scenarios. The first campaign of another build therefore parses the stored scenarios again, like
  * user input: a missing key gets its default, and a former default is explicit in them. Results of
  * format version 1 from before this table (commit 12339da) are read in the same way. They have no
- * code hash, so their library versions are used, and their engine number is 1. proof.h verifies the
- * reuse by repeating some of the runs. */
+ * code hash, so their library versions are used, and their engine number is 1. reuse_check.h
+ * verifies the reuse by repeating some of the runs. */
 #include "sim/campaign/identity.h"
 
 #include "analysis/judge.h"

@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/base/vec.h"
-#include "sim/campaign/earlier.h"
+#include "sim/campaign/baseline_load.h"
 #include "sim/campaign/open.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/machine.h"

@@ -9,8 +9,8 @@
 #include "analysis/results/freeze.h"
 #include "reports/text/text.h"
 #include "sim/campaign/freshness.h"
-#include "sim/campaign/joining.h"
 #include "sim/campaign/open.h"
+#include "sim/campaign/shard_merge.h"
 #include "sim/campaign/stored.h"
 #include "sim/cli/cli.h"
 
@@ -97,7 +97,8 @@ static bool print_missing(struct results *results, const struct stored *stored,
 {
     struct text absent;
     text_init(&absent);
-    const bool is_fine = joining_tell_absent(results, &stored->plan, &stored->asked, &absent, err);
+    const bool is_fine =
+        shard_merge_tell_absent(results, &stored->plan, &stored->asked, &absent, err);
     fprintf(out, "  %llu of %llu runs are missing\n%s", (unsigned long long)outcome->missing,
             (unsigned long long)outcome->asked, text_of(&absent));
     text_release(&absent);
@@ -172,7 +173,7 @@ static int judge_all(struct results *results, const char *path, struct gate_argu
         status = fail(&err);
     }
     if (has_baseline) {
-        earlier_close(&baseline);
+        baseline_load_close(&baseline);
     }
     stored_close(&stored);
     return status;

@@ -7,7 +7,7 @@
 #include "sim/base/map.h"
 #include "sim/campaign/folder.h"
 #include "sim/campaign/freshness.h"
-#include "sim/campaign/joining.h"
+#include "sim/campaign/shard_merge.h"
 
 #include <string.h>
 
@@ -113,7 +113,7 @@ static const char *find_out(const struct arguments *arguments, struct arena *are
     return !folder_exists(out) && strchr(out, '/') == NULL && folder_exists(usual) ? usual : out;
 }
 
-static void print(const struct arguments *arguments, const struct joining *joining,
+static void print(const struct arguments *arguments, const struct shard_merge *joining,
                   uint32_t file_count, const struct folder *folder)
 {
     if (!arguments->is_quiet) {
@@ -245,14 +245,14 @@ static int write_merged(const struct merging *merging, const struct arguments *a
 {
     struct err err = {0};
     struct folder folder;
-    struct joining joining;
+    struct shard_merge joining;
     const struct folder_options place = {merging->out, "", arguments->is_restart || is_replaced};
     if (!folder_open_draft(&folder, &place, &err)) {
         return fail(&err);
     }
     const bool is_new = place.is_restart || merging->old.campaign == 0;
     const bool is_merged =
-        joining_run(&joining, folder.results, folder.path, &merging->inputs, &err) &&
+        shard_merge_run(&joining, folder.results, folder.path, &merging->inputs, &err) &&
         freshness_record(folder.results, &merging->inputs, &err) &&
         (!is_new || freshness_record_directory(folder.results, folder.name, &err));
     int status = is_merged ? EXIT_HELD : fail(&err);
@@ -265,7 +265,7 @@ static int write_merged(const struct merging *merging, const struct arguments *a
         }
         print(arguments, &joining, merging->inputs.count, &folder);
     }
-    joining_release(&joining);
+    shard_merge_release(&joining);
     return status;
 }
 

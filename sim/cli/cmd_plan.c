@@ -5,7 +5,7 @@
 
 #include "analysis/results/results.h"
 #include "sim/base/base.h"
-#include "sim/campaign/export.h"
+#include "sim/campaign/job_export.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/shard.h"
 #include "sim/search/corpus.h"
@@ -41,18 +41,18 @@ struct arguments {
     uint32_t set_count;
     const char *seeds;
     const char *out;
-    const struct export_format *format; /* NULL: none */
+    const struct job_export_format *format; /* NULL: none */
     uint32_t shards;
     uint32_t jobs; /* 0: not given */
     bool has_no_regressions;
     char **files;
 };
 
-static const struct export_format *parse_engine(struct argp_state *state, const char *name)
+static const struct job_export_format *parse_engine(struct argp_state *state, const char *name)
 {
     const char *names[8];
     uint32_t count = 0;
-    for (const struct export_format *one = export_formats; one->name != NULL; one++) {
+    for (const struct job_export_format *one = job_export_formats; one->name != NULL; one++) {
         if (strcmp(one->name, name) == 0) {
             return one;
         }
@@ -203,7 +203,7 @@ static int export_plan(const struct arguments *arguments, const struct vec *name
             status = EXIT_USAGE;
         }
     }
-    const struct export export = {
+    const struct job_export export = {
         .words = words.items,
         .word_count = words.count,
         .results = names->items,

@@ -576,7 +576,7 @@ static void close_entries(struct vec *entries)
         struct entry *entry = vec_at(entries, i);
         outcome_release(&entry->outcome);
         if (entry->has_baseline) {
-            earlier_close(&entry->baseline);
+            baseline_load_close(&entry->baseline);
         }
         if (entry->status == EXIT_HELD) {
             close_plan(&entry->opened);

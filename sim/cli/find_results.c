@@ -129,7 +129,7 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
                    struct err *err)
 {
     struct text path;
-    struct earlier_options asked = {.name = name, .is_chosen = is_chosen};
+    struct baseline_load_options asked = {.name = name, .is_chosen = is_chosen};
     bool is_found = true;
     text_init(&path);
     text_printf(&path, "%s/results.sqlite", name);
@@ -141,7 +141,7 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
         text_printf(&path, "%s/%s/results.sqlite", name, plan->name);
         asked.path = is_file(text_of(&path)) ? text_of(&path) : NULL;
     }
-    const bool is_fine = is_found && earlier_open(baseline, &asked, plan, err);
+    const bool is_fine = is_found && baseline_load_open(baseline, &asked, plan, err);
     text_release(&path);
     return is_fine;
 }

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Exports the shards of a campaign as jobs for a job scheduler. */
-#ifndef SQUALL_CAMPAIGN_EXPORT_H
-#define SQUALL_CAMPAIGN_EXPORT_H
+#ifndef SQUALL_CAMPAIGN_JOB_EXPORT_H
+#define SQUALL_CAMPAIGN_JOB_EXPORT_H
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
-struct export
-{
+struct job_export {
     /* "squall", "run", ...: the command without the shard options. No word has a line break. */
     const char *const *words;
     uint32_t word_count;
@@ -21,13 +20,13 @@ struct export
     bool has_jobs; /* the user chose `jobs`, so it applies to the other schedulers too */
 };
 
-struct export_format {
+struct job_export_format {
     const char *name;
     const char *summary;
     uint32_t shards_max; /* the scheduler's limit */
-    void (*write)(const struct export *export, FILE *out);
+    void (*write)(const struct job_export *export, FILE *out);
 };
 
-extern const struct export_format export_formats[]; /* ends with a NULL name */
+extern const struct job_export_format job_export_formats[]; /* ends with a NULL name */
 
 #endif

@@ -4,7 +4,7 @@
  * developers may forget to raise it, and a library may differ where no golden digest covers it. The
  * sample depends only on (cell, seed), so every user repeats the same runs. Runs that died or were
  * cut short have no digest. */
-#include "sim/campaign/proof.h"
+#include "sim/campaign/reuse_check.h"
 
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -48,13 +48,13 @@ static bool on_run(void *context, const struct results_row *row)
         proof->one = candidate;
         proof->one_draw = draw;
     }
-    if (draw % 100 < PROOF_PERCENT) {
+    if (draw % 100 < REUSE_CHECK_PERCENT) {
         vec_append(&proof->chosen, &candidate);
     }
     return true;
 }
 
-bool proof_is_needed(const struct results_found *found)
+bool reuse_check_is_needed(const struct results_found *found)
 {
     return found->cell_id != 0 && strcmp(found->version, build_version()) != 0;
 }
@@ -68,7 +68,7 @@ static bool choose(struct proof *proof, struct results *results, struct err *err
         const char *const id = text;
         proof->cell = i;
         snprintf(text, sizeof(text), "%" PRId64, proof->found[i].cell_id);
-        if (proof_is_needed(&proof->found[i]) &&
+        if (reuse_check_is_needed(&proof->found[i]) &&
             !results_query(results, sql, &id, 1, on_run, proof, err)) {
             return false;
         }
@@ -98,7 +98,7 @@ static void on_delivery(void *context, const struct delivery *delivery)
     if (candidate->digest == result->digest || (result->digest == RUNNER_NO_DIGEST && !is_dead)) {
         proof->same++;
     } else if (proof->difference[0] == '\0') {
-        snprintf(proof->difference, PROOF_DIFFERENCE_SIZE,
+        snprintf(proof->difference, REUSE_CHECK_DIFFERENCE_SIZE,
                  "seed 0x%016" PRIx64 " had the digest %016" PRIx64 " and %s%016" PRIx64,
                  candidate->order.seed, candidate->digest, is_dead ? "died, " : "has ",
                  result->digest);
@@ -117,9 +117,9 @@ static bool is_cancelled(void *context)
     return proof->pool->is_cancelled(proof->pool->context);
 }
 
-bool proof_run(struct results *results, const struct pool_options *pool,
-               const struct results_found *found, enum proof_outcome *outcome,
-               char difference[PROOF_DIFFERENCE_SIZE], struct err *err)
+bool reuse_check_run(struct results *results, const struct pool_options *pool,
+                     const struct results_found *found, enum reuse_check_outcome *outcome,
+                     char difference[REUSE_CHECK_DIFFERENCE_SIZE], struct err *err)
 {
     ASSERT(pool->is_cancelled != NULL);
     struct proof proof = {
@@ -136,9 +136,9 @@ bool proof_run(struct results *results, const struct pool_options *pool,
     own.context = &proof;
     const bool is_fine =
         choose(&proof, results, err) && (proof.chosen.count == 0 || pool_run(&own, err));
-    *outcome = difference[0] != '\0'             ? PROOF_FAILED
-               : proof.same < proof.chosen.count ? PROOF_CUT
-                                                 : PROOF_HELD;
+    *outcome = difference[0] != '\0'             ? REUSE_CHECK_FAILED
+               : proof.same < proof.chosen.count ? REUSE_CHECK_CUT
+                                                 : REUSE_CHECK_PASSED;
     vec_release(&proof.chosen);
     return is_fine;
 }

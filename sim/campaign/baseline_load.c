@@ -2,7 +2,7 @@
  *
  * Matches cells with the baseline by label, and only if they are tested under the same conditions.
  * The system may differ, because that is the subject of the comparison. */
-#include "sim/campaign/earlier.h"
+#include "sim/campaign/baseline_load.h"
 
 #include "analysis/results/freeze.h"
 #include "sim/base/base.h"
@@ -97,8 +97,8 @@ static bool read(struct matching *matching, struct results *results, struct err 
     return is_fine;
 }
 
-bool earlier_open(struct baseline *baseline, const struct earlier_options *options,
-                  struct plan *plan, struct err *err)
+bool baseline_load_open(struct baseline *baseline, const struct baseline_load_options *options,
+                        struct plan *plan, struct err *err)
 {
     ASSERT(plan->cell_count > 0);
     struct arena *arena = &plan->arena;
@@ -131,7 +131,7 @@ bool earlier_open(struct baseline *baseline, const struct earlier_options *optio
     return is_read;
 }
 
-void earlier_close(struct baseline *baseline)
+void baseline_load_close(struct baseline *baseline)
 {
     baseline_runs_release(&baseline->runs);
 }

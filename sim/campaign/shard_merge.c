@@ -4,7 +4,7 @@
  * because none sees the others' runs. The campaign's stopping rule (question.h) is applied to all
  * runs together, and the surplus is dropped. The results and their digest then equal those of a
  * single machine. */
-#include "sim/campaign/joining.h"
+#include "sim/campaign/shard_merge.h"
 
 #include "analysis/results/merge.h"
 #include "sim/base/base.h"
@@ -59,8 +59,8 @@ static bool count_absent(struct counting *counting, const struct asked_cell *cel
     return is_fine;
 }
 
-bool joining_tell_absent(struct results *results, const struct plan *plan,
-                         const struct asked *asked, struct text *text, struct err *err)
+bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
+                             const struct asked *asked, struct text *text, struct err *err)
 {
     int64_t count = 0;
     if (!results_query_integer(results,
@@ -108,8 +108,8 @@ static bool is_needed(const void *context, uint64_t seed)
 }
 
 /* Takes away what shards have made of cells that had enough. */
-static bool drop_surplus(struct joining *joining, struct results *results, struct stored *stored,
-                         uint64_t *dropped, struct err *err)
+static bool drop_surplus(struct shard_merge *joining, struct results *results,
+                         struct stored *stored, uint64_t *dropped, struct err *err)
 {
     *dropped = 0;
     bool is_fine = true;
@@ -126,7 +126,7 @@ static bool drop_surplus(struct joining *joining, struct results *results, struc
 }
 
 /* The merged campaign as it is to be judged. */
-static bool open_whole(struct joining *joining, struct results *results, struct stored *stored,
+static bool open_whole(struct shard_merge *joining, struct results *results, struct stored *stored,
                        struct err *err)
 {
     uint64_t dropped = 0;
@@ -179,7 +179,7 @@ static bool restore_lines(struct results *results, struct outcome *outcome, stru
     return is_fine;
 }
 
-static bool conclude(struct joining *joining, struct results *results, struct err *err)
+static bool conclude(struct shard_merge *joining, struct results *results, struct err *err)
 {
     struct stored stored;
     struct outcome outcome;
@@ -191,11 +191,12 @@ static bool conclude(struct joining *joining, struct results *results, struct er
     if (is_fine) {
         joining->asked = outcome.asked;
         joining->missing = outcome.missing;
-        is_fine = (outcome.missing == 0 || joining_tell_absent(results, &stored.plan, &stored.asked,
-                                                               &joining->absent, err)) &&
-                  restore_lines(results, &outcome, err) && results_choose_all(results, err) &&
-                  outcome_store(results, &stored.asked, &outcome, stored.is_whole, err) &&
-                  results_digest(results, joining->digest, err);
+        is_fine =
+            (outcome.missing == 0 || shard_merge_tell_absent(results, &stored.plan, &stored.asked,
+                                                             &joining->absent, err)) &&
+            restore_lines(results, &outcome, err) && results_choose_all(results, err) &&
+            outcome_store(results, &stored.asked, &outcome, stored.is_whole, err) &&
+            results_digest(results, joining->digest, err);
         outcome_release(&outcome);
     }
     stored_close(&stored);
@@ -224,7 +225,7 @@ static void blame_damage(const char *file, struct err *err)
     results_close(results, NULL); /* nothing was written */
 }
 
-static bool add_file(struct joining *joining, struct results *results, struct merge *merge,
+static bool add_file(struct shard_merge *joining, struct results *results, struct merge *merge,
                      struct err *err)
 {
     if (!merge_add(results, merge, err)) {
@@ -236,13 +237,13 @@ static bool add_file(struct joining *joining, struct results *results, struct me
     return true;
 }
 
-bool joining_run(struct joining *joining, struct results *results, const char *name,
-                 const struct vec *files, struct err *err)
+bool shard_merge_run(struct shard_merge *joining, struct results *results, const char *name,
+                     const struct vec *files, struct err *err)
 {
     ASSERT(files->count > 0);
     const char *first = ((const struct stamp *)vec_at(files, 0))->path;
     struct stored stored;
-    *joining = (struct joining){0};
+    *joining = (struct shard_merge){0};
     text_init(&joining->absent);
     bool is_fine = open_first(&stored, first, err);
     if (!is_fine) {
@@ -262,7 +263,7 @@ bool joining_run(struct joining *joining, struct results *results, const char *n
     return is_fine && conclude(joining, results, err);
 }
 
-void joining_release(struct joining *joining)
+void shard_merge_release(struct shard_merge *joining)
 {
     text_release(&joining->absent);
 }

@@ -4,7 +4,7 @@
  * is retried, but a verdict never is. Shards only record runs, so their exit status distinguishes
  * the two. User arguments are quoted for the shell, and again for the program that calls the
  * shell. */
-#include "sim/campaign/export.h"
+#include "sim/campaign/job_export.h"
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
@@ -31,7 +31,7 @@ static void add_words(struct text *text, const char *const *words, uint32_t coun
 }
 
 /* Adds "squall merge NAME", or another command, for each scenario. */
-static void add_each(struct text *text, const struct export *export, const char *command,
+static void add_each(struct text *text, const struct job_export *export, const char *command,
                      const char *before, const char *after)
 {
     for (uint32_t i = 0; i < export->result_count; i++) {
@@ -42,7 +42,7 @@ static void add_each(struct text *text, const struct export *export, const char 
 }
 
 /* For engines that give each shard a whole machine. */
-static void add_chosen_jobs(struct text *text, const struct export *export)
+static void add_chosen_jobs(struct text *text, const struct job_export *export)
 {
     if (export->has_jobs) {
         text_printf(text, " --jobs %u", export->jobs);
@@ -60,7 +60,7 @@ static void write_escaped(FILE *out, const struct text *text, const char *mark, 
     fputs(at, out);
 }
 
-static void write_sbatch(const struct export *export, FILE *out)
+static void write_sbatch(const struct job_export *export, FILE *out)
 {
     struct text text;
     text_init(&text);
@@ -92,7 +92,7 @@ static void write_sbatch(const struct export *export, FILE *out)
 }
 
 /* The script calls itself, since parallel would read the user's words, and each "{}" in them. */
-static void write_parallel(const struct export *export, FILE *out)
+static void write_parallel(const struct job_export *export, FILE *out)
 {
     struct text text;
     text_init(&text);
@@ -115,7 +115,7 @@ static void write_parallel(const struct export *export, FILE *out)
     text_release(&text);
 }
 
-static void write_make(const struct export *export, FILE *out)
+static void write_make(const struct job_export *export, FILE *out)
 {
     struct text text;
     fprintf(out,
@@ -137,7 +137,7 @@ static void write_make(const struct export *export, FILE *out)
     text_release(&text);
 }
 
-static void write_k8s(const struct export *export, FILE *out)
+static void write_k8s(const struct job_export *export, FILE *out)
 {
     struct text words;
     text_init(&words);
@@ -205,7 +205,7 @@ static void write_path(FILE *out, const char *path)
     text_release(&json);
 }
 
-static void write_github(const struct export *export, FILE *out)
+static void write_github(const struct job_export *export, FILE *out)
 {
     static const char install[] =
         "    runs-on: ubuntu-latest\n"
@@ -254,7 +254,7 @@ static void write_github(const struct export *export, FILE *out)
     text_release(&text);
 }
 
-const struct export_format export_formats[] = {
+const struct job_export_format job_export_formats[] = {
     {"sbatch", "an array of Slurm", SHARDS_MAX, write_sbatch},
     {"parallel", "GNU parallel, on one machine or by ssh", SHARDS_MAX, write_parallel},
     {"make", "a makefile", SHARDS_MAX, write_make},

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Earlier: stored results as the baseline of another campaign (analysis/outcome/baseline.h). */
-#ifndef SQUALL_CAMPAIGN_EARLIER_H
-#define SQUALL_CAMPAIGN_EARLIER_H
+#ifndef SQUALL_CAMPAIGN_BASELINE_LOAD_H
+#define SQUALL_CAMPAIGN_BASELINE_LOAD_H
 
 #include "analysis/outcome/baseline.h"
 #include "sim/input/plan.h"
@@ -10,13 +10,13 @@
 /* Reads the stored runs of the cells that `plan` also has. The file is closed again and may then be
  * written. `name`: the user's name for the results. `is_chosen`: the user selected seeds, so other
  * baseline seeds are not reported as missing. After a failure there is nothing to release. */
-struct earlier_options {
+struct baseline_load_options {
     const char *path; /* of the results file; NULL: there is none of this scenario */
     const char *name;
     bool is_chosen;
 };
-bool earlier_open(struct baseline *baseline, const struct earlier_options *options,
-                  struct plan *plan, struct err *err);
-void earlier_close(struct baseline *baseline);
+bool baseline_load_open(struct baseline *baseline, const struct baseline_load_options *options,
+                        struct plan *plan, struct err *err);
+void baseline_load_close(struct baseline *baseline);
 
 #endif
