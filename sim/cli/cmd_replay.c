@@ -17,8 +17,8 @@
 #include "sim/base/units.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/stored_digest.h"
+#include "sim/debug/breakpoint.h"
 #include "sim/debug/disk_history.h"
-#include "sim/debug/halt.h"
 #include "sim/debug/log_lines.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/replay_path.h"
@@ -259,7 +259,7 @@ static int debug(const struct failure_trace *run, const struct replay_arguments 
 {
     const bool has_place = arguments->until_ns != INT64_MAX || arguments->until_event != UINT64_MAX;
     struct result_violation violation;
-    struct halt_search search = {0};
+    struct breakpoint_search search = {0};
     struct err err = {0};
     if (!has_place && !find_stop(run, arguments->check, &violation)) {
         crash_unwatch();
@@ -270,9 +270,9 @@ static int debug(const struct failure_trace *run, const struct replay_arguments 
     search.from_event = arguments->until_event != UINT64_MAX ? arguments->until_event : 0;
     struct run_result result;
     result_init(&result);
-    halt_search_begin(&search, run->runner);
+    breakpoint_search_begin(&search, run->runner);
     run_whole(run, &result);
-    halt_search_end(&search, run->runner);
+    breakpoint_search_end(&search, run->runner);
     result_release(&result);
     crash_unwatch();
     if (search.record == 0) {
@@ -280,7 +280,7 @@ static int debug(const struct failure_trace *run, const struct replay_arguments 
                 has_place ? "after that" : "before it");
     } else {
         const bool has_crashed = !has_place && strncmp(violation.check, "crash:", 6) == 0;
-        halt_debug(arguments->argv, search.record, has_crashed, &err);
+        breakpoint_debug(arguments->argv, search.record, has_crashed, &err);
     }
     return fail(&err);
 }
@@ -380,7 +380,7 @@ static void derive_arm(const struct replay_arguments *arguments, struct opened *
 struct readers {
     struct trace_text trace;
     struct log_lines log;
-    struct halt halt;
+    struct breakpoint halt;
     struct outfile record;
 };
 
@@ -392,7 +392,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
     log_lines_begin(&readers->log, world, arguments->logged);
     readers->log.is_silent = arguments->is_traced; /* they are part of that */
     if (arguments->halt != 0) {
-        halt_at(&readers->halt, world, arguments->halt);
+        breakpoint_at(&readers->halt, world, arguments->halt);
     }
     if (!arguments->is_traced && arguments->record == NULL && !arguments->is_stopping) {
         return true;

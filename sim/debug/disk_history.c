@@ -16,8 +16,8 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
-#include "sim/debug/bare.h"
 #include "sim/debug/cause.h"
+#include "sim/debug/git_bare.h"
 #include "sim/debug/git_import.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
@@ -100,7 +100,7 @@ struct recorded {
     bool is_lively; /* something happened to its life: a commit, even if no file has changed */
     bool is_other;  /* any file may have changed */
     bool is_synced; /* the medium may have more than before */
-    char failed[BARE_NAME_SIZE]; /* its own repository stood there before the failure; or "" */
+    char failed[GIT_BARE_NAME_SIZE]; /* its own repository stood there before the failure; or "" */
     bool is_own; /* its process keeps a repository there: that is the one to write, as it lies */
     bool is_raw; /* the power failed, and no process has looked at the disk since */
 };
@@ -551,8 +551,8 @@ static void close_commit(struct recorded *recorded, struct branch *branch)
 /* What this event has made of the node. */
 static bool take(struct recorded *recorded)
 {
-    char tip[BARE_NAME_SIZE];
-    recorded->is_own = recorded->is_own || bare_tip(recorded->node->disk, tip);
+    char tip[GIT_BARE_NAME_SIZE];
+    recorded->is_own = recorded->is_own || git_bare_tip(recorded->node->disk, tip);
     if (recorded->is_other) {
         touch_all(recorded);
     }
@@ -645,7 +645,7 @@ static void tag_failure(const struct export *export)
         struct recorded *recorded = &export->nodes[i];
         if (!recorded->is_own && recorded->main.has_commit) {
             write_tag(recorded, "refs/heads/main");
-        } else if (!bare_tip(recorded->node->disk, recorded->failed)) {
+        } else if (!git_bare_tip(recorded->node->disk, recorded->failed)) {
             recorded->failed[0] = '\0';
         }
     }
@@ -775,13 +775,13 @@ static bool copy_own(const struct export *export, const char *folder)
     bool is_fine = true;
     for (uint32_t i = 0; i < export->world->node_count && is_fine; i++) {
         struct recorded *recorded = &export->nodes[i];
-        if (recorded->is_own && bare_is_on(recorded->node->disk)) {
+        if (recorded->is_own && git_bare_is_on(recorded->node->disk)) {
             char path[PATH_MAX];
             (void)snprintf(path, sizeof(path), "%.3000s/%.200s.git", folder,
                            recorded->node->env.name);
             is_fine = git_import_end(&recorded->import, export->err);
             remove_folder(path);
-            is_fine = is_fine && bare_copy(recorded->node->disk, path, export->err) &&
+            is_fine = is_fine && git_bare_copy(recorded->node->disk, path, export->err) &&
                       tag_own(recorded, path);
             git_import_prune(path);
             if (is_fine && recorded->is_raw) {

@@ -9,7 +9,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/search/branch.h"
+#include "sim/search/tree_edit.h"
 
 #include <string.h>
 
@@ -23,7 +23,7 @@ static const char *duration_text(struct arena *arena, int64_t ns)
 static const struct yaml_node *find_item(const struct yaml_node *faults, const char *name)
 {
     for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
-        const char *own = branch_text(faults->items[i], "name");
+        const char *own = tree_edit_text(faults->items[i], "name");
         if (own != NULL && strcmp(own, name) == 0) {
             return faults->items[i];
         }
@@ -43,15 +43,15 @@ static const struct yaml_node *write_item(const struct run_spec *spec,
         return NULL;
     }
     char text[UNITS_BYTES];
-    const struct yaml_node *item = branch_with(arena, NULL, "name", struck->name);
-    item = branch_with(arena, item, "kind", struck->kind);
-    item = branch_with(arena, item, "action", struck->action);
+    const struct yaml_node *item = tree_edit_with(arena, NULL, "name", struck->name);
+    item = tree_edit_with(arena, item, "kind", struck->kind);
+    item = tree_edit_with(arena, item, "action", struck->action);
     if (fault->kind == SPEC_NETWORK_CHAOS && fault->probability > 0) {
         units_format(UNITS_PERCENT, (int64_t)fault->probability, text, sizeof(text));
-        item = branch_with(arena, item, struck->action, text);
+        item = tree_edit_with(arena, item, struck->action, text);
     }
     if (fault->delay.a > 0) {
-        item = branch_with(arena, item, "delay", duration_text(arena, fault->delay.a));
+        item = tree_edit_with(arena, item, "delay", duration_text(arena, fault->delay.a));
     }
     return item;
 }
@@ -68,27 +68,27 @@ static const struct yaml_node *pin_targets(const struct yaml_node *item, const c
                                            struct arena *arena)
 {
     const char *bar = strstr(target, " | ");
-    const char *shape = branch_text(item, "shape");
+    const char *shape = tree_edit_text(item, "shape");
     const bool is_halves = shape != NULL && strcmp(shape, "halves") == 0;
-    const bool is_rolling =
-        branch_text(item, "mode") != NULL && strcmp(branch_text(item, "mode"), "rolling") == 0;
+    const bool is_rolling = tree_edit_text(item, "mode") != NULL &&
+                            strcmp(tree_edit_text(item, "mode"), "rolling") == 0;
     const bool is_cut = strlen(target) == RESULT_TARGET_SIZE - 1;
-    if (is_cut || (shape != NULL && !is_halves) || branch_at(item, "selector.region") != NULL) {
+    if (is_cut || (shape != NULL && !is_halves) || tree_edit_at(item, "selector.region") != NULL) {
         return item;
     }
     const size_t length = bar != NULL ? (size_t)(bar - target) : strlen(target);
     const bool is_one = memchr(target, ',', length) == NULL;
-    item = branch_with(arena, item, "selector", selector_text(arena, target, length));
+    item = tree_edit_with(arena, item, "selector", selector_text(arena, target, length));
     if (!is_rolling) {
-        const bool is_signal = branch_at(item, "signal") != NULL;
-        item = branch_with(arena, item, is_signal ? "count" : "value", NULL);
-        item = branch_with(arena, item, "mode", is_one ? NULL : "all");
+        const bool is_signal = tree_edit_at(item, "signal") != NULL;
+        item = tree_edit_with(arena, item, is_signal ? "count" : "value", NULL);
+        item = tree_edit_with(arena, item, "mode", is_one ? NULL : "all");
     }
-    if (bar != NULL && branch_at(item, "target.region") == NULL) {
+    if (bar != NULL && tree_edit_at(item, "target.region") == NULL) {
         const char *other = bar + strlen(" | ");
-        item = branch_with(arena, item, "target", selector_text(arena, other, strlen(other)));
+        item = tree_edit_with(arena, item, "target", selector_text(arena, other, strlen(other)));
     }
-    return is_halves ? branch_with(arena, item, "shape", NULL) : item;
+    return is_halves ? tree_edit_with(arena, item, "shape", NULL) : item;
 }
 
 static const struct yaml_node *pin_one(const struct yaml_node *item,
@@ -97,23 +97,25 @@ static const struct yaml_node *pin_one(const struct yaml_node *item,
 {
     static const char *const timing[] = {"at",      "every",   "everyFrom", "when",
                                          "crashAt", "between", "swarm"};
-    const struct yaml_node *duration = branch_at(item, "duration");
-    const bool is_span = duration == NULL && branch_at(item, "between") != NULL;
+    const struct yaml_node *duration = tree_edit_at(item, "duration");
+    const bool is_span = duration == NULL && tree_edit_at(item, "between") != NULL;
     /* What it waited for comes first, at the same instant. */
-    const int64_t is_caused = branch_at(item, "when") != NULL || branch_at(item, "crashAt") != NULL;
+    const int64_t is_caused =
+        tree_edit_at(item, "when") != NULL || tree_edit_at(item, "crashAt") != NULL;
     for (uint32_t i = 0; i < ARRAY_COUNT(timing); i++) {
-        item = branch_with(arena, item, timing[i], NULL);
+        item = tree_edit_with(arena, item, timing[i], NULL);
     }
     if (number > 1) {
-        item = branch_with(arena, item, "name", arena_printf(arena, "%s-%u", struck->name, number));
+        item =
+            tree_edit_with(arena, item, "name", arena_printf(arena, "%s-%u", struck->name, number));
     }
-    item = branch_with(arena, item, "at", duration_text(arena, struck->start_ns + is_caused));
+    item = tree_edit_with(arena, item, "at", duration_text(arena, struck->start_ns + is_caused));
     const bool is_drawn = duration != NULL && duration->kind != YAML_SCALAR;
     if (is_span || is_drawn || (duration == NULL && struck->end_ns > struck->start_ns)) {
         const bool has_end = struck->end_ns != INT64_MAX;
-        item = branch_with(arena, item, "duration",
-                           has_end ? duration_text(arena, struck->end_ns - struck->start_ns)
-                                   : "forever");
+        item = tree_edit_with(arena, item, "duration",
+                              has_end ? duration_text(arena, struck->end_ns - struck->start_ns)
+                                      : "forever");
     }
     const bool is_about_callers =
         strcmp(struck->kind, "LoadChaos") == 0 || strcmp(struck->kind, "ClientChaos") == 0;
@@ -134,13 +136,13 @@ static uint32_t number_of(const struct vec *struck, uint32_t index)
 
 const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
 {
-    const struct yaml_node *faults = branch_at(pin->tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(pin->tree, "faults");
     const uint32_t before = faults != NULL ? faults->count : 0;
     const struct yaml_node **items =
         arena_alloc_array(arena, before + pin->struck->count, sizeof(const struct yaml_node *));
     uint32_t count = 0;
     for (uint32_t i = 0; i < before && pin->only != NULL; i++) {
-        const char *name = branch_text(faults->items[i], "name");
+        const char *name = tree_edit_text(faults->items[i], "name");
         if (name == NULL || strcmp(name, pin->only) != 0) {
             items[count++] = faults->items[i];
         }
@@ -156,5 +158,5 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
             items[count++] = pin_one(item, struck, number_of(pin->struck, i), arena);
         }
     }
-    return branch_list(arena, items, count);
+    return tree_edit_list(arena, items, count);
 }

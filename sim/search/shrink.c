@@ -13,10 +13,10 @@
 #include "analysis/check/check.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/search/branch.h"
 #include "sim/search/ddmin.h"
 #include "sim/search/pin.h"
 #include "sim/search/shrink_knobs.h"
+#include "sim/search/tree_edit.h"
 
 #include <string.h>
 
@@ -75,7 +75,7 @@ bool shrink_lower(struct shrink *shrink, struct shrink_knob *knob)
 
 static uint32_t fault_count(const struct shrink *shrink)
 {
-    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
     return faults != NULL ? faults->count : 0;
 }
 
@@ -112,11 +112,11 @@ static void take_out(struct shrink *shrink, struct vec *paths,
 {
     for (uint32_t i = 0; i < paths->count && !shrink->trials.is_over; i++) {
         const char *path = *(const char **)vec_at(paths, i);
-        const struct yaml_node *node = branch_at(shrink->tree, path);
+        const struct yaml_node *node = tree_edit_at(shrink->tree, path);
         const size_t length = strlen(path);
         const bool is_key = length > 0 && path[length - 1] != ']';
         if (node == NULL ||
-            (is_key && is_out(shrink, branch_drop(&shrink->arena, shrink->tree, path)))) {
+            (is_key && is_out(shrink, tree_edit_drop(&shrink->arena, shrink->tree, path)))) {
             continue;
         }
         for (uint32_t child = 0; node->kind != YAML_SCALAR && child < node->count; child++) {
@@ -167,7 +167,7 @@ static void leave_settings_out(struct shrink *shrink)
                                            NULL};
     static const char *const of_faults[] = {"mode", "selector", "target", NULL};
     static const char *const others[] = {"regions", "network", "disk", "client", "swarm"};
-    const struct yaml_node *loads = branch_at(shrink->tree, "load");
+    const struct yaml_node *loads = tree_edit_at(shrink->tree, "load");
     struct vec paths; /* const char * */
     vec_init(&paths, sizeof(char *), UINT32_MAX);
     add_paths(shrink, &paths, "system", of_system);
@@ -201,7 +201,7 @@ static bool needs_time(const char *name)
 /* Only the checks that name the one that is broken; none where it comes by itself. */
 static const struct yaml_node *with_one_check(struct shrink *shrink, const struct yaml_node *tree)
 {
-    const struct yaml_node *checks = branch_at(tree, "checks");
+    const struct yaml_node *checks = tree_edit_at(tree, "checks");
     const struct yaml_node *kept[BATCH];
     uint32_t count = 0;
     struct text text;
@@ -214,9 +214,9 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
         }
     }
     text_release(&text);
-    return count == 0 ? branch_drop(&shrink->arena, tree, "checks")
-                      : branch_put_node(&shrink->arena, tree, "checks",
-                                        branch_list(&shrink->arena, kept, count));
+    return count == 0 ? tree_edit_drop(&shrink->arena, tree, "checks")
+                      : tree_edit_put_node(&shrink->arena, tree, "checks",
+                                           tree_edit_list(&shrink->arena, kept, count));
 }
 
 /* Only the broken check stays, and nothing that judges campaigns; as much of that as does no harm:
@@ -229,10 +229,10 @@ static void judge_less(struct shrink *shrink)
     const struct yaml_node *trees[3] = {tree, tree, tree};
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {
         trees[2] = i == ARRAY_COUNT(judging) - 2 ? tree : trees[2];
-        tree = branch_drop(&shrink->arena, tree, judging[i]);
+        tree = tree_edit_drop(&shrink->arena, tree, judging[i]);
     }
     trees[1] = with_one_check(shrink, tree);
-    trees[0] = branch_put(&shrink->arena, trees[1], "time.warmup", "0s");
+    trees[0] = tree_edit_put(&shrink->arena, trees[1], "time.warmup", "0s");
     const uint64_t operations = shrink->run.operations;
     shrink->run.operations = UINT64_MAX; /* without a warm-up more of them count */
     if (!shrink_attempt(shrink, trees, ARRAY_COUNT(trees), &(struct shrink_effort){.seeds = 1})) {
@@ -251,17 +251,17 @@ static void pin_all(struct shrink *shrink)
         return;
     }
     struct pin pin = {shrink->tree, &opened.plan.cells[0].spec, &shrink->run.faults, NULL};
-    const struct yaml_node *tree =
-        branch_put_node(&shrink->arena, shrink->tree, "faults", pin_faults(&pin, &shrink->arena));
-    tree = branch_drop(&shrink->arena, tree, "swarm");
+    const struct yaml_node *tree = tree_edit_put_node(&shrink->arena, shrink->tree, "faults",
+                                                      pin_faults(&pin, &shrink->arena));
+    tree = tree_edit_drop(&shrink->arena, tree, "swarm");
     const struct shrink_effort effort = {.seeds = shrink->seeds};
     if (!shrink_attempt(shrink, &tree, 1, &effort)) {
-        const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+        const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
         for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
             pin.tree = shrink->tree;
-            pin.only = branch_text(faults->items[i], "name");
-            tree = branch_put_node(&shrink->arena, shrink->tree, "faults",
-                                   pin_faults(&pin, &shrink->arena));
+            pin.only = tree_edit_text(faults->items[i], "name");
+            tree = tree_edit_put_node(&shrink->arena, shrink->tree, "faults",
+                                      pin_faults(&pin, &shrink->arena));
             shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
         }
     }
@@ -279,13 +279,13 @@ static const struct yaml_node *with_faults(struct shrink *shrink, const struct y
     for (uint32_t i = 0; i < count; i++) {
         items[i] = faults->items[things[i]];
     }
-    return branch_put_node(&shrink->arena, shrink->tree, "faults",
-                           branch_list(&shrink->arena, items, count));
+    return tree_edit_put_node(&shrink->arena, shrink->tree, "faults",
+                              tree_edit_list(&shrink->arena, items, count));
 }
 
 static void drop_faults(struct shrink *shrink, uint32_t seeds)
 {
-    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
     struct ddmin ddmin;
     ddmin_init(&ddmin, fault_count(shrink), &shrink->arena);
     while (ddmin_candidates(&ddmin) > 0 && !shrink->trials.is_over) {
@@ -332,7 +332,7 @@ static void shrink_all(struct shrink *shrink, const struct shrink_options *optio
     leave_defaults_out(shrink);
     char limit[32]; /* a default of it would not get shorter */
     units_format_duration(shrink->run.limit_ns, limit, sizeof(limit));
-    shrink->tree = branch_put(&shrink->arena, shrink->tree, "time.limit", limit);
+    shrink->tree = tree_edit_put(&shrink->arena, shrink->tree, "time.limit", limit);
     shrink_end(shrink);
     pin_all(shrink);
     drop_faults(shrink, 1);
@@ -395,10 +395,10 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
     const struct run_spec *spec = &options->cell->spec;
     struct arena *arena = &shrink->arena;
     const struct yaml_node *tree = shrink->tree;
-    tree = branch_put(arena, tree, "name", arena_printf(arena, "%s-shrunk", spec->name));
-    tree = fault_count(shrink) == 0 ? branch_drop(arena, tree, "faults") : tree;
+    tree = tree_edit_put(arena, tree, "name", arena_printf(arena, "%s-shrunk", spec->name));
+    tree = fault_count(shrink) == 0 ? tree_edit_drop(arena, tree, "faults") : tree;
     const unsigned long long seed = shrink->run.seed;
-    tree = branch_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
+    tree = tree_edit_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
     text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, and still breaks %s:\n",
                 spec->name, (unsigned long long)options->seed, shrink->trials.check);
     add_comment(&found->scenario, shrink->run.violation.message);

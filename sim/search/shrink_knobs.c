@@ -6,7 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/search/branch.h"
+#include "sim/search/tree_edit.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -45,7 +45,7 @@ static const char *duration_text(struct shrink *shrink, int64_t ns)
 
 static int64_t duration_at(const struct yaml_node *tree, const char *path, int64_t otherwise)
 {
-    const char *text = branch_text(tree, path);
+    const char *text = tree_edit_text(tree, path);
     int64_t ns = otherwise;
     return text != NULL && units_duration(text, &ns, NULL) ? ns : otherwise;
 }
@@ -53,8 +53,8 @@ static int64_t duration_at(const struct yaml_node *tree, const char *path, int64
 static const struct yaml_node *put_count(struct shrink *shrink, const struct shrink_knob *knob,
                                          int64_t value)
 {
-    return branch_put(&shrink->arena, knob->base, knob->path,
-                      arena_printf(&shrink->arena, "%lld", (long long)value));
+    return tree_edit_put(&shrink->arena, knob->base, knob->path,
+                         arena_printf(&shrink->arena, "%lld", (long long)value));
 }
 
 /* ----------------------------------------------------------------------------------------- nodes
@@ -83,16 +83,16 @@ static const struct yaml_node *put_nodes(struct shrink *shrink, const struct shr
 {
     static const char *const sides[] = {"selector", "target"};
     const struct yaml_node *tree = put_count(shrink, knob, value);
-    const struct yaml_node *faults = branch_at(tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(tree, "faults");
     const bool is_one_group = strcmp(knob->path, "system.nodes") == 0;
     for (uint32_t i = 0; is_one_group && faults != NULL && i < faults->count; i++) {
         for (uint32_t side = 0; side < ARRAY_COUNT(sides); side++) {
             const char *path = arena_printf(&shrink->arena, "faults[%u].%s.node", i, sides[side]);
-            const struct yaml_node *names = branch_at(tree, path);
+            const struct yaml_node *names = tree_edit_at(tree, path);
             const char *text = names != NULL && names->kind == YAML_SEQUENCE
                                    ? rename_nodes(shrink, names, (uint32_t)value)
                                    : NULL;
-            tree = text != NULL ? branch_put(&shrink->arena, tree, path, text) : tree;
+            tree = text != NULL ? tree_edit_put(&shrink->arena, tree, path, text) : tree;
         }
     }
     return tree;
@@ -102,7 +102,7 @@ static const struct yaml_node *put_nodes(struct shrink *shrink, const struct shr
 static uint32_t lower_copies(struct shrink *shrink, const char *path)
 {
     uint64_t copies = 0;
-    const char *text = branch_text(shrink->tree, path);
+    const char *text = tree_edit_text(shrink->tree, path);
     if (text == NULL || !units_u64(text, &copies, NULL)) {
         return 1;
     }
@@ -119,7 +119,7 @@ void shrink_nodes(struct shrink *shrink)
         return;
     }
     const struct run_spec *spec = &opened.plan.cells[0].spec;
-    const bool has_groups = branch_at(shrink->tree, "system.groups") != NULL;
+    const bool has_groups = tree_edit_at(shrink->tree, "system.groups") != NULL;
     uint32_t group = 0;
     for (uint32_t i = 0; group < spec->group_count; i++) {
         const char *path =
@@ -146,32 +146,32 @@ static const struct yaml_node *put_burst(struct shrink *shrink, const struct shr
     static const char *const others[] = {"rate",     "timeUnit", "arrivals",  "startRate", "stages",
                                          "startVUs", "vus",      "thinkTime", "duration"};
     struct arena *arena = &shrink->arena;
-    const struct yaml_node *load = branch_at(knob->base, knob->path);
+    const struct yaml_node *load = tree_edit_at(knob->base, knob->path);
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
-        load = branch_with(arena, load, others[i], NULL);
+        load = tree_edit_with(arena, load, others[i], NULL);
     }
-    load = branch_with(arena, load, "executor", "burst");
-    load = branch_with(arena, load, "operations", arena_printf(arena, "%lld", (long long)value));
-    load = branch_with(arena, load, "startTime", duration_text(shrink, knob->at_ns));
-    return branch_put_node(arena, knob->base, knob->path, load);
+    load = tree_edit_with(arena, load, "executor", "burst");
+    load = tree_edit_with(arena, load, "operations", arena_printf(arena, "%lld", (long long)value));
+    load = tree_edit_with(arena, load, "startTime", duration_text(shrink, knob->at_ns));
+    return tree_edit_put_node(arena, knob->base, knob->path, load);
 }
 
 static const struct yaml_node *put_rate(struct shrink *shrink, const struct shrink_knob *knob,
                                         int64_t value)
 {
-    return branch_put(&shrink->arena, knob->base, knob->path,
-                      arena_printf(&shrink->arena, "%lld/s", (long long)value));
+    return tree_edit_put(&shrink->arena, knob->base, knob->path,
+                         arena_printf(&shrink->arena, "%lld/s", (long long)value));
 }
 
 static const struct yaml_node *put_duration(struct shrink *shrink, const struct shrink_knob *knob,
                                             int64_t value)
 {
-    return branch_put(&shrink->arena, knob->base, knob->path, duration_text(shrink, value));
+    return tree_edit_put(&shrink->arena, knob->base, knob->path, duration_text(shrink, value));
 }
 
 static int64_t first_fault(const struct yaml_node *tree)
 {
-    const struct yaml_node *faults = branch_at(tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(tree, "faults");
     int64_t first_ns = INT64_MAX;
     for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
         const int64_t at_ns = duration_at(faults->items[i], "at", INT64_MAX);
@@ -230,7 +230,7 @@ static void simplify_workload(struct shrink *shrink, const char *path, const str
     const char *reads = arena_printf(arena, "%s.workload.readProportion", path);
     const char *updates = arena_printf(arena, "%s.workload.updateProportion", path);
     const struct yaml_node *tree =
-        branch_put(arena, branch_drop(arena, shrink->tree, reads), updates, "100%");
+        tree_edit_put(arena, tree_edit_drop(arena, shrink->tree, reads), updates, "100%");
     struct shrink_knob keys = {.make = put_count,
                                .path = arena_printf(arena, "%s.workload.recordCount", path),
                                .effort = {.seeds = shrink->seeds}};
@@ -251,8 +251,8 @@ void shrink_loads(struct shrink *shrink)
     for (uint32_t i = 0; i < spec->load_count; i++) {
         const struct spec_load *load = &spec->loads[i];
         const char *path = arena_printf(&shrink->arena, "load.%s", load->name);
-        const struct yaml_node *tree = branch_drop(&shrink->arena, shrink->tree, path);
-        const bool is_single = branch_at(shrink->tree, "load")->count == 1;
+        const struct yaml_node *tree = tree_edit_drop(&shrink->arena, shrink->tree, path);
+        const bool is_single = tree_edit_at(shrink->tree, "load")->count == 1;
         if (!is_single &&
             shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = shrink->seeds})) {
             continue;
@@ -272,8 +272,8 @@ void shrink_loads(struct shrink *shrink)
 static uint32_t list_instants(struct shrink *shrink, const char *paths[INSTANTS_MAX])
 {
     static const char *const of_faults[] = {"at", "between[0]", "between[1]"};
-    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
-    const struct yaml_node *loads = branch_at(shrink->tree, "load");
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
+    const struct yaml_node *loads = tree_edit_at(shrink->tree, "load");
     const uint32_t fault_count = faults != NULL ? faults->count : 0;
     uint32_t count = 0;
     paths[count++] = "time.limit";
@@ -299,8 +299,8 @@ static const struct yaml_node *close_gap(struct shrink *shrink, const struct shr
     for (uint32_t i = 0; i < count; i++) {
         const int64_t time_ns = duration_at(tree, paths[i], -1);
         if (time_ns >= knob->at_ns) {
-            tree = branch_put(&shrink->arena, tree, paths[i],
-                              duration_text(shrink, time_ns - knob->gap_ns + value));
+            tree = tree_edit_put(&shrink->arena, tree, paths[i],
+                                 duration_text(shrink, time_ns - knob->gap_ns + value));
         }
     }
     return tree;
@@ -322,7 +322,7 @@ static int64_t next_instant(struct shrink *shrink, int64_t after_ns)
 /* When the last fault is over that ends by itself. */
 static int64_t last_end(const struct shrink *shrink)
 {
-    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
     int64_t last_ns = 0;
     for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
         const int64_t end_ns =
@@ -373,7 +373,7 @@ void shrink_end(struct shrink *shrink)
 
 static void shorten_faults(struct shrink *shrink)
 {
-    const struct yaml_node *faults = branch_at(shrink->tree, "faults");
+    const struct yaml_node *faults = tree_edit_at(shrink->tree, "faults");
     for (uint32_t i = 0; faults != NULL && i < faults->count; i++) {
         struct shrink_knob knob = {
             .make = put_duration,

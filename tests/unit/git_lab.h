@@ -5,7 +5,7 @@
 #define SQUALL_TESTS_UNIT_GIT_LAB_H
 
 #include "sim/base/base.h"
-#include "sim/debug/bare.h"
+#include "sim/debug/git_bare.h"
 #include "tests/unit/harness.h"
 
 #include <stdarg.h>
@@ -51,7 +51,7 @@ static inline void git_lab_add(const struct git_lab *lab, const struct disk *dis
     struct err err = {0};
     char path[80];
     snprintf(path, sizeof(path), "%s/%s", lab->folder, name);
-    CHECK(bare_copy(disk, path, &err));
+    CHECK(git_bare_copy(disk, path, &err));
 }
 
 /* Copies all files of the disk. They are many and small, so /dev/shm is used if possible. */

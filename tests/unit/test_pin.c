@@ -3,8 +3,8 @@
  * Pinning random faults: a run with the recorded faults equals the original run. */
 #include "analysis/result.h"
 #include "sim/run.h"
-#include "sim/search/branch.h"
 #include "sim/search/pin.h"
+#include "sim/search/tree_edit.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
 
@@ -78,8 +78,8 @@ TEST(pin, repeats_a_run_with_faults_of_fixed_times_and_targets)
     const struct pin pin = {.tree = tree, .spec = spec, .struck = &struck};
     const struct yaml_node *faults = pin_faults(&pin, &arena);
     CHECK_EQUAL(faults->count, struck.count);
-    tree = branch_put_node(&arena, tree, "faults", faults);
-    yaml_write(branch_drop(&arena, tree, "swarm"), &yaml);
+    tree = tree_edit_put_node(&arena, tree, "faults", faults);
+    yaml_write(tree_edit_drop(&arena, tree, "swarm"), &yaml);
     REQUIRE(planned_open(&pinned, text_of(&yaml), NULL, &planned_catalog));
     for (uint32_t i = 0; i < pinned.plan.cells[0].spec.fault_count; i++) {
         CHECK(pinned.plan.cells[0].spec.faults[i].has_at);

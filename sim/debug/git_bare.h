@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Bare git repositories that code under test keeps on its simulated disk. */
-#ifndef SQUALL_DEBUG_BARE_H
-#define SQUALL_DEBUG_BARE_H
+#ifndef SQUALL_DEBUG_GIT_BARE_H
+#define SQUALL_DEBUG_GIT_BARE_H
 
 #include "sim/base/err.h"
 #include "sim/host/disk.h"
 
-#define BARE_NAME_SIZE 41 /* hexadecimal digits, and a NUL */
+#define GIT_BARE_NAME_SIZE 41 /* hexadecimal digits, and a NUL */
 
 /* True if there is a repository at the root of the disk. */
-bool bare_is_on(const struct disk *disk);
+bool git_bare_is_on(const struct disk *disk);
 /* Gets the commit id of HEAD. Returns false if there is no history. */
-bool bare_tip(const struct disk *disk, char tip[BARE_NAME_SIZE]);
+bool git_bare_tip(const struct disk *disk, char tip[GIT_BARE_NAME_SIZE]);
 /* Copies the repository and all other files to a directory, as the page cache shows them. */
-bool bare_copy(const struct disk *disk, const char *folder, struct err *err);
+bool git_bare_copy(const struct disk *disk, const char *folder, struct err *err);
 
 #endif

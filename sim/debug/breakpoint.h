@@ -3,23 +3,23 @@
  * The point in a run where a debugger stops: the last action of a node's code before a check was
  * violated, with that code on the stack. It is identified by a trace record, so another process
  * that repeats the run finds it again. */
-#ifndef SQUALL_DEBUG_HALT_H
-#define SQUALL_DEBUG_HALT_H
+#ifndef SQUALL_DEBUG_BREAKPOINT_H
+#define SQUALL_DEBUG_BREAKPOINT_H
 
 #include "analysis/result.h"
 #include "sim/worker/runner.h"
 
 /* Identifies a record by its number and the count of later records that no digest covers. The two
  * are combined into one number. */
-struct halt_count {
+struct breakpoint_count {
     uint64_t number;
     uint64_t since;
 };
 
 /* Searches for the halt point during a run. */
-struct halt_search {
+struct breakpoint_search {
     struct trace_sink sink;
-    struct halt_count count;
+    struct breakpoint_count count;
     struct world *world;
     const struct result_violation *violation; /* NULL: from an instant or an event on */
     int64_t from_ns;
@@ -30,22 +30,22 @@ struct halt_search {
     bool has_answer; /* the record is that of the response that shows the violation */
 };
 
-/* Of a run that runner_begin_spec has begun; until halt_search_end. */
-void halt_search_begin(struct halt_search *search, struct runner *runner);
-void halt_search_end(struct halt_search *search, struct runner *runner);
+/* Of a run that runner_begin_spec has begun; until breakpoint_search_end. */
+void breakpoint_search_begin(struct breakpoint_search *search, struct runner *runner);
+void breakpoint_search_end(struct breakpoint_search *search, struct runner *runner);
 
 /* Stops when the run reaches the record: prints the location and calls halt_here, where the
  * debugger has its breakpoint. */
-struct halt {
+struct breakpoint {
     struct trace_sink sink;
-    struct halt_count count;
+    struct breakpoint_count count;
     const struct world *world;
     uint64_t record;
 };
-void halt_at(struct halt *halt, struct world *world, uint64_t record);
+void breakpoint_at(struct breakpoint *halt, struct world *world, uint64_t record);
 
 /* Replaces this process with gdb, which runs `squall replay` with these arguments up to the record,
  * or to the crash after it. Returns only on failure. */
-bool halt_debug(char **argv, uint64_t record, bool has_crashed, struct err *err);
+bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err *err);
 
 #endif

@@ -2,7 +2,7 @@
  *
  * Copies repositories from a simulated disk. That disk has no directories, but git requires its
  * standard ones even when they are empty. */
-#include "sim/debug/bare.h"
+#include "sim/debug/git_bare.h"
 
 #include "sim/base/outfile.h"
 #include "sim/campaign/folder.h"
@@ -15,7 +15,7 @@
 #define PIECE_BYTES 65536
 #define LINE_BYTES  256
 
-bool bare_is_on(const struct disk *disk)
+bool git_bare_is_on(const struct disk *disk)
 {
     static const char objects[] = "objects/";
     const char *name = NULL;
@@ -38,12 +38,12 @@ static bool read_line(const struct disk *disk, const char *name, char line[LINE_
     return is_there;
 }
 
-bool bare_tip(const struct disk *disk, char tip[BARE_NAME_SIZE])
+bool git_bare_tip(const struct disk *disk, char tip[GIT_BARE_NAME_SIZE])
 {
     static const char link[] = "ref: ";
     char line[LINE_BYTES];
     char ref[LINE_BYTES];
-    if (!bare_is_on(disk) || !read_line(disk, "HEAD", line)) {
+    if (!git_bare_is_on(disk) || !read_line(disk, "HEAD", line)) {
         return false;
     }
     if (strncmp(line, link, strlen(link)) == 0) {
@@ -52,8 +52,8 @@ bool bare_tip(const struct disk *disk, char tip[BARE_NAME_SIZE])
             return false;
         }
     }
-    (void)snprintf(tip, BARE_NAME_SIZE, "%.40s", line);
-    return strspn(tip, "0123456789abcdef") == BARE_NAME_SIZE - 1;
+    (void)snprintf(tip, GIT_BARE_NAME_SIZE, "%.40s", line);
+    return strspn(tip, "0123456789abcdef") == GIT_BARE_NAME_SIZE - 1;
 }
 
 /* Would it be a file below the folder? A simulated disk takes any name. */
@@ -100,7 +100,7 @@ static bool copy_file(const struct disk *disk, const char *name, const char *fol
     return outfile_commit(&file, err);
 }
 
-bool bare_copy(const struct disk *disk, const char *folder, struct err *err)
+bool git_bare_copy(const struct disk *disk, const char *folder, struct err *err)
 {
     static const char *const folders[] = {"objects", "refs"};
     const char *name = NULL;

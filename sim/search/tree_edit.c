@@ -2,7 +2,7 @@
  *
  * Path-based edits of a scenario tree. Paths are parsed as in the schema, except that names in
  * lists are not supported. */
-#include "sim/search/branch.h"
+#include "sim/search/tree_edit.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
@@ -13,7 +13,7 @@
 
 #define PART_SIZE 256
 
-const struct yaml_node *branch_at(const struct yaml_node *tree, const char *path)
+const struct yaml_node *tree_edit_at(const struct yaml_node *tree, const char *path)
 {
     const struct yaml_node *node = tree;
     while (*path != '\0' && node != NULL) {
@@ -34,49 +34,49 @@ const struct yaml_node *branch_at(const struct yaml_node *tree, const char *path
     return node;
 }
 
-const char *branch_text(const struct yaml_node *tree, const char *path)
+const char *tree_edit_text(const struct yaml_node *tree, const char *path)
 {
-    const struct yaml_node *node = branch_at(tree, path);
+    const struct yaml_node *node = tree_edit_at(tree, path);
     return node != NULL && node->kind == YAML_SCALAR ? node->text : NULL;
 }
 
-const struct yaml_node *branch_put_node(struct arena *arena, const struct yaml_node *tree,
-                                        const char *path, const struct yaml_node *value)
+const struct yaml_node *tree_edit_put_node(struct arena *arena, const struct yaml_node *tree,
+                                           const char *path, const struct yaml_node *value)
 {
     struct err err = {0};
     return tree == NULL ? NULL : schema_set(path, tree, value, arena, &err);
 }
 
-const struct yaml_node *branch_put(struct arena *arena, const struct yaml_node *tree,
-                                   const char *path, const char *value)
+const struct yaml_node *tree_edit_put(struct arena *arena, const struct yaml_node *tree,
+                                      const char *path, const char *value)
 {
-    return branch_put_node(arena, tree, path, yaml_parse_own(value, arena));
+    return tree_edit_put_node(arena, tree, path, yaml_parse_own(value, arena));
 }
 
-const struct yaml_node *branch_with(struct arena *arena, const struct yaml_node *mapping,
-                                    const char *key, const char *value)
+const struct yaml_node *tree_edit_with(struct arena *arena, const struct yaml_node *mapping,
+                                       const char *key, const char *value)
 {
     const struct yaml_node *name = yaml_scalar_new(arena, (struct spec_place){0}, key);
     return yaml_with(arena, mapping, name, value != NULL ? yaml_parse_own(value, arena) : NULL);
 }
 
-const struct yaml_node *branch_drop(struct arena *arena, const struct yaml_node *tree,
-                                    const char *path)
+const struct yaml_node *tree_edit_drop(struct arena *arena, const struct yaml_node *tree,
+                                       const char *path)
 {
     const char *point = strrchr(path, '.');
-    if (tree == NULL || branch_at(tree, path) == NULL) {
+    if (tree == NULL || tree_edit_at(tree, path) == NULL) {
         return tree;
     }
     if (point == NULL) {
-        return branch_with(arena, tree, path, NULL);
+        return tree_edit_with(arena, tree, path, NULL);
     }
     const char *above = arena_strndup(arena, path, (size_t)(point - path));
-    return branch_put_node(arena, tree, above,
-                           branch_with(arena, branch_at(tree, above), point + 1, NULL));
+    return tree_edit_put_node(arena, tree, above,
+                              tree_edit_with(arena, tree_edit_at(tree, above), point + 1, NULL));
 }
 
-const struct yaml_node *branch_list(struct arena *arena, const struct yaml_node *const *items,
-                                    uint32_t count)
+const struct yaml_node *tree_edit_list(struct arena *arena, const struct yaml_node *const *items,
+                                       uint32_t count)
 {
     const struct yaml_node **copy =
         arena_alloc_array(arena, count + 1, sizeof(const struct yaml_node *));

@@ -3,7 +3,7 @@
  * Debugger breakpoints. Trace sinks are called on the stack of the code that caused the record. A
  * breakpoint in a sink therefore has the frames of the code under test above it, on any fiber. The
  * gdb script moves up to the first of them. */
-#include "sim/debug/halt.h"
+#include "sim/debug/breakpoint.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -26,11 +26,11 @@
  */
 
 /* Counts the record, and gives its place. What libraries tell is left out: not every run has it. */
-static uint64_t place_of(struct halt_count *count, uint64_t number,
+static uint64_t place_of(struct breakpoint_count *count, uint64_t number,
                          const struct trace_record *record)
 {
     if (trace_is_counted(record->kind)) {
-        *count = (struct halt_count){number, 0};
+        *count = (struct breakpoint_count){number, 0};
     } else if (record->kind != TRACE_LOG || record->word != TRACE_DETAIL) {
         count->since++;
     }
@@ -38,7 +38,7 @@ static uint64_t place_of(struct halt_count *count, uint64_t number,
 }
 
 /* The client has seen what is wrong, so the code that is to blame is the one that told it. */
-static void on_complete(struct halt_search *search, const struct trace_record *record,
+static void on_complete(struct breakpoint_search *search, const struct trace_record *record,
                         const struct sq_operation *operation)
 {
     const struct result_violation *violation = search->violation;
@@ -51,7 +51,7 @@ static void on_complete(struct halt_search *search, const struct trace_record *r
     }
 }
 
-static bool is_due(const struct halt_search *search, const struct trace_record *record)
+static bool is_due(const struct breakpoint_search *search, const struct trace_record *record)
 {
     return record->time_ns >= search->from_ns && world_event(search->world) >= search->from_event;
 }
@@ -59,7 +59,7 @@ static bool is_due(const struct halt_search *search, const struct trace_record *
 static void look(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
                  const void *subject)
 {
-    struct halt_search *search = (struct halt_search *)sink;
+    struct breakpoint_search *search = (struct breakpoint_search *)sink;
     const struct result_violation *violation = search->violation;
     const uint64_t place = place_of(&search->count, number, record);
     if (search->is_certain) {
@@ -87,14 +87,14 @@ static void look(struct trace_sink *sink, uint64_t number, const struct trace_re
 /* It is known at once: whose code runs now has done it. */
 static void on_violation(void *context, const struct result_violation *violation)
 {
-    struct halt_search *search = context;
+    struct breakpoint_search *search = context;
     if (search->violation != NULL && node_current() != NULL &&
         strcmp(search->violation->check, violation->check) == 0) {
         search->is_certain = true;
     }
 }
 
-void halt_search_begin(struct halt_search *search, struct runner *runner)
+void breakpoint_search_begin(struct breakpoint_search *search, struct runner *runner)
 {
     search->sink = (struct trace_sink){.on_record = look};
     search->world = runner->world;
@@ -102,7 +102,7 @@ void halt_search_begin(struct halt_search *search, struct runner *runner)
     judge_on_violation(runner->judge, on_violation, search);
 }
 
-void halt_search_end(struct halt_search *search, struct runner *runner)
+void breakpoint_search_end(struct breakpoint_search *search, struct runner *runner)
 {
     judge_on_violation(runner->judge, NULL, NULL);
     trace_sink_remove(&runner->world->trace, &search->sink);
@@ -138,7 +138,7 @@ static uintptr_t find_place(void)
 static void stop(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
                  const void *subject)
 {
-    struct halt *halt = (struct halt *)sink;
+    struct breakpoint *halt = (struct breakpoint *)sink;
     const bool is_detail = record->kind == TRACE_LOG && record->word == TRACE_DETAIL;
     if (place_of(&halt->count, number, record) != halt->record || is_detail) {
         return;
@@ -158,9 +158,9 @@ static void stop(struct trace_sink *sink, uint64_t number, const struct trace_re
     halt_here();
 }
 
-void halt_at(struct halt *halt, struct world *world, uint64_t record)
+void breakpoint_at(struct breakpoint *halt, struct world *world, uint64_t record)
 {
-    *halt = (struct halt){.sink = {.on_record = stop}, .world = world, .record = record};
+    *halt = (struct breakpoint){.sink = {.on_record = stop}, .world = world, .record = record};
     trace_sink_add(&world->trace, &halt->sink);
 }
 
@@ -198,7 +198,7 @@ static bool write_script(bool has_crashed, char *path, size_t size)
            dprintf(file, "%s%s%s", to_record, has_crashed ? to_crash : to_code, help) > 0;
 }
 
-bool halt_debug(char **argv, uint64_t record, bool has_crashed, struct err *err)
+bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err *err)
 {
     char program[4096];
     char path[64];
