@@ -20,9 +20,9 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/injector.h"
 #include "sim/fault/surge.h"
-#include "sim/host/ahead.h"
 #include "sim/host/disks.h"
 #include "sim/host/node.h"
+#include "sim/host/prefetch.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -198,7 +198,7 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
     history_reset(&world->history);
     notes_clear(&world->notes);
     arena_reset(&world->arena);
-    world->arena.is_lasting = spec->node_count >= AHEAD_NODES_MIN; /* in large pages */
+    world->arena.is_lasting = spec->node_count >= PREFETCH_NODES_MIN; /* in large pages */
     world->disk_pool.arena.is_lasting = world->arena.is_lasting;
     world->spec = spec;
     world->number = seed;
@@ -304,8 +304,8 @@ static bool fire_events(struct world *world, int64_t bound_ns, uint64_t until_ev
     while ((event = sched_pop(sched, look_bound(world, bound_ns))) != NULL) {
         world->steps = event->time_ns == before_ns ? world->steps : 0;
         before_ns = event->time_ns;
-        if (world->node_count >= AHEAD_NODES_MIN) {
-            ahead_fetch(world);
+        if (world->node_count >= PREFETCH_NODES_MIN) {
+            prefetch_events(world);
         }
         if (world_step(world, NULL)) {
             event->fire(event->context, event);

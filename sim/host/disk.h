@@ -71,7 +71,7 @@ struct disk_filter {
 };
 
 /* What the last write has touched, and the next one will. It stands at the beginning of each disk,
- * for who looks ahead (sim/host/ahead.c). */
+ * for who looks ahead (sim/host/prefetch.c). */
 #define DISK_TRAIL 7
 struct disk_trail {
     const void *places[DISK_TRAIL];

@@ -7,7 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/shared_objects.h"
 
 #include <string.h>
 
@@ -87,7 +87,7 @@ static void look_at(void *context, const struct reference *reference)
 static void look_into(void *context, const struct object *object)
 {
     if (object->is_new && !object->is_runtime) {
-        objects_each_reference(object, look_at, context);
+        shared_objects_each_reference(object, look_at, context);
     }
 }
 
@@ -96,7 +96,7 @@ const char *const *foreign_calls_find(bool is_hosted, bool *is_on_sqlite)
     static const char *const end = NULL;
     struct search search = {.is_hosted = is_hosted};
     vec_init(&search.names, sizeof(char *), UINT32_MAX);
-    objects_each(look_into, &search);
+    shared_objects_each(look_into, &search);
     vec_append(&search.names, &end);
     *is_on_sqlite = search.is_on_sqlite && !search.is_configuring;
     return search.names.items;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Interposed file calls, defined in the executable like those of interpose.c. While a plugin's node
- * code runs they go to the node's disk (files.h), otherwise to the operating system. The value of a
- * descriptor shows which of the two it belongs to. Streams and directories are in
+ * code runs they go to the node's disk (posix_files.h), otherwise to the operating system. The
+ * value of a descriptor shows which of the two it belongs to. Streams and directories are in
  * interpose_stream.c. */
 #include "sim/host/node.h"
-#include "sim/host/plugin/files.h"
-#include "sim/host/plugin/files_map.h"
 #include "sim/host/plugin/interpose.h"
+#include "sim/host/plugin/posix_files.h"
+#include "sim/host/plugin/posix_files_map.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -96,7 +96,7 @@ ALSO(__open64_2, __open_2);
 ALSO(__openat64_2, __openat_2);
 ALSO(__pread64_chk, __pread_chk);
 
-/* What files.h returned, as the C library says it. */
+/* What posix_files.h returned, as the C library says it. */
 static long say(long result)
 {
     if (result < 0) {
@@ -112,7 +112,7 @@ static int open_any(int directory, const char *path, int flags, mode_t mode)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? (int)syscall(SYS_openat, directory, path, flags, mode)
-                       : (int)say(files_open(env, directory, path, flags));
+                       : (int)say(posix_files_open(env, directory, path, flags));
 }
 
 int call_open(const char *path, int flags, ...)
@@ -150,16 +150,16 @@ int call_openat_2(int directory, const char *path, int flags)
 
 int call_close(int descriptor)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_close, descriptor)
-                       : (int)say(files_close(env, descriptor));
+                       : (int)say(posix_files_close(env, descriptor));
 }
 
 int call_dup(int descriptor)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_dup, descriptor)
-                       : (int)say(files_duplicate(env, descriptor));
+                       : (int)say(posix_files_duplicate(env, descriptor));
 }
 
 int call_fcntl(int descriptor, int command, ...)
@@ -168,48 +168,48 @@ int call_fcntl(int descriptor, int command, ...)
     va_start(arguments, command);
     const uintptr_t argument = va_arg(arguments, uintptr_t);
     va_end(arguments);
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_fcntl, descriptor, command, argument)
-                       : (int)say(files_control(env, descriptor, command, argument));
+                       : (int)say(posix_files_control(env, descriptor, command, argument));
 }
 
 int call_flock(int descriptor, int operation)
 {
-    return files_has(descriptor) ? 0 : (int)syscall(SYS_flock, descriptor, operation);
+    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_flock, descriptor, operation);
 }
 
 /* -------------------------------------------------------------------------------------- content */
 
 ssize_t call_read(int descriptor, void *data, size_t size)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? syscall(SYS_read, descriptor, data, size)
-                       : say(files_read(env, descriptor, data, size, -1));
+                       : say(posix_files_read(env, descriptor, data, size, -1));
 }
 
 ssize_t call_write(int descriptor, const void *data, size_t size)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? syscall(SYS_write, descriptor, data, size)
-                       : say(files_write(env, descriptor, data, size, -1));
+                       : say(posix_files_write(env, descriptor, data, size, -1));
 }
 
 ssize_t call_pread(int descriptor, void *data, size_t size, off_t offset)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return syscall(SYS_pread64, descriptor, data, size, offset);
     }
-    return say(offset < 0 ? -EINVAL : files_read(env, descriptor, data, size, offset));
+    return say(offset < 0 ? -EINVAL : posix_files_read(env, descriptor, data, size, offset));
 }
 
 ssize_t call_pwrite(int descriptor, const void *data, size_t size, off_t offset)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return syscall(SYS_pwrite64, descriptor, data, size, offset);
     }
-    return say(offset < 0 ? -EINVAL : files_write(env, descriptor, data, size, offset));
+    return say(offset < 0 ? -EINVAL : posix_files_write(env, descriptor, data, size, offset));
 }
 
 ssize_t call_read_chk(int descriptor, void *data, size_t size, size_t room)
@@ -232,7 +232,7 @@ ssize_t call_pread_chk(int descriptor, void *data, size_t size, off_t offset, si
 ssize_t call_readv(int descriptor, const struct iovec *parts, int count)
 {
     ssize_t sum = 0;
-    if (!files_has(descriptor)) {
+    if (!posix_files_has(descriptor)) {
         return syscall(SYS_readv, descriptor, parts, count);
     }
     for (int i = 0; i < count; i++) {
@@ -251,7 +251,7 @@ ssize_t call_readv(int descriptor, const struct iovec *parts, int count)
 ssize_t call_writev(int descriptor, const struct iovec *parts, int count)
 {
     ssize_t sum = 0;
-    if (!files_has(descriptor)) {
+    if (!posix_files_has(descriptor)) {
         return syscall(SYS_writev, descriptor, parts, count);
     }
     for (int i = 0; i < count; i++) {
@@ -269,28 +269,29 @@ ssize_t call_writev(int descriptor, const struct iovec *parts, int count)
 
 off_t call_lseek(int descriptor, off_t offset, int whence)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? syscall(SYS_lseek, descriptor, offset, whence)
-                       : say(files_seek(env, descriptor, offset, whence));
+                       : say(posix_files_seek(env, descriptor, offset, whence));
 }
 
 int call_fsync(int descriptor)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_fsync, descriptor)
-                       : (int)say(files_sync(env, descriptor));
+                       : (int)say(posix_files_sync(env, descriptor));
 }
 
 int call_fdatasync(int descriptor)
 {
-    return files_has(descriptor) ? fsync(descriptor) : (int)syscall(SYS_fdatasync, descriptor);
+    return posix_files_has(descriptor) ? fsync(descriptor)
+                                       : (int)syscall(SYS_fdatasync, descriptor);
 }
 
 int call_ftruncate(int descriptor, off_t size)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_ftruncate, descriptor, size)
-                       : (int)say(files_truncate(env, descriptor, size));
+                       : (int)say(posix_files_truncate(env, descriptor, size));
 }
 
 int call_truncate(const char *path, off_t size)
@@ -299,12 +300,12 @@ int call_truncate(const char *path, off_t size)
     if (env == NULL) {
         return (int)syscall(SYS_truncate, path, size);
     }
-    const int descriptor = files_open(env, AT_FDCWD, path, O_WRONLY);
+    const int descriptor = posix_files_open(env, AT_FDCWD, path, O_WRONLY);
     if (descriptor < 0) {
         return (int)say(descriptor);
     }
-    const int result = files_truncate(env, descriptor, size);
-    files_close(env, descriptor);
+    const int result = posix_files_truncate(env, descriptor, size);
+    posix_files_close(env, descriptor);
     return (int)say(result);
 }
 
@@ -312,18 +313,19 @@ int call_truncate(const char *path, off_t size)
 int call_posix_fallocate(int descriptor, off_t offset, off_t size)
 {
     struct stat status;
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return syscall(SYS_fallocate, descriptor, 0, offset, size) == 0 ? 0 : errno;
     }
-    const int result = files_status(env, descriptor, &status);
+    const int result = posix_files_status(env, descriptor, &status);
     const bool is_longer = result == 0 && status.st_size < offset + size;
-    return is_longer ? -files_truncate(env, descriptor, offset + size) : -result;
+    return is_longer ? -posix_files_truncate(env, descriptor, offset + size) : -result;
 }
 
 int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice)
 {
-    return files_has(descriptor) || syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0
+    return posix_files_has(descriptor) ||
+                   syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0
                ? 0
                : errno;
 }
@@ -332,9 +334,9 @@ int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice)
 
 int call_fstat(int descriptor, struct stat *status)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_newfstatat, descriptor, "", status, AT_EMPTY_PATH)
-                       : (int)say(files_status(env, descriptor, status));
+                       : (int)say(posix_files_status(env, descriptor, status));
 }
 
 int call_fstatat(int directory, const char *restrict path, struct stat *restrict status, int flags)
@@ -344,8 +346,8 @@ int call_fstatat(int directory, const char *restrict path, struct stat *restrict
         return (int)syscall(SYS_newfstatat, directory, path, status, flags);
     }
     return (int)say((flags & AT_EMPTY_PATH) != 0 && path[0] == '\0'
-                        ? files_status(env, directory, status)
-                        : files_status_at(env, directory, path, status));
+                        ? posix_files_status(env, directory, status)
+                        : posix_files_status_at(env, directory, path, status));
 }
 
 int call_stat(const char *restrict path, struct stat *restrict status)
@@ -363,14 +365,15 @@ int call_access(const char *path, int mode)
     struct stat status;
     struct sq_env *env = node_hosted();
     return env == NULL ? (int)syscall(SYS_faccessat, AT_FDCWD, path, mode)
-                       : (int)say(files_status_at(env, AT_FDCWD, path, &status));
+                       : (int)say(posix_files_status_at(env, AT_FDCWD, path, &status));
 }
 
 int call_unlinkat(int directory, const char *path, int flags)
 {
     struct sq_env *env = node_hosted();
-    return env == NULL ? (int)syscall(SYS_unlinkat, directory, path, flags)
-                       : (int)say(files_remove(env, directory, path, (flags & AT_REMOVEDIR) != 0));
+    return env == NULL
+               ? (int)syscall(SYS_unlinkat, directory, path, flags)
+               : (int)say(posix_files_remove(env, directory, path, (flags & AT_REMOVEDIR) != 0));
 }
 
 int call_unlink(const char *path)
@@ -392,14 +395,14 @@ int call_rename(const char *from, const char *to)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0)
-                       : (int)say(files_rename(env, from, to));
+                       : (int)say(posix_files_rename(env, from, to));
 }
 
 int call_mkdir(const char *path, mode_t mode)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? (int)syscall(SYS_mkdirat, AT_FDCWD, path, mode)
-                       : (int)say(files_make_directory(env, path));
+                       : (int)say(posix_files_make_directory(env, path));
 }
 
 ssize_t call_readlink(const char *restrict path, char *restrict target, size_t size)
@@ -409,7 +412,7 @@ ssize_t call_readlink(const char *restrict path, char *restrict target, size_t s
     if (env == NULL) {
         return syscall(SYS_readlinkat, AT_FDCWD, path, target, size);
     }
-    const int result = files_status_at(env, AT_FDCWD, path, &status);
+    const int result = posix_files_status_at(env, AT_FDCWD, path, &status);
     return say(result == 0 ? -EINVAL : result);
 }
 
@@ -464,12 +467,12 @@ int call_chmod(const char *path, mode_t mode)
 
 int call_fchmod(int descriptor, mode_t mode)
 {
-    return files_has(descriptor) ? 0 : (int)syscall(SYS_fchmod, descriptor, mode);
+    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_fchmod, descriptor, mode);
 }
 
 int call_fchown(int descriptor, uid_t owner, gid_t group)
 {
-    return files_has(descriptor) ? 0 : (int)syscall(SYS_fchown, descriptor, owner, group);
+    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_fchown, descriptor, owner, group);
 }
 
 int call_utimes(const char *path, const struct timeval *times)
@@ -479,35 +482,38 @@ int call_utimes(const char *path, const struct timeval *times)
 
 int call_futimens(int descriptor, const struct timespec *times)
 {
-    return files_has(descriptor) ? 0 : REAL(futimens)(descriptor, times);
+    return posix_files_has(descriptor) ? 0 : REAL(futimens)(descriptor, times);
 }
 
 /* --------------------------------------------------------------------------------------- memory */
 
 void *call_mmap(void *address, size_t size, int protection, int flags, int descriptor, off_t offset)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return (void *)syscall(SYS_mmap, address, size, protection, flags, descriptor, offset);
     }
     const bool is_written_back = (flags & MAP_SHARED) != 0 && (protection & PROT_WRITE) != 0;
-    const int error = (flags & MAP_FIXED) != 0
-                          ? -EINVAL
-                          : files_map(env, &(struct files_range){descriptor, offset, size},
-                                      is_written_back, &address);
+    const int error =
+        (flags & MAP_FIXED) != 0
+            ? -EINVAL
+            : posix_files_map(env, &(struct posix_files_range){descriptor, offset, size},
+                              is_written_back, &address);
     return say(error) != 0 ? MAP_FAILED : address;
 }
 
 int call_munmap(void *address, size_t size)
 {
     struct sq_env *env = node_hosted();
-    return env != NULL && files_unmap(env, address) ? 0 : (int)syscall(SYS_munmap, address, size);
+    return env != NULL && posix_files_unmap(env, address) ? 0
+                                                          : (int)syscall(SYS_munmap, address, size);
 }
 
 int call_msync(void *address, size_t size, int flags)
 {
     struct sq_env *env = node_hosted();
-    const int result = env == NULL ? 1 : files_write_back(env, address, (flags & MS_SYNC) != 0);
+    const int result =
+        env == NULL ? 1 : posix_files_write_back(env, address, (flags & MS_SYNC) != 0);
     return result == 1 ? (int)syscall(SYS_msync, address, size, flags) : (int)say(result);
 }
 

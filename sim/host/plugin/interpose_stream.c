@@ -9,8 +9,8 @@
  * Output to a stream that the running process does not list is discarded. */
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/plugin/files.h"
 #include "sim/host/plugin/interpose.h"
+#include "sim/host/plugin/posix_files.h"
 
 #include <dirent.h>
 #include <dlfcn.h>
@@ -163,7 +163,7 @@ FILE *call_fopen(const char *restrict path, const char *restrict mode)
 
 FILE *call_fdopen(int descriptor, const char *mode)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return REAL(fdopen)(descriptor, mode);
     }
@@ -195,7 +195,7 @@ int call_fileno(FILE *stream)
 /* What a DIR is to a node. */
 struct directory {
     int descriptor;
-    char *list; /* files_list */
+    char *list; /* posix_files_list */
     char *at;
     struct dirent entry;
 };
@@ -207,11 +207,11 @@ static struct directory *directory_of(DIR *directory)
 
 DIR *call_fdopendir(int descriptor)
 {
-    struct sq_env *env = files_has(descriptor) ? node_hosted() : NULL;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     if (env == NULL) {
         return REAL(fdopendir)(descriptor);
     }
-    char *list = files_list(env, descriptor);
+    char *list = posix_files_list(env, descriptor);
     if (list == NULL) {
         errno = ENOTDIR;
         return NULL;
@@ -259,7 +259,7 @@ void call_rewinddir(DIR *directory)
     }
     struct directory *own = directory_of(directory);
     env->mem->free(env, own->list);
-    own->list = files_list(env, own->descriptor);
+    own->list = posix_files_list(env, own->descriptor);
     own->at = own->list;
 }
 

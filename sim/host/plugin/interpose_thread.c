@@ -7,7 +7,7 @@
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
-#include "sim/host/plugin/waits.h"
+#include "sim/host/plugin/wait_queue.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -114,7 +114,7 @@ static void end(struct sq_env *env, struct thread *thread, void *result)
     if (thread->is_detached) {
         forget(env, thread);
     } else {
-        waits_wake(env, thread, INT_MAX);
+        wait_queue_wake(env, thread, INT_MAX);
     }
 }
 
@@ -152,7 +152,7 @@ int call_join(pthread_t id, void **result)
     }
     struct thread *thread = (struct thread *)id;
     while (!thread->is_over) {
-        waits_wait(env, thread, WAITS_FOR_EVER);
+        wait_queue_wait(env, thread, WAIT_QUEUE_FOR_EVER);
     }
     if (result != NULL) {
         *result = thread->result;
@@ -207,13 +207,13 @@ int call_once(pthread_once_t *control, void (*run)(void))
         return REAL(pthread_once)(control, run);
     }
     while (*control == 1) {
-        waits_wait(env, control, WAITS_FOR_EVER);
+        wait_queue_wait(env, control, WAIT_QUEUE_FOR_EVER);
     }
     if (*control == 0) {
         *control = 1;
         run();
         *control = 2;
-        waits_wake(env, control, INT_MAX);
+        wait_queue_wake(env, control, INT_MAX);
     }
     return 0;
 }

@@ -8,9 +8,9 @@
  * init and destroy functions still work. */
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/plugin/files.h"
 #include "sim/host/plugin/interpose.h"
-#include "sim/host/plugin/waits.h"
+#include "sim/host/plugin/posix_files.h"
+#include "sim/host/plugin/wait_queue.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -78,7 +78,7 @@ static int take(struct sq_env *env, mutex *lock, sq_time ns)
         }
     }
     while (lock->__data.__lock != 0) {
-        if (ns == 0 || !waits_wait(env, lock, ns)) {
+        if (ns == 0 || !wait_queue_wait(env, lock, ns)) {
             return ns == 0 ? EBUSY : ETIMEDOUT;
         }
     }
@@ -91,7 +91,7 @@ static int take(struct sq_env *env, mutex *lock, sq_time ns)
 int call_mutex_lock(mutex *lock)
 {
     struct sq_env *env = node_hosted();
-    return env == NULL ? REAL(pthread_mutex_lock)(lock) : take(env, lock, WAITS_FOR_EVER);
+    return env == NULL ? REAL(pthread_mutex_lock)(lock) : take(env, lock, WAIT_QUEUE_FOR_EVER);
 }
 
 int call_mutex_trylock(mutex *lock)
@@ -106,7 +106,7 @@ int call_mutex_clocklock(mutex *lock, clockid_t clock, deadline until)
     if (env == NULL) {
         return REAL(pthread_mutex_clocklock)(lock, clock, until);
     }
-    const int result = take(env, lock, waits_until(env, clock, until));
+    const int result = take(env, lock, wait_queue_until(env, clock, until));
     return result == EBUSY ? ETIMEDOUT : result;
 }
 
@@ -132,7 +132,7 @@ int call_mutex_unlock(mutex *lock)
     }
     lock->__data.__lock = 0;
     lock->__data.__owner = 0;
-    waits_wake(env, lock, 1);
+    wait_queue_wake(env, lock, 1);
     return 0;
 }
 
@@ -147,8 +147,8 @@ static int wait_for(struct sq_env *env, condition *cond, mutex *lock, sq_time ns
     if (result != 0) {
         return result;
     }
-    const bool is_woken = waits_wait(env, cond, ns);
-    take(env, lock, WAITS_FOR_EVER);
+    const bool is_woken = wait_queue_wait(env, cond, ns);
+    take(env, lock, WAIT_QUEUE_FOR_EVER);
     lock->__data.__count = count;
     return is_woken ? 0 : ETIMEDOUT;
 }
@@ -157,7 +157,7 @@ int call_cond_wait(condition *cond, mutex *lock)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(pthread_cond_wait)(cond, lock)
-                       : wait_for(env, cond, lock, WAITS_FOR_EVER);
+                       : wait_for(env, cond, lock, WAIT_QUEUE_FOR_EVER);
 }
 
 int call_cond_timedwait(condition *cond, mutex *lock, deadline until)
@@ -169,14 +169,14 @@ int call_cond_timedwait(condition *cond, mutex *lock, deadline until)
     /* Where pthread_cond_init has put what pthread_condattr_setclock said. */
     const bool is_monotonic = (cond->__data.__wrefs & 2) != 0;
     return wait_for(env, cond, lock,
-                    waits_until(env, is_monotonic ? CLOCK_MONOTONIC : CLOCK_REALTIME, until));
+                    wait_queue_until(env, is_monotonic ? CLOCK_MONOTONIC : CLOCK_REALTIME, until));
 }
 
 int call_cond_clockwait(condition *cond, mutex *lock, clockid_t clock, deadline until)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(pthread_cond_clockwait)(cond, lock, clock, until)
-                       : wait_for(env, cond, lock, waits_until(env, clock, until));
+                       : wait_for(env, cond, lock, wait_queue_until(env, clock, until));
 }
 
 int call_cond_signal(condition *cond)
@@ -185,7 +185,7 @@ int call_cond_signal(condition *cond)
     if (env == NULL) {
         return REAL(pthread_cond_signal)(cond);
     }
-    waits_wake(env, cond, 1);
+    wait_queue_wake(env, cond, 1);
     return 0;
 }
 
@@ -195,7 +195,7 @@ int call_cond_broadcast(condition *cond)
     if (env == NULL) {
         return REAL(pthread_cond_broadcast)(cond);
     }
-    waits_wake(env, cond, INT_MAX);
+    wait_queue_wake(env, cond, INT_MAX);
     return 0;
 }
 
@@ -204,7 +204,7 @@ int call_cond_broadcast(condition *cond)
 static int take_to_read(struct sq_env *env, rwlock *lock, sq_time ns)
 {
     while (lock->__data.__cur_writer != 0) {
-        if (ns == 0 || !waits_wait(env, lock, ns)) {
+        if (ns == 0 || !wait_queue_wait(env, lock, ns)) {
             return EBUSY;
         }
     }
@@ -215,7 +215,7 @@ static int take_to_read(struct sq_env *env, rwlock *lock, sq_time ns)
 static int take_to_write(struct sq_env *env, rwlock *lock, sq_time ns)
 {
     while (lock->__data.__cur_writer != 0 || lock->__data.__readers != 0) {
-        if (ns == 0 || !waits_wait(env, lock, ns)) {
+        if (ns == 0 || !wait_queue_wait(env, lock, ns)) {
             return EBUSY;
         }
     }
@@ -227,7 +227,7 @@ int call_rwlock_rdlock(rwlock *lock)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(pthread_rwlock_rdlock)(lock)
-                       : take_to_read(env, lock, WAITS_FOR_EVER);
+                       : take_to_read(env, lock, WAIT_QUEUE_FOR_EVER);
 }
 
 int call_rwlock_tryrdlock(rwlock *lock)
@@ -240,7 +240,7 @@ int call_rwlock_wrlock(rwlock *lock)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(pthread_rwlock_wrlock)(lock)
-                       : take_to_write(env, lock, WAITS_FOR_EVER);
+                       : take_to_write(env, lock, WAIT_QUEUE_FOR_EVER);
 }
 
 int call_rwlock_trywrlock(rwlock *lock)
@@ -260,7 +260,7 @@ int call_rwlock_unlock(rwlock *lock)
     } else {
         lock->__data.__readers--;
     }
-    waits_wake(env, lock, INT_MAX);
+    wait_queue_wake(env, lock, INT_MAX);
     return 0;
 }
 
@@ -271,7 +271,7 @@ static int take_semaphore(struct sq_env *env, sem_t *semaphore, sq_time ns)
 {
     unsigned int *value = (unsigned int *)(void *)semaphore;
     while (*value == 0) {
-        if (ns == 0 || !waits_wait(env, semaphore, ns)) {
+        if (ns == 0 || !wait_queue_wait(env, semaphore, ns)) {
             return ETIMEDOUT;
         }
     }
@@ -289,7 +289,7 @@ int call_sem_wait(sem_t *semaphore)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(sem_wait)(semaphore)
-                       : say(take_semaphore(env, semaphore, WAITS_FOR_EVER));
+                       : say(take_semaphore(env, semaphore, WAIT_QUEUE_FOR_EVER));
 }
 
 int call_sem_trywait(sem_t *semaphore)
@@ -303,7 +303,7 @@ int call_sem_clockwait(sem_t *semaphore, clockid_t clock, deadline until)
 {
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(sem_clockwait)(semaphore, clock, until)
-                       : say(take_semaphore(env, semaphore, waits_until(env, clock, until)));
+                       : say(take_semaphore(env, semaphore, wait_queue_until(env, clock, until)));
 }
 
 int call_sem_timedwait(sem_t *semaphore, deadline until)
@@ -318,7 +318,7 @@ int call_sem_post(sem_t *semaphore)
         return REAL(sem_post)(semaphore);
     }
     (*(unsigned int *)(void *)semaphore)++;
-    waits_wake(env, semaphore, 1);
+    wait_queue_wake(env, semaphore, 1);
     return 0;
 }
 
@@ -332,7 +332,7 @@ static long futex(struct sq_env *env, const long *words)
     const long operation = words[1] & FUTEX_CMD_MASK;
     const struct timespec *time = (const struct timespec *)words[3];
     if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) {
-        return waits_wake(env, address, (int)words[2]);
+        return wait_queue_wake(env, address, (int)words[2]);
     }
     if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) {
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, "futex", "this operation is not simulated");
@@ -345,8 +345,8 @@ static long futex(struct sq_env *env, const long *words)
         (words[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
     const bool is_span = operation == FUTEX_WAIT && time != NULL;
     const sq_time ns =
-        is_span ? time->tv_sec * NS_PER_S + time->tv_nsec : waits_until(env, clock, time);
-    return say(waits_wait(env, address, ns) ? 0 : ETIMEDOUT);
+        is_span ? time->tv_sec * NS_PER_S + time->tv_nsec : wait_queue_until(env, clock, time);
+    return say(wait_queue_wait(env, address, ns) ? 0 : ETIMEDOUT);
 }
 
 /* It takes six words whatever the caller has passed, as the C library's does. */
@@ -384,11 +384,11 @@ static int poll_files(struct sq_env *env, struct pollfd *items, nfds_t count, sq
     int ready = 0;
     for (nfds_t i = 0; i < count; i++) {
         items[i].revents =
-            (short)(files_has(items[i].fd) ? items[i].events & (POLLIN | POLLOUT) : 0);
+            (short)(posix_files_has(items[i].fd) ? items[i].events & (POLLIN | POLLOUT) : 0);
         ready += items[i].revents != 0 ? 1 : 0;
     }
     if (ready == 0) {
-        waits_wait(env, items, ns);
+        wait_queue_wait(env, items, ns);
     }
     return ready;
 }
@@ -396,9 +396,10 @@ static int poll_files(struct sq_env *env, struct pollfd *items, nfds_t count, sq
 int call_poll(struct pollfd *items, nfds_t count, int milliseconds)
 {
     struct sq_env *env = node_hosted();
-    return env == NULL ? REAL(poll)(items, count, milliseconds)
-                       : poll_files(env, items, count,
-                                    milliseconds < 0 ? WAITS_FOR_EVER : milliseconds * NS_PER_MS);
+    return env == NULL
+               ? REAL(poll)(items, count, milliseconds)
+               : poll_files(env, items, count,
+                            milliseconds < 0 ? WAIT_QUEUE_FOR_EVER : milliseconds * NS_PER_MS);
 }
 
 int call_ppoll(struct pollfd *items, nfds_t count, deadline span, const sigset_t *mask)
@@ -406,7 +407,7 @@ int call_ppoll(struct pollfd *items, nfds_t count, deadline span, const sigset_t
     struct sq_env *env = node_hosted();
     return env == NULL ? REAL(ppoll)(items, count, span, mask)
                        : poll_files(env, items, count,
-                                    span == NULL ? WAITS_FOR_EVER
+                                    span == NULL ? WAIT_QUEUE_FOR_EVER
                                                  : span->tv_sec * NS_PER_S + span->tv_nsec);
 }
 
@@ -424,6 +425,6 @@ int call_select(int count, fd_set *reads, fd_set *writes, fd_set *others, struct
         }
     }
     return poll_files(env, NULL, 0,
-                      span == NULL ? WAITS_FOR_EVER
+                      span == NULL ? WAIT_QUEUE_FOR_EVER
                                    : span->tv_sec * NS_PER_S + span->tv_usec * 1000);
 }

@@ -9,9 +9,9 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/foreign_calls.h"
-#include "sim/host/plugin/objects.h"
 #include "sim/host/plugin/plugin_memory.h"
 #include "sim/host/plugin/plugin_output.h"
+#include "sim/host/plugin/shared_objects.h"
 #include "sim/spec/model.h"
 
 #include <assert.h>
@@ -155,7 +155,7 @@ void *plugin_open(const char *path, const char *symbol, struct err *err)
 const struct sq_model *plugin_load(const char *path, struct err *err)
 {
     const struct sq_model *(*entry)(void) = NULL;
-    objects_remember();
+    shared_objects_remember();
     void *symbol = plugin_open(path, SQ_PLUGIN_SYMBOL, err);
     if (symbol == NULL) {
         return NULL;

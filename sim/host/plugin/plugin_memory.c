@@ -15,7 +15,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/shared_objects.h"
 
 #include <errno.h>
 #include <malloc.h>
@@ -239,6 +239,6 @@ static void redirect(void *context, const struct reference *reference)
 void plugin_memory_redirect(void)
 {
     if (!HEAP_PLAIN) {
-        objects_change(redirect);
+        shared_objects_change(redirect);
     }
 }

@@ -9,7 +9,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
-#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/shared_objects.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -165,5 +165,5 @@ void plugin_output_redirect(void)
         output = open_output(&output);
         errors = open_output(&errors);
     }
-    objects_change(redirect);
+    shared_objects_change(redirect);
 }

@@ -12,7 +12,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
-#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/shared_objects.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -60,7 +60,7 @@ static void add_segment(struct statics *statics, const struct object *object, ch
     struct part *part = add_part(statics, start, end);
     if (!object->is_runtime && statics->is_constructed) {
         part->fresh = arena_alloc(&memory, part->size);
-        statics->is_constructed = objects_read_fresh(object, start, part->fresh, part->size);
+        statics->is_constructed = shared_objects_read_fresh(object, start, part->fresh, part->size);
     }
 }
 
@@ -83,7 +83,7 @@ static void add_object(void *context, const struct object *object)
     const struct dl_phdr_info *info = object->info;
     char *end_protected = NULL;
     char *start = NULL;
-    objects_protected(object, &start, &end_protected);
+    shared_objects_protected(object, &start, &end_protected);
     for (uint32_t i = 0; i < info->dlpi_phnum; i++) {
         const ElfW(Phdr) *header = &info->dlpi_phdr[i];
         start = (char *)(info->dlpi_addr + header->p_vaddr);
@@ -141,7 +141,7 @@ struct statics *statics_new(bool is_constructed)
     statics->is_constructed = is_constructed;
     vec_init(&statics->parts, sizeof(struct part), UINT32_MAX);
     vec_init(&statics->objects, sizeof(struct dl_phdr_info), UINT32_MAX);
-    objects_each(add_object, statics);
+    shared_objects_each(add_object, statics);
     statics->next = first;
     first = statics;
     atexit(put_back);
@@ -203,7 +203,7 @@ void statics_set_renew(struct statics_set *set)
 bool statics_construct(const struct statics *statics)
 {
     for (uint32_t i = statics->objects.count; statics->is_constructed && i > 0; i--) {
-        objects_construct(vec_at(&statics->objects, i - 1));
+        shared_objects_construct(vec_at(&statics->objects, i - 1));
     }
     return statics->is_constructed;
 }

@@ -7,7 +7,7 @@
  *
  * Prefetching a cache line costs 1/30 of a cache miss. So all data that one event in 20 touches is
  * prefetched. */
-#include "sim/host/ahead.h"
+#include "sim/host/prefetch.h"
 
 #include "sim/core/sched_queue.h"
 #include "sim/host/node.h"
@@ -122,7 +122,7 @@ __attribute__((always_inline)) static inline void fetch_third(const struct next 
     }
 }
 
-void ahead_fetch(const struct world *world)
+void prefetch_events(const struct world *world)
 {
     const struct sched_event *event = sched_ahead(&world->sched, STEP_FIRST);
     if (event != NULL) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/plugin/waits.h"
+#include "sim/host/plugin/wait_queue.h"
 
 #include "sim/base/units.h"
 #include "sim/host/node.h"
@@ -20,7 +20,7 @@ static struct waiter **first_waiter(struct sq_env *env)
     return (struct waiter **)env->mem->slot(env, &key);
 }
 
-bool waits_wait(struct sq_env *env, const void *address, sq_time ns)
+bool wait_queue_wait(struct sq_env *env, const void *address, sq_time ns)
 {
     struct waiter waiter = {.address = address, .task = node_of(env)->running};
     struct waiter **at = first_waiter(env);
@@ -28,7 +28,7 @@ bool waits_wait(struct sq_env *env, const void *address, sq_time ns)
         at = &(*at)->next;
     }
     *at = &waiter;
-    if (ns == WAITS_FOR_EVER) {
+    if (ns == WAIT_QUEUE_FOR_EVER) {
         task_block(waiter.task);
     } else {
         env->clock->sleep(env, ns);
@@ -43,7 +43,7 @@ bool waits_wait(struct sq_env *env, const void *address, sq_time ns)
     return waiter.is_woken;
 }
 
-int waits_wake(struct sq_env *env, const void *address, int count)
+int wait_queue_wake(struct sq_env *env, const void *address, int count)
 {
     int woken = 0;
     struct waiter **at = first_waiter(env);
@@ -61,10 +61,10 @@ int waits_wake(struct sq_env *env, const void *address, int count)
     return woken;
 }
 
-sq_time waits_until(struct sq_env *env, clockid_t clock, const struct timespec *time)
+sq_time wait_queue_until(struct sq_env *env, clockid_t clock, const struct timespec *time)
 {
     if (time == NULL) {
-        return WAITS_FOR_EVER;
+        return WAIT_QUEUE_FOR_EVER;
     }
     const sq_time now =
         clock == CLOCK_REALTIME ? env->clock->realtime(env) : env->clock->monotonic(env);

@@ -3,12 +3,12 @@
  * POSIX file operations on a node's simulated disk. All per-process state is in the node's memory,
  * reached through one of its slots, so a crash discards it. A created directory is stored as an
  * empty file whose name ends with a slash. */
-#include "sim/host/plugin/files.h"
+#include "sim/host/plugin/posix_files.h"
 
 #include "sim/base/base.h"
 #include "sim/host/disk.h"
 #include "sim/host/node.h"
-#include "sim/host/plugin/files_map.h"
+#include "sim/host/plugin/posix_files_map.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -37,7 +37,7 @@ struct open_file {
 };
 
 struct files {
-    struct open_file *open[FILES_COUNT];
+    struct open_file *open[POSIX_FILES_COUNT];
 };
 
 static struct files *files_of(struct sq_env *env)
@@ -52,8 +52,8 @@ static struct files *files_of(struct sq_env *env)
 
 static struct open_file *find(struct sq_env *env, int descriptor)
 {
-    const int index = descriptor - FILES_FIRST;
-    return index < 0 || index >= FILES_COUNT ? NULL : files_of(env)->open[index];
+    const int index = descriptor - POSIX_FILES_FIRST;
+    return index < 0 || index >= POSIX_FILES_COUNT ? NULL : files_of(env)->open[index];
 }
 
 static int error_of(enum sq_status status)
@@ -146,11 +146,11 @@ static bool has_directory(struct sq_env *env, const char *name)
 static int add_descriptor(struct sq_env *env, struct open_file *file)
 {
     struct files *files = files_of(env);
-    for (int i = 0; i < FILES_COUNT; i++) {
+    for (int i = 0; i < POSIX_FILES_COUNT; i++) {
         if (files->open[i] == NULL) {
             files->open[i] = file;
             file->descriptors++;
-            return FILES_FIRST + i;
+            return POSIX_FILES_FIRST + i;
         }
     }
     return -EMFILE;
@@ -196,7 +196,7 @@ static uint32_t disk_flags(int flags)
            ((flags & O_TRUNC) != 0 && is_written ? SQ_OPEN_TRUNCATE : 0);
 }
 
-int files_open(struct sq_env *env, int directory, const char *path, int flags)
+int posix_files_open(struct sq_env *env, int directory, const char *path, int flags)
 {
     struct open_file file = {.flags = flags & ~(O_CREAT | O_EXCL | O_TRUNC | O_CLOEXEC)};
     const int error = resolve(env, directory, path, file.name);
@@ -223,13 +223,13 @@ int files_open(struct sq_env *env, int directory, const char *path, int flags)
     return status != SQ_OK ? error_of(status) : open_as(env, &file);
 }
 
-int files_close(struct sq_env *env, int descriptor)
+int posix_files_close(struct sq_env *env, int descriptor)
 {
     struct open_file *file = find(env, descriptor);
     if (file == NULL) {
         return -EBADF;
     }
-    files_of(env)->open[descriptor - FILES_FIRST] = NULL;
+    files_of(env)->open[descriptor - POSIX_FILES_FIRST] = NULL;
     file->descriptors--;
     if (file->descriptors == 0) {
         if (file->kind == KIND_FILE) {
@@ -240,13 +240,13 @@ int files_close(struct sq_env *env, int descriptor)
     return 0;
 }
 
-int files_duplicate(struct sq_env *env, int descriptor)
+int posix_files_duplicate(struct sq_env *env, int descriptor)
 {
     struct open_file *file = find(env, descriptor);
     return file == NULL ? -EBADF : add_descriptor(env, file);
 }
 
-int files_control(struct sq_env *env, int descriptor, int command, uintptr_t argument)
+int posix_files_control(struct sq_env *env, int descriptor, int command, uintptr_t argument)
 {
     struct open_file *file = find(env, descriptor);
     if (file == NULL) {
@@ -296,7 +296,7 @@ static ssize_t read_device(struct sq_env *env, enum kind kind, void *data, size_
     return kind == KIND_NULL ? 0 : (ssize_t)size;
 }
 
-ssize_t files_read(struct sq_env *env, int descriptor, void *data, size_t size, off_t offset)
+ssize_t posix_files_read(struct sq_env *env, int descriptor, void *data, size_t size, off_t offset)
 {
     struct open_file *file = find(env, descriptor);
     if (file == NULL || (file->flags & O_ACCMODE) == O_WRONLY) {
@@ -318,7 +318,8 @@ ssize_t files_read(struct sq_env *env, int descriptor, void *data, size_t size, 
     return (ssize_t)got;
 }
 
-ssize_t files_write(struct sq_env *env, int descriptor, const void *data, size_t size, off_t offset)
+ssize_t posix_files_write(struct sq_env *env, int descriptor, const void *data, size_t size,
+                          off_t offset)
 {
     struct open_file *file = find(env, descriptor);
     if (file == NULL || (file->flags & O_ACCMODE) == O_RDONLY) {
@@ -337,7 +338,7 @@ ssize_t files_write(struct sq_env *env, int descriptor, const void *data, size_t
     if (status != SQ_OK) {
         return error_of(status);
     }
-    files_show(env, &(struct files_range){descriptor, from, wrote}, data);
+    posix_files_show(env, &(struct posix_files_range){descriptor, from, wrote}, data);
     if (offset < 0) {
         file->position = from + (off_t)wrote;
     }
@@ -348,7 +349,7 @@ ssize_t files_write(struct sq_env *env, int descriptor, const void *data, size_t
     return (ssize_t)wrote;
 }
 
-off_t files_seek(struct sq_env *env, int descriptor, off_t offset, int whence)
+off_t posix_files_seek(struct sq_env *env, int descriptor, off_t offset, int whence)
 {
     struct open_file *file = find(env, descriptor);
     if (file == NULL) {
@@ -369,7 +370,7 @@ off_t files_seek(struct sq_env *env, int descriptor, off_t offset, int whence)
     return file->position;
 }
 
-int files_sync(struct sq_env *env, int descriptor)
+int posix_files_sync(struct sq_env *env, int descriptor)
 {
     const struct open_file *file = find(env, descriptor);
     if (file == NULL) {
@@ -381,7 +382,7 @@ int files_sync(struct sq_env *env, int descriptor)
     return file->kind != KIND_FILE ? -EINVAL : error_of(env->disk->sync(env, file->file));
 }
 
-int files_truncate(struct sq_env *env, int descriptor, off_t size)
+int posix_files_truncate(struct sq_env *env, int descriptor, off_t size)
 {
     const struct open_file *file = find(env, descriptor);
     if (file == NULL) {
@@ -408,7 +409,7 @@ static int fill_status(struct stat *status, mode_t mode, const struct disk_look 
     return 0;
 }
 
-int files_status(struct sq_env *env, int descriptor, struct stat *status)
+int posix_files_status(struct sq_env *env, int descriptor, struct stat *status)
 {
     const struct open_file *file = find(env, descriptor);
     struct disk_look look = {.has_name = true};
@@ -423,7 +424,7 @@ int files_status(struct sq_env *env, int descriptor, struct stat *status)
                        &look);
 }
 
-int files_status_at(struct sq_env *env, int directory, const char *path, struct stat *status)
+int posix_files_status_at(struct sq_env *env, int directory, const char *path, struct stat *status)
 {
     char name[NAME_BYTES + 1];
     struct disk_look look = {.has_name = true};
@@ -459,7 +460,7 @@ static uint32_t count_below(struct sq_env *env, const char *name)
     return count;
 }
 
-int files_remove(struct sq_env *env, int directory, const char *path, bool is_directory)
+int posix_files_remove(struct sq_env *env, int directory, const char *path, bool is_directory)
 {
     char name[NAME_BYTES + 1];
     const int error = resolve(env, directory, path, name);
@@ -515,7 +516,7 @@ static int rename_directory(struct sq_env *env, const char *from, const char *to
     return 0;
 }
 
-int files_rename(struct sq_env *env, const char *from, const char *to)
+int posix_files_rename(struct sq_env *env, const char *from, const char *to)
 {
     char old[NAME_BYTES + 1];
     char new[NAME_BYTES + 1];
@@ -535,7 +536,7 @@ int files_rename(struct sq_env *env, const char *from, const char *to)
     return error_of(env->disk->rename(env, old, new));
 }
 
-int files_make_directory(struct sq_env *env, const char *path)
+int posix_files_make_directory(struct sq_env *env, const char *path)
 {
     char name[NAME_BYTES + 1];
     char plain[NAME_BYTES + 1];
@@ -568,7 +569,7 @@ static bool is_first(struct sq_env *env, uint32_t index, size_t length)
     return true;
 }
 
-char *files_list(struct sq_env *env, int descriptor)
+char *posix_files_list(struct sq_env *env, int descriptor)
 {
     const struct open_file *file = find(env, descriptor);
     if (file == NULL || file->kind != KIND_DIRECTORY) {

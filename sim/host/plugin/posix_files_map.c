@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/plugin/files_map.h"
+#include "sim/host/plugin/posix_files_map.h"
 
-#include "sim/host/plugin/files.h"
+#include "sim/host/plugin/posix_files.h"
 
 #include <errno.h>
 #include <string.h>
@@ -10,7 +10,7 @@
 
 struct mapping {
     struct mapping *next;
-    struct files_range range; /* with a descriptor of its own */
+    struct posix_files_range range; /* with a descriptor of its own */
     ino_t number;             /* of the file */
     bool is_written_back;
     void *block;
@@ -28,18 +28,18 @@ static int fill(struct sq_env *env, const struct mapping *mapping)
     size_t done = 0;
     ssize_t got = 1;
     while (got > 0 && done < mapping->range.size) {
-        got = files_read(env, mapping->range.descriptor, mapping->start + done,
-                         mapping->range.size - done, mapping->range.offset + (off_t)done);
+        got = posix_files_read(env, mapping->range.descriptor, mapping->start + done,
+                               mapping->range.size - done, mapping->range.offset + (off_t)done);
         done += got > 0 ? (size_t)got : 0;
     }
     return got < 0 ? (int)got : 0;
 }
 
-int files_map(struct sq_env *env, const struct files_range *range, bool is_written_back,
-              void **address)
+int posix_files_map(struct sq_env *env, const struct posix_files_range *range, bool is_written_back,
+                    void **address)
 {
     struct stat status;
-    int error = files_status(env, range->descriptor, &status);
+    int error = posix_files_status(env, range->descriptor, &status);
     if (error != 0 || range->size == 0 || range->offset < 0 ||
         range->offset % (off_t)PAGE_BYTES != 0) {
         return error != 0 ? error : -EINVAL;
@@ -51,14 +51,14 @@ int files_map(struct sq_env *env, const struct files_range *range, bool is_writt
                                 .block = env->mem->alloc(env, range->size + 2 * PAGE_BYTES)};
     mapping->start = (char *)mapping->block + PAGE_BYTES - (uintptr_t)mapping->block % PAGE_BYTES;
     memset(mapping->start, 0, range->size);
-    mapping->range.descriptor = files_duplicate(env, range->descriptor);
+    mapping->range.descriptor = posix_files_duplicate(env, range->descriptor);
     error = fill(env, mapping);
     mapping->next = *first_mapping(env);
     *first_mapping(env) = mapping;
     *address = mapping->start;
     if (error != 0) {
         mapping->is_written_back = false;
-        files_unmap(env, mapping->start);
+        posix_files_unmap(env, mapping->start);
     }
     return error;
 }
@@ -66,14 +66,14 @@ int files_map(struct sq_env *env, const struct files_range *range, bool is_writt
 static int write_back(struct sq_env *env, const struct mapping *mapping)
 {
     struct stat status;
-    ssize_t wrote = files_status(env, mapping->range.descriptor, &status);
+    ssize_t wrote = posix_files_status(env, mapping->range.descriptor, &status);
     const off_t behind = status.st_size - mapping->range.offset;
     const size_t size = behind <= 0                            ? 0
                         : (size_t)behind < mapping->range.size ? (size_t)behind
                                                                : mapping->range.size;
     for (size_t done = 0; wrote >= 0 && done < size; done += (size_t)wrote) {
-        wrote = files_write(env, mapping->range.descriptor, mapping->start + done, size - done,
-                            mapping->range.offset + (off_t)done);
+        wrote = posix_files_write(env, mapping->range.descriptor, mapping->start + done,
+                                  size - done, mapping->range.offset + (off_t)done);
         if (wrote == 0) {
             return -EIO;
         }
@@ -81,7 +81,7 @@ static int write_back(struct sq_env *env, const struct mapping *mapping)
     return wrote < 0 ? (int)wrote : 0;
 }
 
-bool files_unmap(struct sq_env *env, const void *address)
+bool posix_files_unmap(struct sq_env *env, const void *address)
 {
     struct mapping **at = first_mapping(env);
     while (*at != NULL && (*at)->start != address) {
@@ -95,13 +95,13 @@ bool files_unmap(struct sq_env *env, const void *address)
     if (mapping->is_written_back) {
         write_back(env, mapping);
     }
-    files_close(env, mapping->range.descriptor);
+    posix_files_close(env, mapping->range.descriptor);
     env->mem->free(env, mapping->block);
     env->mem->free(env, mapping);
     return true;
 }
 
-int files_write_back(struct sq_env *env, const void *address, bool is_synced)
+int posix_files_write_back(struct sq_env *env, const void *address, bool is_synced)
 {
     const struct mapping *mapping = *first_mapping(env);
     while (mapping != NULL && ((const char *)address < mapping->start ||
@@ -112,14 +112,14 @@ int files_write_back(struct sq_env *env, const void *address, bool is_synced)
         return 1;
     }
     const int error = mapping->is_written_back ? write_back(env, mapping) : 0;
-    return error != 0 || !is_synced ? error : files_sync(env, mapping->range.descriptor);
+    return error != 0 || !is_synced ? error : posix_files_sync(env, mapping->range.descriptor);
 }
 
-void files_show(struct sq_env *env, const struct files_range *range, const void *data)
+void posix_files_show(struct sq_env *env, const struct posix_files_range *range, const void *data)
 {
     struct stat status;
     const struct mapping *mapping = *first_mapping(env);
-    if (mapping == NULL || files_status(env, range->descriptor, &status) != 0) {
+    if (mapping == NULL || posix_files_status(env, range->descriptor, &status) != 0) {
         return;
     }
     for (; mapping != NULL; mapping = mapping->next) {

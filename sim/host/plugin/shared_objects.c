@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "sim/host/plugin/objects.h"
+#include "sim/host/plugin/shared_objects.h"
 
 #include "sim/base/base.h"
 #include "sim/base/vec.h"
@@ -34,7 +34,7 @@ static int remember(struct dl_phdr_info *info, size_t size, void *context)
     return 0;
 }
 
-void objects_remember(void)
+void shared_objects_remember(void)
 {
     const bool is_first = known.item_size == 0;
     if (is_first) {
@@ -63,7 +63,7 @@ static int visit_object(struct dl_phdr_info *info, size_t size, void *context)
     return 0;
 }
 
-void objects_each(void (*visit)(void *context, const struct object *object), void *context)
+void shared_objects_each(void (*visit)(void *context, const struct object *object), void *context)
 {
     dl_iterate_phdr(visit_object, &(struct visitor){visit, context});
 }
@@ -89,9 +89,9 @@ static uintptr_t entry_of(const struct dl_phdr_info *info, ElfW(Sxword) tag)
     return 0;
 }
 
-void objects_each_reference(const struct object *object,
-                            void (*visit)(void *context, const struct reference *reference),
-                            void *context)
+void shared_objects_each_reference(const struct object *object,
+                                   void (*visit)(void *context, const struct reference *reference),
+                                   void *context)
 {
     const struct dl_phdr_info *info = object->info;
     const ElfW(Sym) *symbols = (const ElfW(Sym) *)entry_of(info, DT_SYMTAB);
@@ -149,7 +149,8 @@ static void relocate(const struct dl_phdr_info *info, const char *start, char *f
     }
 }
 
-bool objects_read_fresh(const struct object *object, const char *start, char *fresh, size_t size)
+bool shared_objects_read_fresh(const struct object *object, const char *start, char *fresh,
+                               size_t size)
 {
     const struct dl_phdr_info *info = object->info;
     bool is_read = false;
@@ -176,7 +177,7 @@ bool objects_read_fresh(const struct object *object, const char *start, char *fr
     return is_read;
 }
 
-void objects_construct(const struct dl_phdr_info *info)
+void shared_objects_construct(const struct dl_phdr_info *info)
 {
     typedef void (*constructor)(int count, char **words, char **variables);
     static char *none[] = {NULL};
@@ -195,7 +196,7 @@ void objects_construct(const struct dl_phdr_info *info)
     }
 }
 
-bool objects_protected(const struct object *object, char **start, char **end)
+bool shared_objects_protected(const struct object *object, char **start, char **end)
 {
     const struct dl_phdr_info *info = object->info;
     const uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
@@ -223,18 +224,18 @@ static void change_object(void *context, const struct object *object)
     if (!object->is_new) {
         return;
     }
-    const bool has_protected = objects_protected(object, &start, &end);
+    const bool has_protected = shared_objects_protected(object, &start, &end);
     if (has_protected && mprotect(start, (size_t)(end - start), PROT_READ | PROT_WRITE) != 0) {
         return;
     }
-    objects_each_reference(object, change->visit, (void *)(uintptr_t)object);
+    shared_objects_each_reference(object, change->visit, (void *)(uintptr_t)object);
     if (has_protected) {
         mprotect(start, (size_t)(end - start), PROT_READ);
     }
 }
 
-void objects_change(void (*visit)(void *object, const struct reference *reference))
+void shared_objects_change(void (*visit)(void *object, const struct reference *reference))
 {
     struct change change = {visit};
-    objects_each(change_object, &change);
+    shared_objects_each(change_object, &change);
 }
