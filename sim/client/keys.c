@@ -60,7 +60,7 @@ void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cach
 {
     *keys = (struct keys){.count = spec->record_count};
     if (spec->zipf_theta_milli > 0 && spec->is_scrambled) {
-        scrambled_init(&keys->scrambled, spec->record_count, spec->zipf_theta_milli);
+        scrambled_zipf_init(&keys->scrambled, spec->record_count, spec->zipf_theta_milli);
     } else if (spec->zipf_theta_milli > 0) {
         keys->ranked = zipf_cache_find(cache, spec->record_count, spec->zipf_theta_milli);
     }
@@ -69,7 +69,7 @@ void keys_init(struct keys *keys, const struct spec_load *spec, struct zipf_cach
 uint64_t keys_draw(const struct keys *keys, struct rng *rng)
 {
     if (keys->scrambled.count > 0) {
-        return scrambled_sample(&keys->scrambled, rng);
+        return scrambled_zipf_sample(&keys->scrambled, rng);
     }
     return keys->ranked.count > 0 ? zipf_sample(&keys->ranked, rng) : rng_below(rng, keys->count);
 }

@@ -6,13 +6,13 @@
 #define SQUALL_SIM_KEYS_H
 
 #include "sim/base/dist.h"
-#include "sim/base/scrambled.h"
+#include "sim/base/scrambled_zipf.h"
 #include "sim/spec/run.h"
 
 struct keys {
     uint32_t count;
     struct zipf ranked;         /* count is 0 if unused */
-    struct scrambled scrambled; /* count is 0 if unused */
+    struct scrambled_zipf scrambled; /* count is 0 if unused */
 };
 
 /* A world's Zipf tables. Building one takes longer than many runs do, so they are kept between

@@ -3,8 +3,8 @@
  * The frame of the build: what belongs to no part, and the order of the parts. */
 #include "sim/input/build.h"
 
-#include "sim/input/idle.h"
 #include "sim/input/language.h"
+#include "sim/input/no_effect.h"
 #include "sim/input/unmet.h"
 #include "sim/input/version.h"
 
@@ -304,12 +304,12 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_network(&build);
     build_disk(&build);
     build_loads(&build);
-    idle_check_groups(&build);
+    no_effect_check_groups(&build);
     build_faults(&build);
-    idle_check_hosts(&build);
-    idle_check_lost_fsync(&build);
+    no_effect_check_hosts(&build);
+    no_effect_check_lost_fsync(&build);
     build_checks(&build);
-    idle_check_consistency(&build);
+    no_effect_check_consistency(&build);
     build_judging(&build);
     build_baseline(&build);
     build_accept(&build);

@@ -3,8 +3,8 @@
  * Reads a caller's policy: timeouts, retries, and limits on sending. */
 #include "sim/input/build.h"
 
-#include "sim/input/idle.h"
 #include "sim/input/language.h"
+#include "sim/input/no_effect.h"
 #include "sim/input/preset.h"
 
 #include <string.h>
@@ -653,7 +653,7 @@ void build_client(struct build *build, struct view view, struct spec_client *cli
     read_queue(build, view, client);
     limit_timeout(build, view, client);
     check_client(build, view, client);
-    idle_check_client(build, view);
+    no_effect_check_client(build, view);
 }
 
 #define POLICY_BLOCK(name, key, description) (key),

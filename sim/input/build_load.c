@@ -7,8 +7,8 @@
 #include "sim/input/build.h"
 
 #include "sim/input/access_log.h"
-#include "sim/input/idle.h"
 #include "sim/input/language.h"
+#include "sim/input/no_effect.h"
 #include "sim/spec/model.h"
 
 #include <inttypes.h>
@@ -694,7 +694,7 @@ static void build_load(struct build *build, struct view view, const char *name,
     if (load->start_ns >= build->spec->limit_ns) {
         build_complain(build, view, "startTime", "the load begins after the end of the run");
     }
-    idle_check_load(build, view, load);
+    no_effect_check_load(build, view, load);
 }
 
 void build_loads(struct build *build)

@@ -3,22 +3,22 @@
  * Static detection of settings without effect: a client policy that is not enabled, a stage after
  * the end of the run, a group that is never called. Version 1 files ran with these, so this is a
  * requirement of version 2 (diag_demand). The outcome evaluates cases that only a run can show. */
-#ifndef SQUALL_INPUT_IDLE_H
-#define SQUALL_INPUT_IDLE_H
+#ifndef SQUALL_INPUT_NO_EFFECT_H
+#define SQUALL_INPUT_NO_EFFECT_H
 
 #include "sim/input/build.h"
 
 /* Policies of a client that are not in force. */
-void idle_check_client(struct build *build, struct view client);
+void no_effect_check_client(struct build *build, struct view client);
 /* Stages of a load that begin after the end of the run. */
-void idle_check_load(struct build *build, struct view view, const struct spec_load *load);
+void no_effect_check_load(struct build *build, struct view view, const struct spec_load *load);
 /* Groups that are never called. Call it after the loads are built. */
-void idle_check_groups(struct build *build);
+void no_effect_check_groups(struct build *build);
 /* Host settings for connections that no client makes. Call it after the faults are built. */
-void idle_check_hosts(struct build *build);
+void no_effect_check_hosts(struct build *build);
 /* Consistency checks that the workload cannot test. Call it after the checks are built. */
-void idle_check_consistency(struct build *build);
+void no_effect_check_consistency(struct build *build);
 /* A `lostFsync` fault without a power loss. Call it after the faults are built. */
-void idle_check_lost_fsync(struct build *build);
+void no_effect_check_lost_fsync(struct build *build);
 
 #endif

@@ -3,7 +3,7 @@
  * Each client policy block has a switch that is off by default. A user who sets only the block's
  * other keys expects it to work. An explicit switch, as in normalised files, is taken as
  * intended. */
-#include "sim/input/idle.h"
+#include "sim/input/no_effect.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -115,7 +115,7 @@ static void check_balancing(struct build *build, struct view client)
     check_route(build, outlier, "enabled", is_balanced || !is_on, "round-robin");
 }
 
-void idle_check_client(struct build *build, struct view client)
+void no_effect_check_client(struct build *build, struct view client)
 {
     struct view retry = view_at(client, "retry");
     struct view hedging = view_at(client, "hedging");
@@ -144,7 +144,7 @@ void idle_check_client(struct build *build, struct view client)
 
 /* ------------------------------------------------------------------------------- loads */
 
-void idle_check_load(struct build *build, struct view view, const struct spec_load *load)
+void no_effect_check_load(struct build *build, struct view view, const struct spec_load *load)
 {
     int64_t start_ns = load->start_ns;
     bool is_over = false;
@@ -257,7 +257,7 @@ static void check_memory(struct build *build, struct view host, bool is_counted)
     diag_end(build->diag, outer);
 }
 
-void idle_check_hosts(struct build *build)
+void no_effect_check_hosts(struct build *build)
 {
     const struct run_spec *spec = build->spec;
     struct view system = view_at(build->root, "system");
@@ -282,7 +282,7 @@ void idle_check_hosts(struct build *build)
     }
 }
 
-void idle_check_groups(struct build *build)
+void no_effect_check_groups(struct build *build)
 {
     const struct run_spec *spec = build->spec;
     struct view system = view_at(build->root, "system");
@@ -326,7 +326,7 @@ static bool has_reads(const struct run_spec *spec)
     return false;
 }
 
-void idle_check_consistency(struct build *build)
+void no_effect_check_consistency(struct build *build)
 {
     static const char *const levels[] = {"strict-serializable", "serializable",
                                          "snapshot-isolation",  "repeatable-read",
@@ -352,7 +352,7 @@ void idle_check_consistency(struct build *build)
     }
 }
 
-void idle_check_lost_fsync(struct build *build)
+void no_effect_check_lost_fsync(struct build *build)
 {
     const struct run_spec *spec = build->spec;
     bool has_power_loss = false;

@@ -37,7 +37,7 @@ static void check_said(const char *body, const char *set, const char *text)
     diag_release(&diag);
 }
 
-TEST(idle, a_fault_needs_an_effect_in_one_cell_of_a_sweep)
+TEST(no_effect, a_fault_needs_an_effect_in_one_cell_of_a_sweep)
 {
     static const char *const fine[] = {
         ONE "faults: [" CUT "}]\nsweep: {system.nodes: [1, 3, 5]}\n",
@@ -60,7 +60,7 @@ TEST(idle, a_fault_needs_an_effect_in_one_cell_of_a_sweep)
                NULL, "n1 has no link to itself");
 }
 
-TEST(idle, a_policy_must_be_in_force_in_one_cell)
+TEST(no_effect, a_policy_must_be_in_force_in_one_cell)
 {
     check_said(ONE "client: {retry: {initialBackoff: 9ms}}\nsweep: {system.nodes: [1, 3]}\n", NULL,
                "'initialBackoff' has no effect without 'maxAttempts: 3'");
@@ -71,7 +71,7 @@ TEST(idle, a_policy_must_be_in_force_in_one_cell)
                NULL, "'initialBackoff' has no effect without 'backoff: exponential'");
 }
 
-TEST(idle, only_some_routes_look_at_choices_and_outliers)
+TEST(no_effect, only_some_routes_look_at_choices_and_outliers)
 {
     check_said(ONE "client: {choiceCount: 3}\n", NULL,
                "'choiceCount' has no effect without 'route: least-requests'");
@@ -85,7 +85,7 @@ TEST(idle, only_some_routes_look_at_choices_and_outliers)
                "'interval' has no effect without 'enabled: true'");
 }
 
-TEST(idle, a_host_limits_only_connections_that_somebody_makes)
+TEST(no_effect, a_host_limits_only_connections_that_somebody_makes)
 {
 #define HOST "system: {model: raft, nodes: 3, host: {connections: 9}}\nload: {a: {rate: 1/s}}\n"
     check_said(HOST, NULL, "nobody makes connections");
@@ -101,7 +101,7 @@ TEST(idle, a_host_limits_only_connections_that_somebody_makes)
                NULL, "nobody makes connections");
 }
 
-TEST(idle, a_host_limits_no_memory_of_programs)
+TEST(no_effect, a_host_limits_no_memory_of_programs)
 {
 #define MEMORY "nodes: 1, host: {memory: 8MiB}}\nload: {a: {rate: 1/s}}\n"
     check_said("system: {model: echo, " MEMORY, NULL, "'memory' has no effect");
@@ -113,7 +113,7 @@ TEST(idle, a_host_limits_no_memory_of_programs)
                "'outOfMemory' has no effect");
 }
 
-TEST(idle, links_may_be_between_nodes_of_some_cells)
+TEST(no_effect, links_may_be_between_nodes_of_some_cells)
 {
     check_said(ONE "network: {links: [{between: [node=n1, node=n3], latency: 9ms}]}\n"
                    "sweep: {system.nodes: [1, 3, 5]}\n",
@@ -123,7 +123,7 @@ TEST(idle, links_may_be_between_nodes_of_some_cells)
                NULL, "unknown node 'n9'");
 }
 
-TEST(idle, groups_stages_and_names_may_be_for_some_cells)
+TEST(no_effect, groups_stages_and_names_may_be_for_some_cells)
 {
     check_said(GROUPS "load: {a: {rate: 1/s, target: b}}\n", NULL, "nobody calls the group 'c'");
     check_said(GROUPS "load: {a: {rate: 1/s, target: b}}\nsweep: {load.a.target: [b, c]}\n", NULL,
@@ -137,7 +137,7 @@ TEST(idle, groups_stages_and_names_may_be_for_some_cells)
 }
 
 /* As the commands do that repeat a run. */
-TEST(idle, an_override_may_pick_the_cell_where_a_fault_has_no_effect)
+TEST(no_effect, an_override_may_pick_the_cell_where_a_fault_has_no_effect)
 {
     check_said(ONE "faults: [" CUT "}]\nsweep: {system.nodes: [1, 3]}\n", "system.nodes=1", NULL);
     check_said(ONE "faults: [" CUT "}]\n", "system.nodes=1", "with one node there is no link");
