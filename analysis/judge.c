@@ -66,7 +66,7 @@ struct judge {
     uint32_t seer_count[SQ_SEE_COUNT];
     bool needs_view;
     bool needs_history;
-    bool needs_chronicle;
+    bool needs_op_history;
     bool was_known; /* a known defect has shown itself */
     bool is_running;
     bool is_series_only;   /* judge_series_only */
@@ -129,8 +129,8 @@ static void on_invoke(void *context, const struct sq_operation *operation)
     if (judge->needs_history) {
         kv_history_on_invoke(&judge->run.history, operation);
     }
-    if (judge->needs_chronicle) {
-        record_on_invoke(&judge->run.chronicle, judge->run.spec, operation);
+    if (judge->needs_op_history) {
+        record_on_invoke(&judge->run.op_history, judge->run.spec, operation);
     }
     evidence_on_invoke(&judge->evidence, operation);
     measures_on_invoke(&judge->measures, operation);
@@ -175,8 +175,8 @@ static void on_complete(void *context, const struct sq_operation *operation)
     if (judge->needs_history) {
         kv_history_on_complete(&judge->run.history, operation);
     }
-    if (judge->needs_chronicle) {
-        record_on_complete(&judge->run.chronicle, operation);
+    if (judge->needs_op_history) {
+        record_on_complete(&judge->run.op_history, operation);
     }
     evidence_on_complete(&judge->evidence, operation);
     measures_on_complete(&judge->measures, operation);
@@ -462,7 +462,7 @@ struct judge *judge_new(void)
     measures_init(&judge->measures);
     raft_view_init(&judge->run.raft);
     kv_history_init(&judge->run.history);
-    chronicle_init(&judge->run.chronicle);
+    op_history_init(&judge->run.op_history);
     vec_init(&judge->violations, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
     probes_init(&judge->probes);
     vec_init(&judge->last_attempt, sizeof(sq_time), ATTEMPTS_MAX);
@@ -494,7 +494,7 @@ void judge_free(struct judge *judge)
     measures_release(&judge->measures);
     raft_view_release(&judge->run.raft);
     kv_history_release(&judge->run.history);
-    chronicle_release(&judge->run.chronicle);
+    op_history_release(&judge->run.op_history);
     vec_release(&judge->violations);
     probes_release(&judge->probes);
     vec_release(&judge->last_attempt);
@@ -625,8 +625,8 @@ static void activate(struct judge *judge, const struct spec_check *asked)
         }
     }
     judge->needs_history = judge->needs_history || ops->on_complete != NULL || ops->finish != NULL;
-    judge->needs_chronicle = judge->needs_chronicle || ops->needs_chronicle ||
-                             (ops->needs_steps && check_has_steps(judge->run.spec));
+    judge->needs_op_history = judge->needs_op_history || ops->needs_op_history ||
+                              (ops->needs_steps && check_has_steps(judge->run.spec));
     judge->needs_view = judge->needs_view || ops->needs_view;
 }
 
@@ -685,10 +685,10 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->run.last_look = NULL;
     raft_view_begin(&judge->run.raft, judge->nodes, spec->node_count);
     kv_history_begin(&judge->run.history, spec);
-    chronicle_clear(&judge->run.chronicle);
+    op_history_clear(&judge->run.op_history);
     measures_begin(&judge->measures, spec, judge->nodes, &judge->run.history);
     judge->needs_history = judge->measures.needs_history;
-    judge->needs_chronicle = false;
+    judge->needs_op_history = false;
     for (uint32_t i = 0; i < spec->check_count; i++) {
         const struct spec_check *check = &spec->checks[i];
         if (check->word == SPEC_ALWAYS && (i < ROWS_MAX || judge->own_count < ROWS_MAX)) {

@@ -51,12 +51,12 @@ void check_doubt(struct check *check, const char *format, ...)
 }
 
 /* When all operations had completed, or been invoked where they never completed. */
-static sq_time time_of(const struct chronicle *chronicle, const struct finding *finding)
+static sq_time time_of(const struct op_history *op_history, const struct finding *finding)
 {
     sq_time time = 0;
     for (uint32_t i = 0; i < finding->operation_count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(chronicle, finding->operations[i]);
+        const struct op_history_operation *operation =
+            op_history_at(op_history, finding->operations[i]);
         const sq_time own = operation->completed < 0 ? operation->invoked : operation->completed;
         time = own > time ? own : time;
     }
@@ -80,7 +80,7 @@ void check_conclude(struct check *check, const struct finding *finding)
     print_line(&line, finding);
     check->comparisons += finding->compared;
     if (finding->verdict == FINDING_VIOLATED) {
-        const struct check_place place = {.time = time_of(&check->run->chronicle, finding),
+        const struct check_place place = {.time = time_of(&check->run->op_history, finding),
                                           .event = RESULT_EVENT_NONE,
                                           .node = SQ_NODE_NONE,
                                           .operations = finding->operations,

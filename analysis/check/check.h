@@ -12,8 +12,8 @@
 
 #include "analysis/check/evidence.h"
 #include "analysis/check/raft_view.h"
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 #include "analysis/measure/kv_history.h"
 #include "analysis/result.h"
 #include "sim/spec/judging.h"
@@ -40,7 +40,7 @@ struct check_run {
     uint32_t node_count;
     struct raft_view raft;              /* as it was BEFORE the event that is being dispatched */
     struct kv_history history;          /* with the operation that is being dispatched */
-    struct chronicle chronicle;         /* the same, of any workload; for checks that need it */
+    struct op_history op_history;       /* the same, of any workload; for checks that need it */
     struct check_faults faults;         /* with the one that is being dispatched */
     const struct sq_fault_event *fault; /* that one, for on_fault */
     sq_time end; /* for finish: when the load ended; -1: the run was cut short, and has no end */
@@ -71,9 +71,9 @@ struct check_listener {
 };
 
 struct check_ops {
-    bool needs_chronicle;
+    bool needs_op_history;
     bool needs_view;     /* run->raft, beyond how many groups there are */
-    bool needs_steps;    /* the chronicle, where a load asks for steps */
+    bool needs_steps;    /* the op_history, where a load asks for steps */
     bool needs_time;     /* it asks what is back by itself: a run that ends too early breaks it */
     uint32_t sees;       /* bits 1 << enum sq_see: what on_seen is called for */
     uint32_t state_size; /* bytes, zeroed once */
@@ -111,10 +111,10 @@ void check_violate(struct check *check, const struct check_place *place, const c
 /* It cannot decide, for this reason, formatted; the first one counts. */
 void check_doubt(struct check *check, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* What a judge has found in the run's chronicle: a violation as of the moment at which all its
+/* What a judge has found in the run's op_history: a violation as of the moment at which all its
  * operations had completed, a doubt, or nothing. */
 void check_conclude(struct check *check, const struct finding *finding);
-/* Judges the run's chronicle by the promise of weaker.h that has the check's name. */
+/* Judges the run's op_history by the promise of weak_consistency.h that has the check's name. */
 void check_finish_weaker(struct check *check);
 /* Does a load ask for steps? */
 bool check_has_steps(const struct run_spec *spec);

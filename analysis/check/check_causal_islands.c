@@ -197,7 +197,7 @@ static void judge(struct check *check, const struct island *island)
 {
     struct finding finding;
     finding_init(&finding);
-    island_judge(&check->run->chronicle, island, &finding);
+    island_judge(&check->run->op_history, island, &finding);
     if (finding.verdict != FINDING_NONE) {
         char since[32];
         text_printf(&finding.text, " (among %" PRIu32 " nodes with %s, cut off since %s)",
@@ -223,7 +223,7 @@ static void finish(struct check *check)
 }
 
 const struct check_ops check_causal_islands = {
-    .needs_chronicle = true,
+    .needs_op_history = true,
     .state_size = sizeof(struct islands),
     .release = release,
     .begin = begin,

@@ -88,7 +88,7 @@ static void finish(struct check *check)
 }
 
 const struct check_ops check_confluence = {
-    .needs_chronicle = true,
+    .needs_op_history = true,
     .needs_time = true,
     .sees = 1u << SQ_SEE_UPDATED | 1u << SQ_SEE_HEARD,
     .state_size = sizeof(struct state),

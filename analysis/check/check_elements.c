@@ -23,15 +23,15 @@ static void finish(struct check *check)
     ASSERT(judge != NULL);
     struct finding finding;
     finding_init(&finding);
-    judge(&check->run->chronicle, &finding);
+    judge(&check->run->op_history, &finding);
     finding.verdict = is_early(check, &finding) ? FINDING_UNKNOWN : finding.verdict;
     check_conclude(check, &finding);
     finding_release(&finding);
 }
 
-const struct check_ops check_bank = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_counter = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_log = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_queue = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_set = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_unique_ids = {.needs_chronicle = true, .finish = finish};
+const struct check_ops check_bank = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_counter = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_log = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_queue = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_set = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_unique_ids = {.needs_op_history = true, .finish = finish};

@@ -3,8 +3,8 @@
  * Linearizability of every key (Herlihy & Wing 1990; a history is linearizable if and only if its
  * projection on each object is, theorem 1). Judged at the end of the run, key by key: by zones
  * where all written values are unique (analysis/history/zones.h), which the built-in load sees to,
- * else by analysis/history/linearity.h, which also judges runs whose operations have steps. What
- * uses up its budget leaves the check undecided; it never counts as good.
+ * else by analysis/history/linearizability.h, which also judges runs whose operations have steps.
+ * What uses up its budget leaves the check undecided; it never counts as good.
  *
  * What goes in: reads that are OK; updates that are OK; updates with an unknown outcome as pending
  * ones. Updates that certainly failed are left out, so that reading their value is reading what
@@ -14,7 +14,7 @@
  * completed. */
 #include "analysis/check/check.h"
 
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 #include "analysis/history/zones.h"
 #include "analysis/result.h"
 #include "sim/base/base.h"
@@ -178,17 +178,17 @@ static void judge_by_zones(const struct kv_history *history, uint32_t object,
     }
 }
 
-static const struct linearity_options usual = {.step_budget = LINEARITY_STEPS,
-                                               .initial = CHRONICLE_NIL};
+static const struct linearizability_options usual = {.step_budget = LINEARIZABILITY_STEPS,
+                                                     .initial = OP_HISTORY_NIL};
 
-static void judge_chronicle(struct check *check, const struct chronicle *chronicle,
+static void judge_chronicle(struct check *check, const struct op_history *op_history,
                             struct worst *worst)
 {
     struct finding finding;
     finding_init(&finding);
-    linearity_judge(chronicle, &usual, &finding);
+    linearizability_judge(op_history, &usual, &finding);
     for (uint32_t i = 0; i < finding.operation_count; i++) {
-        finding.operations[i] = (uint32_t)chronicle_at(chronicle, finding.operations[i])->id;
+        finding.operations[i] = (uint32_t)op_history_at(op_history, finding.operations[i])->id;
     }
     if (finding.verdict == FINDING_UNKNOWN) {
         check_doubt(check, "%s", text_of(&finding.text));
@@ -205,25 +205,25 @@ static void judge_by_search(struct check *check, uint32_t object,
                             struct worst *worst)
 {
     const struct kv_object *key = vec_at(&check->run->history.objects, object);
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
+    struct op_history op_history;
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < count; i++) {
         const struct zones_operation *from = &operations[i];
         const int64_t value = (int64_t)from->value;
-        struct chronicle_operation *operation = chronicle_add(
-            &chronicle, kv_history_at(&check->run->history, from->id)->process, from->start);
+        struct op_history_operation *operation = op_history_add(
+            &op_history, kv_history_at(&check->run->history, from->id)->process, from->start);
         operation->id = from->id;
         operation->finish = from->finish;
         operation->outcome = from->finish == ZONES_PENDING ? SQ_OUTCOME_INFO : SQ_OUTCOME_OK;
-        struct chronicle_step *step =
-            chronicle_add_step(&chronicle, from->is_write ? SQ_STEP_WRITE : SQ_STEP_READ,
-                               (int64_t)key->key, from->is_write ? value : 0, 0);
+        struct op_history_step *step =
+            op_history_add_step(&op_history, from->is_write ? SQ_STEP_WRITE : SQ_STEP_READ,
+                                (int64_t)key->key, from->is_write ? value : 0, 0);
         if (!from->is_write) {
-            chronicle_set_results(&chronicle, step, &value, 1);
+            op_history_set_results(&op_history, step, &value, 1);
         }
     }
-    judge_chronicle(check, &chronicle, worst);
-    chronicle_release(&chronicle);
+    judge_chronicle(check, &op_history, worst);
+    op_history_release(&op_history);
 }
 
 static void judge_keys(struct check *check, struct worst *worst)
@@ -250,7 +250,7 @@ static void judge_steps(struct check *check)
 {
     struct finding finding;
     finding_init(&finding);
-    linearity_judge(&check->run->chronicle, &usual, &finding);
+    linearizability_judge(&check->run->op_history, &usual, &finding);
     check_conclude(check, &finding);
     finding_release(&finding);
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Checks the per-type guarantees of merging stores: the final sums, lists and queues are correct
- * (analysis/history/settled.h). The audit (sim/client/audit.c) reads the final state after loads
+ * (analysis/history/eventual.h). The audit (sim/client/audit.c) reads the final state after loads
  * have ended, faults have healed and replicas have been idle for a while. */
-#include "analysis/history/settled.h"
+#include "analysis/history/eventual.h"
 
 #include "analysis/check/check.h"
 
@@ -33,13 +33,13 @@ static void finish(struct check *check)
         return;
     }
     finding_init(&finding);
-    settled_judge(&check->run->chronicle, state->end, &finding);
+    eventual_judge(&check->run->op_history, state->end, &finding);
     check_conclude(check, &finding);
     finding_release(&finding);
 }
 
 const struct check_ops check_sound_by_type = {
-    .needs_chronicle = true,
+    .needs_op_history = true,
     .needs_time = true,
     .state_size = sizeof(struct sound),
     .begin = begin,

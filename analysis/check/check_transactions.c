@@ -17,16 +17,16 @@ static void finish(struct check *check)
     ASSERT(is_known);
     struct finding finding;
     finding_init(&finding);
-    transactions_judge(&check->run->chronicle, &options, &finding);
-    stronger_settle(&check->run->chronicle, options.promise == TRANSACTIONS_STRICT_SERIALIZABLE,
+    transactions_judge(&check->run->op_history, &options, &finding);
+    stronger_settle(&check->run->op_history, options.promise == TRANSACTIONS_STRICT_SERIALIZABLE,
                     &finding);
     check_conclude(check, &finding);
     finding_release(&finding);
 }
 
-const struct check_ops check_read_uncommitted = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_read_committed = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_repeatable_read = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_snapshot_isolation = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_serializable = {.needs_chronicle = true, .finish = finish};
-const struct check_ops check_strict_serializable = {.needs_chronicle = true, .finish = finish};
+const struct check_ops check_read_uncommitted = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_read_committed = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_repeatable_read = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_snapshot_isolation = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_serializable = {.needs_op_history = true, .finish = finish};
+const struct check_ops check_strict_serializable = {.needs_op_history = true, .finish = finish};

@@ -3,7 +3,7 @@
  * Checks monotonic writes and writes follow reads (Terry et al. 1994): a server that has a write
  * also has its session predecessors, the previous write or the writes that had been read. This
  * concerns the state of one server, so it is visible where operations read several keys
- * (analysis/history/weaker.h), and where replicas report incoming writes (SQ_SEE_STORED).
+ * (analysis/history/weak_consistency.h), and where replicas report incoming writes (SQ_SEE_STORED).
  *
  * When a write reaches a replica, the check finds the session's last earlier acknowledged operation
  * on another key: an update, or a read of a written value. The replica must not have a value of
@@ -130,7 +130,7 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
 
 #define WRITE_ORDER                                                                                \
     {                                                                                              \
-        .needs_chronicle = true, .sees = 1u << SQ_SEE_STORED,                                      \
+        .needs_op_history = true, .sees = 1u << SQ_SEE_STORED,                                     \
         .state_size = sizeof(struct write_order), .release = release, .begin = begin,              \
         .on_seen = on_seen, .on_invoke = on_invoke, .on_complete = on_complete,                    \
         .finish = check_finish_weaker,                                                             \

@@ -58,9 +58,9 @@ bool transactions_promise_find(const char *name, enum transactions_promise *prom
     return false;
 }
 
-void anomalies_init(struct anomalies *anomalies, const struct chronicle *chronicle)
+void anomalies_init(struct anomalies *anomalies, const struct op_history *op_history)
 {
-    *anomalies = (struct anomalies){.chronicle = chronicle};
+    *anomalies = (struct anomalies){.op_history = op_history};
     for (uint32_t i = 0; i < ANOMALY_COUNT; i++) {
         text_init(&anomalies->cases[i].text);
     }

@@ -8,8 +8,8 @@
 #ifndef SQUALL_ANALYSIS_ANOMALIES_H
 #define SQUALL_ANALYSIS_ANOMALIES_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -99,11 +99,11 @@ struct anomaly_case {
 };
 
 struct anomalies {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct anomaly_case cases[ANOMALY_COUNT];
 };
 
-void anomalies_init(struct anomalies *anomalies, const struct chronicle *chronicle);
+void anomalies_init(struct anomalies *anomalies, const struct op_history *op_history);
 void anomalies_release(struct anomalies *anomalies);
 /* Counts a case between two operations, which may be the same. Returns the text to fill for the
  * first case of this anomaly, else NULL. */

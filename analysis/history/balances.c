@@ -8,7 +8,7 @@
  * see the initial total. A group with any other addition is not treated as a bank. */
 #include "analysis/history/balances.h"
 
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 #include "sim/base/arena.h"
 #include "sim/base/base.h"
 
@@ -16,17 +16,17 @@
 
 #define EVENTS_MAX (UINT32_C(1) << 30)
 
-static const struct chronicle_step *step_at(const struct chronicle *chronicle, uint32_t step)
+static const struct op_history_step *step_at(const struct op_history *op_history, uint32_t step)
 {
-    return vec_at(&chronicle->steps, step);
+    return vec_at(&op_history->steps, step);
 }
 
 /* By key: what is done with it, as bits 1 << enum sq_step_kind. */
-static uint32_t *find_kinds(const struct chronicle *chronicle, struct arena *arena)
+static uint32_t *find_kinds(const struct op_history *op_history, struct arena *arena)
 {
-    uint32_t *kinds = arena_alloc_array(arena, chronicle->keys.count, sizeof(*kinds));
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        kinds[step_at(chronicle, i)->key] |= UINT32_C(1) << step_at(chronicle, i)->kind;
+    uint32_t *kinds = arena_alloc_array(arena, op_history->keys.count, sizeof(*kinds));
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        kinds[step_at(op_history, i)->key] |= UINT32_C(1) << step_at(op_history, i)->kind;
     }
     return kinds;
 }
@@ -43,9 +43,9 @@ static int64_t plus(int64_t left, int64_t right)
     return (int64_t)((uint64_t)left + (uint64_t)right);
 }
 
-static int64_t value_read(const struct chronicle *chronicle, const struct chronicle_step *step)
+static int64_t value_read(const struct op_history *op_history, const struct op_history_step *step)
 {
-    return step->count == 0 ? 0 : machine_plain(chronicle_results(chronicle, step)[0]);
+    return step->count == 0 ? 0 : sequential_spec_plain(op_history_results(op_history, step)[0]);
 }
 
 static void violate(struct finding *finding, const char *anomaly, uint32_t operation)
@@ -76,11 +76,11 @@ static int compare_instants(const void *left, const void *right)
     return a->place < b->place ? -1 : a->place > b->place;
 }
 
-static void list_instants(const struct chronicle *chronicle, struct vec *instants)
+static void list_instants(const struct op_history *op_history, struct vec *instants)
 {
     vec_init(instants, sizeof(struct instant), EVENTS_MAX);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         if (operation->outcome == SQ_OUTCOME_FAIL) {
             continue;
         }
@@ -93,11 +93,11 @@ static void list_instants(const struct chronicle *chronicle, struct vec *instant
 }
 
 /* The counter as it was at the start and at the end of the read. */
-static void judge_read(const struct chronicle *chronicle, uint32_t operation,
-                       const struct chronicle_step *step, const struct counter counters[2],
+static void judge_read(const struct op_history *op_history, uint32_t operation,
+                       const struct op_history_step *step, const struct counter counters[2],
                        struct finding *finding)
 {
-    const int64_t value = value_read(chronicle, step);
+    const int64_t value = value_read(op_history, step);
     const int64_t least = plus(counters[0].certain[0], counters[1].asked[1]);
     const int64_t most = plus(counters[1].asked[0], counters[0].certain[1]);
     finding->compared++;
@@ -105,30 +105,31 @@ static void judge_read(const struct chronicle *chronicle, uint32_t operation,
         return;
     }
     violate(finding, "out-of-bounds", operation);
-    chronicle_print(&finding->text, chronicle, operation);
+    op_history_print(&finding->text, op_history, operation);
     text_printf(&finding->text, ", but by what was added it is between %" PRId64 " and %" PRId64,
                 least, most);
 }
 
-void balances_judge_counter(const struct chronicle *chronicle, struct finding *finding)
+void balances_judge_counter(const struct op_history *op_history, struct finding *finding)
 {
     struct arena arena;
     struct vec instants;
     arena_init(&arena);
-    list_instants(chronicle, &instants);
-    const uint32_t *kinds = find_kinds(chronicle, &arena);
-    struct counter *counters = arena_alloc_array(&arena, chronicle->keys.count, sizeof(*counters));
-    struct counter *began = arena_alloc_array(&arena, chronicle->steps.count, sizeof(*began));
-    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
-        const struct chronicle_initial *initial = vec_at(&chronicle->initials, i);
+    list_instants(op_history, &instants);
+    const uint32_t *kinds = find_kinds(op_history, &arena);
+    struct counter *counters = arena_alloc_array(&arena, op_history->keys.count, sizeof(*counters));
+    struct counter *began = arena_alloc_array(&arena, op_history->steps.count, sizeof(*began));
+    for (uint32_t i = 0; i < op_history->initials.count; i++) {
+        const struct op_history_initial *initial = vec_at(&op_history->initials, i);
         counters[initial->key] = (struct counter){{initial->value}, {initial->value}};
     }
     for (uint32_t i = 0; i < instants.count; i++) {
         const struct instant *instant = vec_at(&instants, i);
-        const struct chronicle_operation *operation = chronicle_at(chronicle, instant->operation);
+        const struct op_history_operation *operation =
+            op_history_at(op_history, instant->operation);
         for (uint32_t j = 0; j < operation->step_count; j++) {
             const uint32_t at = operation->first_step + j;
-            const struct chronicle_step *step = step_at(chronicle, at);
+            const struct op_history_step *step = step_at(op_history, at);
             struct counter *counter = &counters[step->key];
             if (!is_balance(kinds[step->key])) {
                 continue;
@@ -139,8 +140,8 @@ void balances_judge_counter(const struct chronicle *chronicle, struct finding *f
                 sums[way] = plus(sums[way], step->value);
             } else if (!instant->is_end) {
                 began[at] = *counter;
-            } else if (step->count != CHRONICLE_UNKNOWN) {
-                judge_read(chronicle, instant->operation, step,
+            } else if (step->count != OP_HISTORY_UNKNOWN) {
+                judge_read(op_history, instant->operation, step,
                            (const struct counter[]){began[at], *counter}, finding);
             }
         }
@@ -165,7 +166,7 @@ struct account {
 };
 
 struct teller {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct finding *finding;
     struct bank *banks; /* as many as keys at most */
     struct account *accounts;
@@ -175,9 +176,9 @@ static void find_banks(const struct teller *teller)
 {
     struct map known;
     map_init(&known);
-    for (uint32_t i = 0; i < teller->chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < teller->op_history->keys.count; i++) {
         int64_t number;
-        const uint64_t family = machine_family(teller->chronicle, i, &number);
+        const uint64_t family = sequential_spec_family(teller->op_history, i, &number);
         const uint64_t *bank = map_find(&known, family);
         teller->accounts[i].bank = bank == NULL ? known.count : (uint32_t)*bank;
         if (bank == NULL) {
@@ -189,21 +190,21 @@ static void find_banks(const struct teller *teller)
 
 static void open_accounts(const struct teller *teller, const uint32_t *kinds)
 {
-    const struct chronicle *chronicle = teller->chronicle;
-    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
-        const struct chronicle_initial *known = vec_at(&chronicle->initials, i);
+    const struct op_history *op_history = teller->op_history;
+    for (uint32_t i = 0; i < op_history->initials.count; i++) {
+        const struct op_history_initial *known = vec_at(&op_history->initials, i);
         struct account *account = &teller->accounts[known->key];
         struct bank *bank = &teller->banks[account->bank];
         bank->accounts += account->is_open ? 0 : 1;
         bank->total = plus(bank->total, known->value);
         account->is_open = true;
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         int64_t sum = 0;
         uint32_t last = 0;
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             struct account *account = &teller->accounts[step->key];
             if (step->kind != SQ_STEP_ADD || operation->outcome == SQ_OUTCOME_FAIL) {
                 continue;
@@ -216,7 +217,7 @@ static void open_accounts(const struct teller *teller, const uint32_t *kinds)
         }
         teller->banks[last].is_none = teller->banks[last].is_none || sum != 0;
     }
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         struct bank *bank = &teller->banks[teller->accounts[i].bank];
         bank->is_none = bank->is_none || (teller->accounts[i].is_open && !is_balance(kinds[i]));
     }
@@ -232,31 +233,31 @@ static void judge_account(const struct teller *teller, uint32_t operation, uint3
     struct text *text = &teller->finding->text;
     violate(teller->finding, "negative", operation);
     text_printf(text, "#%" PRIu64 " found account ",
-                chronicle_at(teller->chronicle, operation)->id);
-    chronicle_print_value(text, teller->chronicle,
-                          *(int64_t *)vec_at(&teller->chronicle->keys, key));
+                op_history_at(teller->op_history, operation)->id);
+    op_history_print_value(text, teller->op_history,
+                           *(int64_t *)vec_at(&teller->op_history->keys, key));
     text_printf(text, " at %" PRId64 ", and nobody may take more than it has", value);
 }
 
 /* Whatever an operation reads of a bank. */
 static void audit(const struct teller *teller, uint32_t index)
 {
-    const struct chronicle *chronicle = teller->chronicle;
-    const struct chronicle_operation *operation = chronicle_at(chronicle, index);
+    const struct op_history *op_history = teller->op_history;
+    const struct op_history_operation *operation = op_history_at(op_history, index);
     const struct bank *bank = NULL;
     uint32_t seen = 0;
     int64_t sum = 0;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         struct account *account = &teller->accounts[step->key];
-        if (step->kind != SQ_STEP_READ || step->count == CHRONICLE_UNKNOWN) {
+        if (step->kind != SQ_STEP_READ || step->count == OP_HISTORY_UNKNOWN) {
             return;
         }
         if (!account->is_open || account->reader == index + 1 ||
             teller->banks[account->bank].is_none) {
             continue;
         }
-        const int64_t value = value_read(chronicle, step);
+        const int64_t value = value_read(op_history, step);
         account->reader = index + 1;
         bank = &teller->banks[account->bank];
         judge_account(teller, index, step->key, value);
@@ -269,44 +270,44 @@ static void audit(const struct teller *teller, uint32_t index)
     teller->finding->compared++;
     if (sum != bank->total && teller->finding->verdict != FINDING_VIOLATED) {
         violate(teller->finding, "wrong-total", index);
-        chronicle_print(&teller->finding->text, chronicle, index);
+        op_history_print(&teller->finding->text, op_history, index);
         text_printf(&teller->finding->text, ": together %" PRId64 ", but at first it was %" PRId64,
                     sum, bank->total);
     }
 }
 
-void balances_judge_bank(const struct chronicle *chronicle, struct finding *finding)
+void balances_judge_bank(const struct op_history *op_history, struct finding *finding)
 {
-    const uint32_t keys = chronicle->keys.count;
+    const uint32_t keys = op_history->keys.count;
     struct arena arena;
     arena_init(&arena);
     const struct teller teller = {
-        .chronicle = chronicle,
+        .op_history = op_history,
         .finding = finding,
         .banks = arena_alloc_array(&arena, keys + 1, sizeof(struct bank)),
         .accounts = arena_alloc_array(&arena, keys + 1, sizeof(struct account)),
     };
     find_banks(&teller);
-    open_accounts(&teller, find_kinds(chronicle, &arena));
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        if (chronicle_at(chronicle, i)->outcome == SQ_OUTCOME_OK) {
+    open_accounts(&teller, find_kinds(op_history, &arena));
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        if (op_history_at(op_history, i)->outcome == SQ_OUTCOME_OK) {
             audit(&teller, i);
         }
     }
     arena_release(&arena);
 }
 
-bool balances_have_funds(const struct chronicle *chronicle, int64_t *total)
+bool balances_have_funds(const struct op_history *op_history, int64_t *total)
 {
     bool has_read = false;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         bool is_read = operation->outcome == SQ_OUTCOME_OK;
         int64_t sum = 0;
         for (uint32_t j = 0; is_read && j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
-            is_read = step->kind == SQ_STEP_READ && step->count != CHRONICLE_UNKNOWN;
-            sum = is_read ? plus(sum, value_read(chronicle, step)) : sum;
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
+            is_read = step->kind == SQ_STEP_READ && step->count != OP_HISTORY_UNKNOWN;
+            sum = is_read ? plus(sum, value_read(op_history, step)) : sum;
         }
         if (is_read && sum == 0) {
             return false;

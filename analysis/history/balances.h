@@ -4,14 +4,14 @@
 #ifndef SQUALL_ANALYSIS_BALANCES_H
 #define SQUALL_ANALYSIS_BALANCES_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
-void balances_judge_counter(const struct chronicle *chronicle, struct finding *finding);
-void balances_judge_bank(const struct chronicle *chronicle, struct finding *finding);
+void balances_judge_counter(const struct op_history *op_history, struct finding *finding);
+void balances_judge_bank(const struct op_history *op_history, struct finding *finding);
 
 /* True if the history has reads and the balances of none add up to 0, so the bank cannot have begun
  * empty. `total` is then the sum of the first read. */
-bool balances_have_funds(const struct chronicle *chronicle, int64_t *total);
+bool balances_have_funds(const struct op_history *op_history, int64_t *total);
 
 #endif

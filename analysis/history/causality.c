@@ -27,8 +27,8 @@ static bool is_register(const struct causality *causality, uint32_t key)
 /* Does the step say or change anything? */
 static bool counts(const struct causality *causality, uint32_t operation, uint32_t at)
 {
-    const struct chronicle_step *step = vec_at(&causality->chronicle->steps, at);
-    const enum sq_outcome outcome = chronicle_at(causality->chronicle, operation)->outcome;
+    const struct op_history_step *step = vec_at(&causality->op_history->steps, at);
+    const enum sq_outcome outcome = op_history_at(causality->op_history, operation)->outcome;
     if (!is_register(causality, step->key) || causality->versions.of_step[at] == VERSIONS_NONE) {
         return false;
     }
@@ -53,15 +53,15 @@ static uint32_t session_of(struct causality *causality, struct map *known, uint3
  */
 static void for_steps(struct causality *causality, struct map *known, bool is_filling)
 {
-    const struct chronicle *chronicle = causality->chronicle;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    const struct op_history *op_history = causality->op_history;
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; j < operation->step_count; j++) {
             const uint32_t at = operation->first_step + j;
             if (!counts(causality, i, at)) {
                 continue;
             }
-            const struct chronicle_step *step = vec_at(&chronicle->steps, at);
+            const struct op_history_step *step = vec_at(&op_history->steps, at);
             const uint32_t index = session_of(causality, known, operation->process);
             struct causality_session *session = vec_at(&causality->sessions, index);
             const uint32_t node = session->first + session->count++;
@@ -127,7 +127,7 @@ static void find_sources(struct causality *causality)
 
 static void fill_shelf(struct causality *causality, struct causality_shelf *shelf, bool with_writes)
 {
-    const uint32_t keys = causality->chronicle->keys.count;
+    const uint32_t keys = causality->op_history->keys.count;
     uint32_t *starts = arena_alloc_array(&causality->arena, keys + 2, sizeof(uint32_t));
     for (uint32_t i = 0; i < causality->count; i++) {
         starts[causality->nodes[i].key + 2] += causality->nodes[i].is_write == with_writes ? 1 : 0;
@@ -153,12 +153,12 @@ static void fill_shelf(struct causality *causality, struct causality_shelf *shel
     shelf->starts = starts;
 }
 
-void causality_init(struct causality *causality, const struct chronicle *chronicle)
+void causality_init(struct causality *causality, const struct op_history *op_history)
 {
-    *causality = (struct causality){.chronicle = chronicle};
+    *causality = (struct causality){.op_history = op_history};
     arena_init(&causality->arena);
-    anomalies_init(&causality->anomalies, chronicle);
-    versions_init(&causality->versions, chronicle, &causality->arena, &causality->anomalies);
+    anomalies_init(&causality->anomalies, op_history);
+    versions_init(&causality->versions, op_history, &causality->arena, &causality->anomalies);
     vec_init(&causality->sessions, sizeof(struct causality_session), ITEMS_MAX);
     vec_init(&causality->edges, sizeof(struct causality_edge), ITEMS_MAX);
     make_nodes(causality);
@@ -343,7 +343,7 @@ uint32_t causality_before(const struct causality *causality, const struct causal
 static void print_operation(struct text *text, const struct causality *causality, uint32_t node)
 {
     text_printf(text, "#%" PRIu64,
-                chronicle_at(causality->chronicle, causality->nodes[node].operation)->id);
+                op_history_at(causality->op_history, causality->nodes[node].operation)->id);
 }
 
 /* "#3 wrote 2 to key x" */
@@ -362,9 +362,9 @@ void causality_print_miss(struct text *text, const struct causality *causality, 
     print_operation(text, causality, reader);
     text_add(text, " had to know that ");
     print_write(text, causality, write);
-    text_add(text, source != NONE                       ? ", but saw that "
-                   : causality->chronicle->has_elements ? ", but did not find it there"
-                                                        : ", but found nothing there");
+    text_add(text, source != NONE                        ? ", but saw that "
+                   : causality->op_history->has_elements ? ", but did not find it there"
+                                                         : ", but found nothing there");
     if (source != NONE) {
         print_write(text, causality, source);
     }

@@ -17,7 +17,7 @@
 
 struct causality_node {
     uint32_t operation;
-    uint32_t step; /* in the chronicle */
+    uint32_t step; /* in the op_history */
     uint32_t key;
     uint32_t session;
     uint32_t source; /* reads: the write observed; NONE: the read found no value */
@@ -48,7 +48,7 @@ struct causality_shelf {
 };
 
 struct causality {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct arena arena;
     struct anomalies anomalies;
     struct versions versions;
@@ -66,7 +66,7 @@ struct causality {
     uint32_t *clocks;
 };
 
-void causality_init(struct causality *causality, const struct chronicle *chronicle);
+void causality_init(struct causality *causality, const struct op_history *op_history);
 void causality_release(struct causality *causality);
 
 void causality_link(struct causality *causality, const struct causality_edge *edge);

@@ -19,7 +19,7 @@
 struct answer {
     uint32_t order;
     uint32_t operation;
-    uint32_t step; /* in the chronicle; NONE: there is no such answer */
+    uint32_t step; /* in the op_history; NONE: there is no such answer */
 };
 
 struct judging {
@@ -37,15 +37,15 @@ static const struct ordering *order_at(const struct judging *judging, uint32_t o
 {
     return &judging->all->orders[order];
 }
-static const struct chronicle_operation *operation_of(const struct judging *judging,
-                                                      const struct answer *answer)
+static const struct op_history_operation *operation_of(const struct judging *judging,
+                                                       const struct answer *answer)
 {
-    return chronicle_at(&order_at(judging, answer->order)->chronicle, answer->operation);
+    return op_history_at(&order_at(judging, answer->order)->op_history, answer->operation);
 }
-static const struct chronicle_step *step_of(const struct judging *judging,
-                                            const struct answer *answer)
+static const struct op_history_step *step_of(const struct judging *judging,
+                                             const struct answer *answer)
 {
-    return vec_at(&order_at(judging, answer->order)->chronicle.steps, answer->step);
+    return vec_at(&order_at(judging, answer->order)->op_history.steps, answer->step);
 }
 
 static bool has_kind(uint32_t kinds, enum sq_step_kind kind)
@@ -53,7 +53,7 @@ static bool has_kind(uint32_t kinds, enum sq_step_kind kind)
     return (kinds >> kind & 1) != 0;
 }
 
-static bool is_read(const struct chronicle_step *step)
+static bool is_read(const struct op_history_step *step)
 {
     return step->kind == SQ_STEP_READ ||
            (step->kind == SQ_STEP_LIST && step->value <= 0 && step->other <= 0);
@@ -65,14 +65,14 @@ static bool is_read(const struct chronicle_step *step)
 static void add_answer(struct text *text, const struct judging *judging,
                        const struct answer *answer)
 {
-    const struct chronicle *chronicle = &order_at(judging, answer->order)->chronicle;
-    const struct chronicle_step *step = step_of(judging, answer);
+    const struct op_history *op_history = &order_at(judging, answer->order)->op_history;
+    const struct op_history_step *step = step_of(judging, answer);
     const bool is_list = step->kind == SQ_STEP_LIST;
-    const int64_t *values = chronicle_results(chronicle, step);
+    const int64_t *values = op_history_results(op_history, step);
     text_add(text, is_list ? "[" : "");
     for (uint32_t i = 0; i < step->count && i < SHOWN_MAX; i++) {
         text_add(text, i > 0 ? " " : "");
-        chronicle_print_value(text, chronicle, values[i]);
+        op_history_print_value(text, op_history, values[i]);
     }
     if (step->count > SHOWN_MAX) {
         text_printf(text, " and %" PRIu32 " more", step->count - SHOWN_MAX);
@@ -80,12 +80,12 @@ static void add_answer(struct text *text, const struct judging *judging,
     text_add(text, is_list ? "]" : step->count == 0 ? "nothing" : "");
 }
 
-static bool has_key(const struct chronicle *chronicle, uint64_t operation, uint32_t key)
+static bool has_key(const struct op_history *op_history, uint64_t operation, uint32_t key)
 {
     bool has = false;
-    const struct chronicle_operation *asked = chronicle_at(chronicle, (uint32_t)operation);
+    const struct op_history_operation *asked = op_history_at(op_history, (uint32_t)operation);
     for (uint32_t i = 0; i < asked->step_count; i++) {
-        has = has || chronicle_step_at(chronicle, asked, i)->key == key;
+        has = has || op_history_step_at(op_history, asked, i)->key == key;
     }
     return has;
 }
@@ -96,7 +96,7 @@ static void add_arrivals(struct text *text, const struct judging *judging,
                          const struct answer *answer)
 {
     const struct ordering *order = order_at(judging, answer->order);
-    const struct chronicle_operation *asked = operation_of(judging, answer);
+    const struct op_history_operation *asked = operation_of(judging, answer);
     const struct spread *spread = &order->spread;
     uint32_t shown[LAST_MAX];
     uint32_t count = 0;
@@ -106,7 +106,7 @@ static void add_arrivals(struct text *text, const struct judging *judging,
         if (spread_process_at(spread, arrival->process)->node == asked->answered_by &&
             arrival->time <= asked->completed && operation != UINT64_MAX &&
             operation != answer->operation &&
-            has_key(&order->chronicle, operation, step_of(judging, answer)->key)) {
+            has_key(&order->op_history, operation, step_of(judging, answer)->key)) {
             shown[count++] = i - 1;
         }
     }
@@ -150,15 +150,15 @@ static void violate(struct judging *judging, const char *anomaly, const struct a
                     const struct answer *other)
 {
     struct finding *finding = judging->finding;
-    const struct chronicle *chronicle = &order_at(judging, 0)->chronicle;
+    const struct op_history *op_history = &order_at(judging, 0)->op_history;
     const bool has_other = other != NULL && other->step != NONE;
     const uint32_t order = one->order == 0 && has_other ? other->order : one->order;
     finding->verdict = FINDING_VIOLATED;
     finding->anomaly = anomaly;
     finding->other_order = order == 0 ? 0 : 1 + number_in_all(judging, order);
     text_add(&finding->text, "key ");
-    chronicle_print_value(&finding->text, chronicle,
-                          *(const int64_t *)vec_at(&chronicle->keys, step_of(judging, one)->key));
+    op_history_print_value(&finding->text, op_history,
+                           *(const int64_t *)vec_at(&op_history->keys, step_of(judging, one)->key));
     text_add(&finding->text, ": ");
     tell_answer(judging, one);
     if (has_other) {
@@ -175,7 +175,7 @@ static bool is_violated(const struct judging *judging)
 /* ---------------------------------------------------------------------------------- the questions
  */
 
-static bool is_same_step(const struct chronicle_step *one, const struct chronicle_step *other)
+static bool is_same_step(const struct op_history_step *one, const struct op_history_step *other)
 {
     return one->kind == other->kind && one->key == other->key && one->value == other->value &&
            one->other == other->other;
@@ -185,13 +185,13 @@ static bool is_same_step(const struct chronicle_step *one, const struct chronicl
 static bool is_same_question(const struct ordering *one, const struct ordering *other,
                              uint32_t operation)
 {
-    const struct chronicle_operation *left = chronicle_at(&one->chronicle, operation);
-    const struct chronicle_operation *right =
-        operation < other->audit ? chronicle_at(&other->chronicle, operation) : NULL;
+    const struct op_history_operation *left = op_history_at(&one->op_history, operation);
+    const struct op_history_operation *right =
+        operation < other->audit ? op_history_at(&other->op_history, operation) : NULL;
     bool is_same = right != NULL && left->step_count == right->step_count;
     for (uint32_t i = 0; is_same && i < left->step_count; i++) {
-        is_same = is_same_step(chronicle_step_at(&one->chronicle, left, i),
-                               chronicle_step_at(&other->chronicle, right, i));
+        is_same = is_same_step(op_history_step_at(&one->op_history, left, i),
+                               op_history_step_at(&other->op_history, right, i));
     }
     return is_same;
 }
@@ -221,12 +221,12 @@ static void compare_questions(struct judging *judging)
 static bool is_certain(const struct judging *judging, uint32_t operation)
 {
     const enum sq_outcome first =
-        chronicle_at(&order_at(judging, 0)->chronicle, operation)->outcome;
+        op_history_at(&order_at(judging, 0)->op_history, operation)->outcome;
     bool is_same = first == SQ_OUTCOME_OK || first == SQ_OUTCOME_FAIL;
     for (uint32_t k = 0; k < judging->all->count; k++) {
         const struct ordering *order = order_at(judging, k);
         const bool is_refused = *(const bool *)vec_at(&order->conditions, operation);
-        const enum sq_outcome outcome = chronicle_at(&order->chronicle, operation)->outcome;
+        const enum sq_outcome outcome = op_history_at(&order->op_history, operation)->outcome;
         is_same = is_same && (outcome == first || is_refused);
     }
     return is_same;
@@ -237,9 +237,10 @@ static void look_at_keys(struct judging *judging)
     const struct ordering *first = order_at(judging, 0);
     const uint32_t reads = 1U << SQ_STEP_READ | 1U << SQ_STEP_LIST | 1U << SQ_STEP_SCAN;
     for (uint32_t i = 0; i < first->audit; i++) {
-        const struct chronicle_operation *operation = chronicle_at(&first->chronicle, i);
+        const struct op_history_operation *operation = op_history_at(&first->op_history, i);
         for (uint32_t k = 0; k < operation->step_count; k++) {
-            const struct chronicle_step *step = chronicle_step_at(&first->chronicle, operation, k);
+            const struct op_history_step *step =
+                op_history_step_at(&first->op_history, operation, k);
             judging->kinds[step->key] |= UINT32_C(1) << step->kind;
             if ((reads >> step->kind & 1) == 0 && !is_certain(judging, i)) {
                 judging->is_left_out[step->key] = true;
@@ -260,13 +261,13 @@ static void read_endings(struct judging *judging)
         for (uint32_t key = 0; key < judging->key_count; key++) {
             ending_of(judging, k, key)->step = NONE;
         }
-        for (uint32_t i = order->audit; i < order->chronicle.operations.count; i++) {
-            const struct chronicle_operation *operation = chronicle_at(&order->chronicle, i);
+        for (uint32_t i = order->audit; i < order->op_history.operations.count; i++) {
+            const struct op_history_operation *operation = op_history_at(&order->op_history, i);
             for (uint32_t s = 0; s < operation->step_count; s++) {
-                const struct chronicle_step *step =
-                    chronicle_step_at(&order->chronicle, operation, s);
+                const struct op_history_step *step =
+                    op_history_step_at(&order->op_history, operation, s);
                 if (operation->outcome == SQ_OUTCOME_OK && step->key < judging->key_count &&
-                    is_read(step) && step->count != CHRONICLE_UNKNOWN) {
+                    is_read(step) && step->count != OP_HISTORY_UNKNOWN) {
                     *ending_of(judging, k, step->key) =
                         (struct answer){k, i, operation->first_step + s};
                 }
@@ -280,10 +281,10 @@ static void read_endings(struct judging *judging)
 
 static int64_t number_of(const struct judging *judging, const struct answer *answer)
 {
-    const struct chronicle_step *step = step_of(judging, answer);
+    const struct op_history_step *step = step_of(judging, answer);
     return step->count == 0
                ? 0
-               : chronicle_results(&order_at(judging, answer->order)->chronicle, step)[0];
+               : op_history_results(&order_at(judging, answer->order)->op_history, step)[0];
 }
 
 static bool has_value(const int64_t *values, uint32_t count, int64_t value)
@@ -299,9 +300,9 @@ static bool has_value(const int64_t *values, uint32_t count, int64_t value)
 static bool is_within(const struct judging *judging, const struct answer *less,
                       const struct answer *more)
 {
-    const struct chronicle_step *steps[] = {step_of(judging, less), step_of(judging, more)};
-    const int64_t *few = chronicle_results(&order_at(judging, less->order)->chronicle, steps[0]);
-    const int64_t *many = chronicle_results(&order_at(judging, more->order)->chronicle, steps[1]);
+    const struct op_history_step *steps[] = {step_of(judging, less), step_of(judging, more)};
+    const int64_t *few = op_history_results(&order_at(judging, less->order)->op_history, steps[0]);
+    const int64_t *many = op_history_results(&order_at(judging, more->order)->op_history, steps[1]);
     uint32_t found = 0;
     for (uint32_t i = 0; i < steps[1]->count && found < steps[0]->count; i++) {
         found += many[i] == few[found];
@@ -335,11 +336,11 @@ static bool is_same(const struct judging *judging, const struct answer *one,
 static struct answer answer_in(const struct judging *judging, const struct answer *answer,
                                uint32_t order)
 {
-    const struct chronicle *chronicle = &order_at(judging, order)->chronicle;
-    const struct chronicle_operation *operation = chronicle_at(chronicle, answer->operation);
+    const struct op_history *op_history = &order_at(judging, order)->op_history;
+    const struct op_history_operation *operation = op_history_at(op_history, answer->operation);
     const struct answer same = {order, answer->operation, answer->step};
     const bool is_known =
-        operation->outcome == SQ_OUTCOME_OK && step_of(judging, &same)->count != CHRONICLE_UNKNOWN;
+        operation->outcome == SQ_OUTCOME_OK && step_of(judging, &same)->count != OP_HISTORY_UNKNOWN;
     return (struct answer){order, answer->operation, is_known ? answer->step : NONE};
 }
 
@@ -368,8 +369,8 @@ static void each_answer(struct judging *judging,
 {
     const uint32_t asked = order_at(judging, 0)->audit;
     for (uint32_t i = 0; i < asked; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(&order_at(judging, 0)->chronicle, i);
+        const struct op_history_operation *operation =
+            op_history_at(&order_at(judging, 0)->op_history, i);
         for (uint32_t s = 0; s < operation->step_count; s++) {
             const uint32_t step = operation->first_step + s;
             const struct answer first = {0, i, step};
@@ -434,8 +435,8 @@ static void compare_conditions(struct judging *judging)
             const struct ordering *other = order_at(judging, k);
             const bool was_refused = *(const bool *)vec_at(&first->conditions, i);
             const bool is_refused = *(const bool *)vec_at(&other->conditions, i);
-            const enum sq_outcome outcomes[] = {chronicle_at(&first->chronicle, i)->outcome,
-                                                chronicle_at(&other->chronicle, i)->outcome};
+            const enum sq_outcome outcomes[] = {op_history_at(&first->op_history, i)->outcome,
+                                                op_history_at(&other->op_history, i)->outcome};
             judging->finding->compared += was_refused || is_refused;
             if ((was_refused && outcomes[1] == SQ_OUTCOME_OK) ||
                 (is_refused && outcomes[0] == SQ_OUTCOME_OK)) {
@@ -443,7 +444,7 @@ static void compare_conditions(struct judging *judging)
                 judging->finding->anomaly = "first-come";
                 judging->finding->other_order = 1 + number_in_all(judging, k);
                 finding_add(judging->finding, i);
-                chronicle_print(&judging->finding->text, &first->chronicle, i);
+                op_history_print(&judging->finding->text, &first->op_history, i);
                 text_printf(&judging->finding->text,
                             ": the condition %s, and in delivery order %" PRIu64 " it %s",
                             was_refused ? "did not hold" : "held", number_in_all(judging, k),
@@ -471,12 +472,12 @@ static void compare_in_turn(struct judging *judging, uint32_t k)
     struct map operations; /* the same -> operation */
     map_init(&last);
     map_init(&operations);
-    for (uint32_t i = 0; i < order->chronicle.operations.count; i++) {
-        const struct chronicle_operation *asked = chronicle_at(&order->chronicle, i);
+    for (uint32_t i = 0; i < order->op_history.operations.count; i++) {
+        const struct op_history_operation *asked = op_history_at(&order->op_history, i);
         for (uint32_t s = 0; s < asked->step_count && asked->outcome == SQ_OUTCOME_OK; s++) {
             const struct answer answer = {k, i, asked->first_step + s};
-            const struct chronicle_step *step = step_of(judging, &answer);
-            if (!is_read(step) || step->count == CHRONICLE_UNKNOWN ||
+            const struct op_history_step *step = step_of(judging, &answer);
+            if (!is_read(step) || step->count == OP_HISTORY_UNKNOWN ||
                 step->key >= judging->key_count || judging->is_left_out[step->key]) {
                 continue;
             }
@@ -485,7 +486,7 @@ static void compare_in_turn(struct judging *judging, uint32_t k)
             if (before != NULL) {
                 const struct answer earlier = {k, (uint32_t)*map_find(&operations, name),
                                                (uint32_t)*before};
-                const struct chronicle_operation *first = operation_of(judging, &earlier);
+                const struct op_history_operation *first = operation_of(judging, &earlier);
                 if (first->finish < asked->start && !is_violated(judging) &&
                     !grows(judging, &earlier, &answer) &&
                     !was_restarted(order, asked->answered_by, first->invoked, asked->completed)) {
@@ -518,7 +519,7 @@ void confluence_judge(const struct confluence *confluence, struct finding *findi
         return;
     }
     arena_init(&judging.arena);
-    judging.key_count = confluence->orders[0].chronicle.keys.count;
+    judging.key_count = confluence->orders[0].op_history.keys.count;
     judging.kinds = arena_alloc_array(&judging.arena, judging.key_count, sizeof(uint32_t));
     judging.is_left_out = arena_alloc_array(&judging.arena, judging.key_count, sizeof(bool));
     judging.endings = arena_alloc_array(

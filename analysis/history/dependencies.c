@@ -9,7 +9,7 @@
 #include "analysis/history/dependencies.h"
 
 #include "analysis/history/ending.h"
-#include "analysis/history/later.h"
+#include "analysis/history/version_order.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/vec.h"
@@ -44,9 +44,9 @@ static void link(struct builder *builder, uint32_t from, uint32_t to, enum depen
 
 /* ---------------------------------------------------------------------------------------- data */
 
-static const struct chronicle_step *step_at(const struct builder *builder, uint32_t at)
+static const struct op_history_step *step_at(const struct builder *builder, uint32_t at)
 {
-    return vec_at(&builder->versions->chronicle->steps, at);
+    return vec_at(&builder->versions->op_history->steps, at);
 }
 
 static void link_end_reader(struct builder *builder, uint32_t reader, uint32_t key)
@@ -85,16 +85,17 @@ static void link_read(struct builder *builder, uint32_t reader, uint32_t read)
 
 static void link_operation(struct builder *builder, uint32_t index)
 {
-    const struct chronicle_operation *operation = chronicle_at(builder->versions->chronicle, index);
+    const struct op_history_operation *operation =
+        op_history_at(builder->versions->op_history, index);
     const uint32_t end = operation->first_step + operation->step_count;
     for (uint32_t at = operation->first_step; at < end; at++) {
-        const struct chronicle_step *step = step_at(builder, at);
+        const struct op_history_step *step = step_at(builder, at);
         if (step->kind == SQ_STEP_APPEND || step->kind == SQ_STEP_WRITE) {
             builder->writer[step->key] = index + 1;
         }
     }
     for (uint32_t at = operation->first_step; at < end; at++) {
-        const struct chronicle_step *step = step_at(builder, at);
+        const struct op_history_step *step = step_at(builder, at);
         const uint32_t version = builder->versions->of_step[at];
         if (version != NONE && (step->kind == SQ_STEP_LIST || step->kind == SQ_STEP_READ)) {
             link_read(builder, index, version);
@@ -132,11 +133,11 @@ static void link_version(struct builder *builder, uint32_t index)
 static void find_endings(struct builder *builder, struct arena *arena)
 {
     const struct versions *versions = builder->versions;
-    const uint32_t count = versions->chronicle->operations.count;
+    const uint32_t count = versions->op_history->operations.count;
     builder->endings = arena_alloc_raw(arena, count * sizeof(struct ending));
     for (uint32_t i = 0; i < count; i++) {
-        const uint64_t finish = chronicle_at(versions->chronicle, i)->finish;
-        if (finish != CHRONICLE_PENDING) {
+        const uint64_t finish = op_history_at(versions->op_history, i)->finish;
+        if (finish != OP_HISTORY_PENDING) {
             builder->endings[builder->ending_count++] =
                 (struct ending){.finish = finish, .index = i};
         }
@@ -150,9 +151,9 @@ static void link_moments(struct builder *builder)
     struct dependencies *graph = builder->graph;
     uint32_t ended = 0;
     uint32_t moment = NONE;
-    graph->node_count = graph->operation_count + builder->versions->chronicle->keys.count;
+    graph->node_count = graph->operation_count + builder->versions->op_history->keys.count;
     for (uint32_t i = 0; i < graph->operation_count; i++) {
-        const uint64_t start = chronicle_at(builder->versions->chronicle, i)->start;
+        const uint64_t start = op_history_at(builder->versions->op_history, i)->start;
         if (!builder->versions->has_happened[i]) {
             continue;
         }
@@ -172,17 +173,17 @@ static void link_moments(struct builder *builder)
 
 static void link_clients(struct builder *builder)
 {
-    const struct chronicle *chronicle = builder->versions->chronicle;
+    const struct op_history *op_history = builder->versions->op_history;
     struct map last; /* client -> its last operation */
     map_init(&last);
     for (uint32_t i = 0; i < builder->graph->operation_count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         if (!builder->versions->has_happened[i]) {
             continue;
         }
         const uint64_t *before = map_find(&last, operation->process);
         if (before != NULL &&
-            chronicle_at(chronicle, (uint32_t)*before)->finish < operation->start) {
+            op_history_at(op_history, (uint32_t)*before)->finish < operation->start) {
             link(builder, (uint32_t)*before, i, DEPENDENCY_PROCESS, NONE);
         }
         map_put(&last, operation->process, i);
@@ -195,7 +196,7 @@ static void link_clients(struct builder *builder)
 static void link_all(struct builder *builder)
 {
     const struct versions *versions = builder->versions;
-    for (uint32_t i = 0; i < versions->chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < versions->op_history->keys.count; i++) {
         builder->writer[i] = 0;
         builder->updaters[i][0] = NONE;
         builder->updaters[i][1] = NONE;
@@ -218,8 +219,8 @@ void dependencies_init(struct dependencies *graph, const struct versions *versio
                        const struct dependencies_options *options)
 {
     struct arena *arena = versions->arena;
-    const uint32_t operations = versions->chronicle->operations.count;
-    const uint32_t keys = versions->chronicle->keys.count;
+    const uint32_t operations = versions->op_history->operations.count;
+    const uint32_t keys = versions->op_history->keys.count;
     *graph = (struct dependencies){
         .versions = versions, .operation_count = operations, .node_count = operations + keys};
     struct builder builder = {
@@ -230,7 +231,7 @@ void dependencies_init(struct dependencies *graph, const struct versions *versio
         .updaters = arena_alloc_raw(arena, keys * sizeof(uint32_t[2])),
     };
     if (options->has_time || options->has_linearizable_keys) {
-        graph->later = later_versions(versions);
+        graph->later = version_order_find(versions);
     }
     if (options->has_time) {
         find_endings(&builder, arena);
@@ -271,7 +272,7 @@ static void print_order(struct text *text, const struct dependencies *graph, uin
     text_add(text, " before ");
     versions_print_operation(text, versions, edge->to);
     text_add(text, versions_is_list(&versions->keys[about->key]) ? " appended " : " wrote ");
-    chronicle_print_value(text, versions->chronicle, versions->items[later].value);
+    op_history_print_value(text, versions->op_history, versions->items[later].value);
 }
 
 void dependency_print(struct text *text, const struct dependencies *graph, uint32_t from,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The dependency graph: Adya's direct serialization graph (1999), plus client order and real-time
- * order. Its nodes are the chronicle's operations, followed by auxiliary nodes that keep the edge
+ * order. Its nodes are the op_history's operations, followed by auxiliary nodes that keep the edge
  * count linear. One auxiliary node per key links the readers of its last certain version to all
  * later writers. A chain of time nodes links completed operations to those that began later. */
 #ifndef SQUALL_ANALYSIS_DEPENDENCIES_H

@@ -10,7 +10,7 @@
 #include "analysis/history/elements.h"
 
 #include "analysis/history/balances.h"
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
@@ -44,7 +44,7 @@ struct sight {
 };
 
 struct book {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct finding *finding;
     uint32_t *kinds;     /* by key: bits 1 << enum sq_step_kind */
     uint32_t own;        /* the kinds that its keys have */
@@ -53,9 +53,9 @@ struct book {
     struct vec sights; /* struct sight */
 };
 
-static const struct chronicle_step *step_at(const struct book *book, uint32_t step)
+static const struct op_history_step *step_at(const struct book *book, uint32_t step)
 {
-    return vec_at(&book->chronicle->steps, step);
+    return vec_at(&book->op_history->steps, step);
 }
 
 static struct element *element_at(const struct book *book, uint32_t index)
@@ -71,12 +71,12 @@ static bool is_own(const struct book *book, uint32_t key)
 /* Place of its end; NOWHERE: it has none. */
 static uint64_t end_of(const struct book *book, uint32_t operation)
 {
-    return operation == NOBODY ? NOWHERE : chronicle_at(book->chronicle, operation)->finish;
+    return operation == NOBODY ? NOWHERE : op_history_at(book->op_history, operation)->finish;
 }
 
 static uint64_t start_of(const struct book *book, uint32_t operation)
 {
-    return chronicle_at(book->chronicle, operation)->start;
+    return op_history_at(book->op_history, operation)->start;
 }
 
 /* ------------------------------------------------------------------------------------- in words */
@@ -100,17 +100,17 @@ static struct text *violate(const struct book *book, const char *anomaly, uint32
 
 static void add_operation(struct text *text, const struct book *book, uint32_t operation)
 {
-    text_printf(text, "#%" PRIu64, chronicle_at(book->chronicle, operation)->id);
+    text_printf(text, "#%" PRIu64, op_history_at(book->op_history, operation)->id);
 }
 
 /* "17 in key 3" */
 static void add_element(struct text *text, const struct book *book, const struct element *element)
 {
-    const int64_t key = *(int64_t *)vec_at(&book->chronicle->keys, element->key);
-    chronicle_print_value(text, book->chronicle, element->value);
-    if (key != CHRONICLE_NIL) {
+    const int64_t key = *(int64_t *)vec_at(&book->op_history->keys, element->key);
+    op_history_print_value(text, book->op_history, element->value);
+    if (key != OP_HISTORY_NIL) {
         text_add(text, " in key ");
-        chronicle_print_value(text, book->chronicle, key);
+        op_history_print_value(text, book->op_history, key);
     }
 }
 
@@ -156,10 +156,10 @@ static void prove(const struct book *book, struct element *element, uint32_t ope
     }
 }
 
-static void add(struct book *book, uint32_t operation, const struct chronicle_step *step)
+static void add(struct book *book, uint32_t operation, const struct op_history_step *step)
 {
     struct element *element = element_at(book, find(book, step->key, step->value));
-    const enum sq_outcome outcome = chronicle_at(book->chronicle, operation)->outcome;
+    const enum sq_outcome outcome = op_history_at(book->op_history, operation)->outcome;
     if (outcome != SQ_OUTCOME_FAIL) {
         element->adder = element->adders == 0 ? operation : element->adder;
         element->adders++;
@@ -174,29 +174,29 @@ static void add(struct book *book, uint32_t operation, const struct chronicle_st
 /* Keys have steps that add, of the kind `adding`, and steps that look, of the kind `looking`. */
 static void book_open(struct book *book, uint32_t adding, uint32_t looking)
 {
-    const struct chronicle *chronicle = book->chronicle;
+    const struct op_history *op_history = book->op_history;
     book->own = UINT32_C(1) << adding | UINT32_C(1) << looking;
-    book->kinds = calloc((size_t)chronicle->keys.count + 1, sizeof(*book->kinds));
+    book->kinds = calloc((size_t)op_history->keys.count + 1, sizeof(*book->kinds));
     if (book->kinds == NULL) {
-        machine_refused("out of memory (history of %u keys)", chronicle->keys.count);
+        machine_refused("out of memory (history of %u keys)", op_history->keys.count);
     }
     vec_init(&book->elements, sizeof(struct element), ITEMS_MAX);
     vec_init(&book->sights, sizeof(struct sight), ITEMS_MAX);
     map_init(&book->element_at);
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
         book->kinds[step_at(book, i)->key] |= UINT32_C(1) << step_at(book, i)->kind;
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; j < operation->step_count; j++) {
             const uint32_t at = operation->first_step + j;
-            const struct chronicle_step *step = step_at(book, at);
+            const struct op_history_step *step = step_at(book, at);
             if (!is_own(book, step->key)) {
                 continue;
             }
             if (step->kind == adding) {
                 add(book, i, step);
-            } else if (operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN) {
+            } else if (operation->outcome == SQ_OUTCOME_OK && step->count != OP_HISTORY_UNKNOWN) {
                 vec_append(&book->sights, &(struct sight){i, at});
             }
         }
@@ -290,7 +290,7 @@ struct lateness {
 };
 
 /* The whole set, and not a part of it? */
-static bool is_whole(const struct chronicle_step *step)
+static bool is_whole(const struct op_history_step *step)
 {
     return step->value <= 0 && step->other == 0;
 }
@@ -303,8 +303,8 @@ static void note_lateness(const struct book *book, uint32_t index, uint32_t miss
     if (missed == NOBODY || end_of(book, element->proof) > start_of(book, missed)) {
         return;
     }
-    const sq_time since = chronicle_at(book->chronicle, element->proof)->completed;
-    const sq_time until = chronicle_at(book->chronicle, missed)->invoked;
+    const sq_time since = op_history_at(book->op_history, element->proof)->completed;
+    const sq_time until = op_history_at(book->op_history, missed)->invoked;
     const sq_time time = since < 0 || until < 0 ? -1 : until - since;
     lateness->count++;
     if (lateness->count == 1 || time > lateness->longest) {
@@ -318,7 +318,7 @@ static void follow_reads(struct book *book, struct reading *readings, struct lat
 {
     for (uint32_t i = 0; i < book->sights.count; i++) {
         const struct sight *sight = vec_at(&book->sights, i);
-        const struct chronicle_step *step = step_at(book, sight->step);
+        const struct op_history_step *step = step_at(book, sight->step);
         struct reading *reading = &readings[step->key];
         if (!is_whole(step)) {
             continue;
@@ -326,7 +326,7 @@ static void follow_reads(struct book *book, struct reading *readings, struct lat
         reading->before = reading->turn == 0 ? NOBODY : reading->last;
         reading->last = sight->operation;
         reading->turn++;
-        const int64_t *values = chronicle_results(book->chronicle, step);
+        const int64_t *values = op_history_results(book->op_history, step);
         for (uint32_t j = 0; j < step->count; j++) {
             const uint32_t index = find(book, step->key, values[j]);
             struct element *element = element_at(book, index);
@@ -372,21 +372,21 @@ static void count_elements(const struct book *book, const struct reading *readin
     }
 }
 
-static void judge_set(const struct chronicle *chronicle, struct finding *finding)
+static void judge_set(const struct op_history *op_history, struct finding *finding)
 {
-    struct book book = {.chronicle = chronicle, .finding = finding};
+    struct book book = {.op_history = op_history, .finding = finding};
     struct lateness lateness = {.count = 0};
     book_open(&book, SQ_STEP_INCLUDE, SQ_STEP_LIST);
     for (uint32_t i = 0; i < book.sights.count; i++) {
         const struct sight *sight = vec_at(&book.sights, i);
-        const struct chronicle_step *step = step_at(&book, sight->step);
+        const struct op_history_step *step = step_at(&book, sight->step);
         for (uint32_t j = 0; j < step->count; j++) {
-            (void)see(&book, sight, chronicle_results(chronicle, step)[j]);
+            (void)see(&book, sight, op_history_results(op_history, step)[j]);
         }
     }
-    struct reading *readings = calloc((size_t)chronicle->keys.count + 1, sizeof(*readings));
+    struct reading *readings = calloc((size_t)op_history->keys.count + 1, sizeof(*readings));
     if (readings == NULL) {
-        machine_refused("out of memory (history of %u keys)", chronicle->keys.count);
+        machine_refused("out of memory (history of %u keys)", op_history->keys.count);
     }
     follow_reads(&book, readings, &lateness);
     count_elements(&book, readings, &lateness);
@@ -442,7 +442,7 @@ struct log {
 static uint64_t original_offset(const struct book *book, const struct element *element,
                                 uint64_t position)
 {
-    return (uint64_t)chronicle_offset(book->chronicle, element->key, (int64_t)position);
+    return (uint64_t)op_history_offset(book->op_history, element->key, (int64_t)position);
 }
 
 /* Somebody says that the element is at this offset. */
@@ -488,7 +488,7 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
             text_add(text, ", and for ");
             add_operation(text, book, teller);
             text_add(text, " ");
-            chronicle_print_value(text, book->chronicle, element->value);
+            op_history_print_value(text, book->op_history, element->value);
         }
     }
 }
@@ -496,22 +496,22 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
 /* What senders were told. */
 static void tell_senders(struct log *log)
 {
-    const struct chronicle *chronicle = log->book.chronicle;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    const struct op_history *op_history = log->book.op_history;
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; operation->outcome == SQ_OUTCOME_OK && j < operation->step_count;
              j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             if (step->kind == SQ_STEP_APPEND && is_own(&log->book, step->key) &&
-                step->count != CHRONICLE_UNKNOWN && step->count > 0) {
-                const uint64_t offset = (uint64_t)chronicle_results(chronicle, step)[0];
+                step->count != OP_HISTORY_UNKNOWN && step->count > 0) {
+                const uint64_t offset = (uint64_t)op_history_results(op_history, step)[0];
                 tell(log, find(&log->book, step->key, step->value), offset, i);
             }
         }
     }
 }
 
-static uint64_t first_of(const struct chronicle_step *poll)
+static uint64_t first_of(const struct op_history_step *poll)
 {
     return poll->value < 0 ? 0 : (uint64_t)poll->value;
 }
@@ -521,8 +521,8 @@ static void tell_polls(struct log *log)
     struct book *book = &log->book;
     for (uint32_t i = 0; i < book->sights.count; i++) {
         const struct sight *sight = vec_at(&book->sights, i);
-        const struct chronicle_step *step = step_at(book, sight->step);
-        const int64_t *values = chronicle_results(book->chronicle, step);
+        const struct op_history_step *step = step_at(book, sight->step);
+        const int64_t *values = op_history_results(book->op_history, step);
         for (uint32_t j = 0; j < step->count; j++) {
             if (see(book, sight, values[j]) != NULL) {
                 tell(log, find(book, step->key, values[j]), first_of(step) + j, sight->operation);
@@ -544,8 +544,8 @@ static uint32_t next_open(struct log *log, uint32_t record)
 static void hold_poll(struct log *log, const struct sight *sight)
 {
     struct book *book = &log->book;
-    const struct chronicle_step *step = step_at(book, sight->step);
-    const int64_t *values = chronicle_results(book->chronicle, step);
+    const struct op_history_step *step = step_at(book, sight->step);
+    const int64_t *values = op_history_results(book->op_history, step);
     const uint64_t first = first_of(step);
     const uint64_t limit = step->other <= 0 ? NOWHERE - first : (uint64_t)step->other;
     const uint32_t end = mark_from(&log->records, step->key, first + limit);
@@ -592,9 +592,9 @@ static void find_unplaced(struct log *log)
     vec_release(&polls);
 }
 
-static void judge_log(const struct chronicle *chronicle, struct finding *finding)
+static void judge_log(const struct op_history *op_history, struct finding *finding)
 {
-    struct log log = {.book = {.chronicle = chronicle, .finding = finding}};
+    struct log log = {.book = {.op_history = op_history, .finding = finding}};
     struct book *book = &log.book;
     map_init(&log.holders);
     vec_init(&log.records, sizeof(struct mark), ITEMS_MAX);
@@ -633,9 +633,9 @@ struct queue {
     struct vec unknown; /* struct mark: takes whose element nobody knows, by their start */
 };
 
-static bool is_empty(const struct book *book, const struct chronicle_step *take)
+static bool is_empty(const struct book *book, const struct op_history_step *take)
 {
-    return take->count == 0 || chronicle_results(book->chronicle, take)[0] == CHRONICLE_NIL;
+    return take->count == 0 || op_history_results(book->op_history, take)[0] == OP_HISTORY_NIL;
 }
 
 /* Whatever was taken has been put in, and as often. */
@@ -643,12 +643,12 @@ static void follow_takes(struct book *book)
 {
     for (uint32_t i = 0; i < book->sights.count; i++) {
         const struct sight *sight = vec_at(&book->sights, i);
-        const struct chronicle_step *step = step_at(book, sight->step);
+        const struct op_history_step *step = step_at(book, sight->step);
         book->finding->compared++;
         if (is_empty(book, step)) {
             continue;
         }
-        const int64_t value = chronicle_results(book->chronicle, step)[0];
+        const int64_t value = op_history_results(book->op_history, step)[0];
         struct element *element = element_at(book, find(book, step->key, value));
         if (!is_expected(book, element, sight->operation)) {
             continue;
@@ -671,18 +671,18 @@ static void follow_takes(struct book *book)
 static void list_left(struct queue *queue)
 {
     const struct book *book = &queue->book;
-    const struct chronicle *chronicle = book->chronicle;
+    const struct op_history *op_history = book->op_history;
     for (uint32_t i = 0; i < book->elements.count; i++) {
         const struct element *element = element_at(book, i);
         if (element->adders == 1 && element->taken == 0 && element->proof != NOBODY) {
             vec_append(&queue->left, &(struct mark){element->key, i, end_of(book, element->proof)});
         }
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
-            if (step->kind == SQ_STEP_TAKE && step->count == CHRONICLE_UNKNOWN &&
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
+            if (step->kind == SQ_STEP_TAKE && step->count == OP_HISTORY_UNKNOWN &&
                 operation->outcome != SQ_OUTCOME_FAIL) {
                 vec_append(&queue->unknown, &(struct mark){step->key, i, operation->start});
             }
@@ -724,9 +724,9 @@ static void hold_empty(const struct queue *queue, const struct sight *sight)
     }
 }
 
-static void judge_queue(const struct chronicle *chronicle, struct finding *finding)
+static void judge_queue(const struct op_history *op_history, struct finding *finding)
 {
-    struct queue queue = {.book = {.chronicle = chronicle, .finding = finding}};
+    struct queue queue = {.book = {.op_history = op_history, .finding = finding}};
     struct book *book = &queue.book;
     vec_init(&queue.left, sizeof(struct mark), ITEMS_MAX);
     vec_init(&queue.unknown, sizeof(struct mark), ITEMS_MAX);
@@ -746,29 +746,29 @@ static void judge_queue(const struct chronicle *chronicle, struct finding *findi
 
 /* ----------------------------------------------------------------------------------- unique ids */
 
-void elements_judge_ids(const struct chronicle *chronicle, struct finding *finding)
+void elements_judge_ids(const struct op_history *op_history, struct finding *finding)
 {
-    const struct book book = {.chronicle = chronicle, .finding = finding};
+    const struct book book = {.op_history = op_history, .finding = finding};
     struct map owners;
     map_init(&owners);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; operation->outcome == SQ_OUTCOME_OK && j < operation->step_count;
              j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
-            if (step->kind != SQ_STEP_ID || step->count == CHRONICLE_UNKNOWN || step->count == 0) {
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
+            if (step->kind != SQ_STEP_ID || step->count == OP_HISTORY_UNKNOWN || step->count == 0) {
                 continue;
             }
             int64_t number;
-            const uint64_t family = machine_family(chronicle, step->key, &number);
-            const uint64_t id = hash_mix((uint64_t)chronicle_results(chronicle, step)[0], family);
+            const uint64_t family = sequential_spec_family(op_history, step->key, &number);
+            const uint64_t id = hash_mix((uint64_t)op_history_results(op_history, step)[0], family);
             const uint64_t *owner = map_find(&owners, id);
             struct text *text =
                 owner == NULL ? NULL : violate(&book, "duplicate", i, (uint32_t)*owner);
             if (text != NULL) {
-                chronicle_print(text, chronicle, i);
+                op_history_print(text, op_history, i);
                 text_add(text, ", a number that another one had got\n  ");
-                chronicle_print(text, chronicle, (uint32_t)*owner);
+                op_history_print(text, op_history, (uint32_t)*owner);
             }
             map_put(&owners, id, i);
             finding->compared++;

@@ -2,8 +2,8 @@
  *
  * Checkers that track each element or sum instead of searching for an order of operations, like
  * Jepsen's (jepsen.checker: set-full, total-queue, counter, unique-ids; jepsen.tests: kafka, bank).
- * They take n log n in the size of the requests and responses. They find less than linearity.h: a
- * stale read is no violation, as long as nothing is permanently lost.
+ * They take n log n in the size of the requests and responses. They find less than
+ * linearizability.h: a stale read is no violation, as long as nothing is permanently lost.
  *
  *   set         lost: the last read lacks an element added before it began
  *               unexpected: a read has an element never added; duplicate: it has one twice
@@ -25,16 +25,16 @@
 #ifndef SQUALL_ANALYSIS_ELEMENTS_H
 #define SQUALL_ANALYSIS_ELEMENTS_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 /* `finding` must be initialised and empty. `compared` counts the elements checked (takes for a
  * queue, reads for sums). A set that passes reports how long elements were missing. */
-typedef void (*elements_judge)(const struct chronicle *chronicle, struct finding *finding);
+typedef void (*elements_judge)(const struct op_history *op_history, struct finding *finding);
 
 /* Finds a checker by one of the names above; NULL if there is none. */
 elements_judge elements_find(const char *name);
 /* The unique-ids checker. */
-void elements_judge_ids(const struct chronicle *chronicle, struct finding *finding);
+void elements_judge_ids(const struct op_history *op_history, struct finding *finding);
 
 #endif

@@ -4,7 +4,7 @@
  */
 #include "analysis/history/gaps.h"
 
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 #include "sim/base/arena.h"
 #include "sim/base/hash.h"
 
@@ -17,7 +17,7 @@ struct key_facts {
 };
 
 struct survey {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     const struct gaps_options *options;
     struct key_facts *keys;
     struct map returned; /* hashes of the elements that reads returned */
@@ -28,23 +28,23 @@ struct survey {
     bool has_read;       /* a read or a compare-and-set succeeded */
 };
 
-static bool is_read(const struct chronicle_step *step)
+static bool is_read(const struct op_history_step *step)
 {
-    return machine_only_looks(step->kind) || step->kind == SQ_STEP_TAKE;
+    return sequential_spec_only_looks(step->kind) || step->kind == SQ_STEP_TAKE;
 }
 
-static void note_read(struct survey *survey, const struct chronicle_operation *operation,
-                      const struct chronicle_step *step)
+static void note_read(struct survey *survey, const struct op_history_operation *operation,
+                      const struct op_history_step *step)
 {
     struct key_facts *key = &survey->keys[step->key];
-    const int64_t *results = chronicle_results(survey->chronicle, step);
+    const int64_t *results = op_history_results(survey->op_history, step);
     survey->has_read = true;
     key->is_read = true;
     if (step->kind == SQ_STEP_TAKE && step->count == 0) {
         key->emptied = operation->start;
     }
     if (step->count > 0 &&
-        (step->kind != SQ_STEP_READ || results[0] != machine_plain(key->initial))) {
+        (step->kind != SQ_STEP_READ || results[0] != sequential_spec_plain(key->initial))) {
         survey->has_effect = true;
     }
     for (uint32_t i = 0; survey->options->needs_read_back && i < step->count; i++) {
@@ -52,15 +52,15 @@ static void note_read(struct survey *survey, const struct chronicle_operation *o
     }
 }
 
-static void note_operation(struct survey *survey, const struct chronicle_operation *operation)
+static void note_operation(struct survey *survey, const struct op_history_operation *operation)
 {
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
     bool is_update = false;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(survey->chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(survey->op_history, operation, i);
         is_update = is_update || !is_read(step);
         survey->has_read = survey->has_read || (is_ok && step->kind == SQ_STEP_COMPARE);
-        if (is_ok && is_read(step) && step->count != CHRONICLE_UNKNOWN) {
+        if (is_ok && is_read(step) && step->count != OP_HISTORY_UNKNOWN) {
             note_read(survey, operation, step);
         }
     }
@@ -69,8 +69,8 @@ static void note_operation(struct survey *survey, const struct chronicle_operati
     survey->has_update = survey->has_update || (is_update && is_ok);
 }
 
-static bool is_unread(const struct survey *survey, const struct chronicle_operation *operation,
-                      const struct chronicle_step *step)
+static bool is_unread(const struct survey *survey, const struct op_history_operation *operation,
+                      const struct op_history_step *step)
 {
     const struct key_facts *key = &survey->keys[step->key];
     if (survey->options->needs_read_back) {
@@ -82,15 +82,15 @@ static bool is_unread(const struct survey *survey, const struct chronicle_operat
 
 static bool find_unread(const struct survey *survey, struct text *text)
 {
-    const struct chronicle *chronicle = survey->chronicle;
+    const struct op_history *op_history = survey->op_history;
     uint64_t acknowledged = 0;
     uint64_t unread = 0;
     uint32_t first = 0;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; operation->outcome == SQ_OUTCOME_OK && j < operation->step_count;
              j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             if (step->kind != SQ_STEP_APPEND && step->kind != SQ_STEP_INCLUDE) {
                 continue;
             }
@@ -105,14 +105,14 @@ static bool find_unread(const struct survey *survey, struct text *text)
                     "%" PRIu64 " of %" PRIu64 " acknowledged elements were never read back. "
                     "End the test with a final read or drain of every key.\nThe first is ",
                     unread, acknowledged);
-        chronicle_print(text, chronicle, first);
+        op_history_print(text, op_history, first);
     }
     return unread > 0;
 }
 
 static bool describe(const struct survey *survey, struct text *text)
 {
-    if (survey->chronicle->operations.count == 0) {
+    if (survey->op_history->operations.count == 0) {
         text_add(text, "The history has no client operations.");
     } else if (survey->updates > 0 && !survey->has_update && !survey->has_effect) {
         text_printf(text,
@@ -127,26 +127,26 @@ static bool describe(const struct survey *survey, struct text *text)
     return true;
 }
 
-bool gaps_find(const struct chronicle *chronicle, const struct gaps_options *options,
+bool gaps_find(const struct op_history *op_history, const struct gaps_options *options,
                struct text *text)
 {
     struct arena arena;
     arena_init(&arena);
     struct survey survey = {
-        .chronicle = chronicle,
+        .op_history = op_history,
         .options = options,
-        .keys = arena_alloc_array(&arena, chronicle->keys.count + 1, sizeof(struct key_facts)),
+        .keys = arena_alloc_array(&arena, op_history->keys.count + 1, sizeof(struct key_facts)),
     };
     map_init(&survey.returned);
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         survey.keys[i].initial = options->initial;
     }
-    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
-        const struct chronicle_initial *initial = vec_at(&chronicle->initials, i);
+    for (uint32_t i = 0; i < op_history->initials.count; i++) {
+        const struct op_history_initial *initial = vec_at(&op_history->initials, i);
         survey.keys[initial->key].initial = initial->value;
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        note_operation(&survey, chronicle_at(chronicle, i));
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        note_operation(&survey, op_history_at(op_history, i));
     }
     const bool is_missing = describe(&survey, text);
     map_release(&survey.returned);

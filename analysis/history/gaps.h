@@ -5,10 +5,10 @@
 #ifndef SQUALL_ANALYSIS_GAPS_H
 #define SQUALL_ANALYSIS_GAPS_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 
 struct gaps_options {
-    int64_t initial;      /* of every key; CHRONICLE_NIL: none */
+    int64_t initial;      /* of every key; OP_HISTORY_NIL: none */
     bool needs_each_key;  /* every key with an acknowledged element must be read: sets and queues */
     bool needs_read_back; /* every acknowledged element must be accounted for: checks for loss */
 };
@@ -19,7 +19,7 @@ struct gaps_options {
  *   - no read succeeded, or no read of some key (needs_each_key);
  *   - no read returned an acknowledged element, and no later dequeue found its queue empty
  *     (needs_read_back). */
-bool gaps_find(const struct chronicle *chronicle, const struct gaps_options *options,
+bool gaps_find(const struct op_history *op_history, const struct gaps_options *options,
                struct text *text);
 
 #endif

@@ -3,7 +3,7 @@
  * The Jepsen history reader, in two passes. The first pairs each completion with its invocation.
  * The second adds each operation as a whole, taking request and response from the completion
  * record, unless there was no response. It needs 56 bytes per record besides the text and the
- * chronicle.
+ * op_history.
  *
  * In a step, 0 means that a register has no value (squall.h). External tests write 0 as an ordinary
  * value, so it is read as the string "0". */
@@ -56,15 +56,15 @@ static bool is_register(uint32_t kind)
 static int64_t value_of(struct jepsen_reading *reading, const struct edn *value, uint32_t kind)
 {
     if (value->kind == EDN_NIL) {
-        return CHRONICLE_NIL;
+        return OP_HISTORY_NIL;
     }
     const enum jepsen_model model = reading->source->model;
     const bool is_zero = is_register(kind) && model != JEPSEN_COUNTER && model != JEPSEN_BANK;
-    if (value->kind == EDN_INTEGER && value->number > CHRONICLE_NIL &&
-        value->number < CHRONICLE_TEXTS && !(is_zero && value->number == 0)) {
+    if (value->kind == EDN_INTEGER && value->number > OP_HISTORY_NIL &&
+        value->number < OP_HISTORY_TEXTS && !(is_zero && value->number == 0)) {
         return value->number;
     }
-    return chronicle_text(reading->chronicle, jepsen_word_of(reading, value));
+    return op_history_text(reading->op_history, jepsen_word_of(reading, value));
 }
 
 /* A value of the kv model. Nil and "" are the same. */
@@ -76,12 +76,12 @@ static bool read_string(struct jepsen_reading *reading, const struct edn *value,
             "a value of kv is a string, not %.40s; for other values use --model register",
             jepsen_word_of(reading, value));
     }
-    *string = value->length == 0 ? CHRONICLE_NIL : value_of(reading, value, SQ_STEP_READ);
+    *string = value->length == 0 ? OP_HISTORY_NIL : value_of(reading, value, SQ_STEP_READ);
     return true;
 }
 
 /* What an operation that is OK has read. */
-static bool set_results(struct jepsen_reading *reading, struct chronicle_step *step,
+static bool set_results(struct jepsen_reading *reading, struct op_history_step *step,
                         const struct edn *answer)
 {
     const bool is_list = step->kind == SQ_STEP_LIST;
@@ -91,9 +91,10 @@ static bool set_results(struct jepsen_reading *reading, struct chronicle_step *s
         return true; /* its place in the list is in no history */
     }
     if (is_read && reading->source->model == JEPSEN_KV) {
-        int64_t string = CHRONICLE_NIL;
+        int64_t string = OP_HISTORY_NIL;
         const bool is_string = read_string(reading, answer, &string);
-        chronicle_set_results(reading->chronicle, step, &string, string == CHRONICLE_NIL ? 0 : 1);
+        op_history_set_results(reading->op_history, step, &string,
+                               string == OP_HISTORY_NIL ? 0 : 1);
         return is_string;
     }
     if (is_list && answer->kind != EDN_LIST && answer->kind != EDN_NIL) {
@@ -107,7 +108,7 @@ static bool set_results(struct jepsen_reading *reading, struct chronicle_step *s
         results[i] = value_of(reading, item, step->kind);
         item = edn_after(item);
     }
-    chronicle_set_results(reading->chronicle, step, results, count);
+    op_history_set_results(reading->op_history, step, results, count);
     return true;
 }
 
@@ -125,10 +126,10 @@ static bool add_step(struct jepsen_reading *reading, const struct jepsen_request
     int64_t first = 0;
     int64_t other = 0;
     if (reading->source->model == JEPSEN_MUTEX) {
-        reading->chronicle->is_mutex = true;
+        reading->op_history->is_mutex = true;
         const bool is_acquired = strcmp(request->name, "acquire") == 0;
-        first = is_acquired ? 1 : CHRONICLE_NIL;
-        other = is_acquired ? CHRONICLE_NIL : 1;
+        first = is_acquired ? 1 : OP_HISTORY_NIL;
+        other = is_acquired ? OP_HISTORY_NIL : 1;
     } else if (reading->source->model == JEPSEN_KV) {
         if (request->kind != SQ_STEP_READ && !read_string(reading, value, &first)) {
             return false;
@@ -146,8 +147,8 @@ static bool add_step(struct jepsen_reading *reading, const struct jepsen_request
     } else if (!jepsen_is_reading(request->kind)) {
         first = value_of(reading, value, request->kind);
     }
-    struct chronicle_step *step =
-        chronicle_add_step(reading->chronicle, request->kind, words->key, first, other);
+    struct op_history_step *step =
+        op_history_add_step(reading->op_history, request->kind, words->key, first, other);
     return words->answer == NULL || set_results(reading, step, words->answer);
 }
 
@@ -187,7 +188,7 @@ static int64_t key_in_map(struct jepsen_reading *reading, const struct edn *key)
         memcpy(digits, key->text, key->length);
         const int64_t number = strtoll(digits, NULL, 10);
         snprintf(again, sizeof(again), "%" PRId64, number);
-        if (strcmp(again, digits) == 0 && number < CHRONICLE_TEXTS) {
+        if (strcmp(again, digits) == 0 && number < OP_HISTORY_TEXTS) {
             return number;
         }
     }
@@ -246,7 +247,7 @@ static bool add_single(struct jepsen_reading *reading, const struct edn *record,
     if (is_asked && value == NULL) {
         return jepsen_refuse(reading, record, "%s without 'value'", request->name);
     }
-    struct words words = {CHRONICLE_NIL, value == NULL ? &nil : value, answer};
+    struct words words = {OP_HISTORY_NIL, value == NULL ? &nil : value, answer};
     if (key != NULL) {
         words.key = value_of(reading, key, SQ_STEP_LIST);
     } else if (value != NULL && has_key(reading, request, value)) {
@@ -271,17 +272,17 @@ static bool add_transfer(struct jepsen_reading *reading, const struct edn *recor
         }
     }
     const int64_t amount = parts[2]->kind == EDN_INTEGER ? parts[2]->number : 0;
-    if (amount <= 0 || amount >= CHRONICLE_TEXTS) {
+    if (amount <= 0 || amount >= OP_HISTORY_TEXTS) {
         return jepsen_refuse(reading, parts[2],
                              "a transfer is of a whole number above 0, not %.40s",
                              jepsen_word_of(reading, parts[2]));
     }
     const struct edn *overdraft = edn_member(value, "overdraft");
     const bool may_owe = overdraft != NULL && edn_is(overdraft, "true");
-    chronicle_add_step(reading->chronicle, SQ_STEP_ADD, value_of(reading, parts[0], SQ_STEP_LIST),
-                       -amount, may_owe ? 0 : 1);
-    chronicle_add_step(reading->chronicle, SQ_STEP_ADD, value_of(reading, parts[1], SQ_STEP_LIST),
-                       amount, 0);
+    op_history_add_step(reading->op_history, SQ_STEP_ADD, value_of(reading, parts[0], SQ_STEP_LIST),
+                        -amount, may_owe ? 0 : 1);
+    op_history_add_step(reading->op_history, SQ_STEP_ADD, value_of(reading, parts[1], SQ_STEP_LIST),
+                        amount, 0);
     return true;
 }
 
@@ -304,7 +305,7 @@ static int64_t number_of(const struct edn *record, const char *name)
 static bool is_placed(const struct edn *value)
 {
     return value->kind == EDN_LIST && value->count == 2 && value[1].kind == EDN_INTEGER &&
-           value[1].number >= 0 && value[1].number < CHRONICLE_TEXTS;
+           value[1].number >= 0 && value[1].number < OP_HISTORY_TEXTS;
 }
 
 /* [send KEY VALUE], or [send KEY [OFFSET VALUE]] in an answer. */
@@ -318,11 +319,11 @@ static bool add_sent(struct jepsen_reading *reading, const struct edn *item, boo
     const struct edn *value = edn_after(key);
     const bool has_place = is_answered && is_placed(value);
     const int64_t offset = has_place ? value[1].number : 0;
-    struct chronicle_step *step = chronicle_add_step(
-        reading->chronicle, SQ_STEP_APPEND, value_of(reading, key, SQ_STEP_LIST),
+    struct op_history_step *step = op_history_add_step(
+        reading->op_history, SQ_STEP_APPEND, value_of(reading, key, SQ_STEP_LIST),
         value_of(reading, has_place ? edn_after(value + 1) : value, SQ_STEP_APPEND), 0);
     if (has_place) {
-        chronicle_set_results(reading->chronicle, step, &offset, 1);
+        op_history_set_results(reading->op_history, step, &offset, 1);
     }
     return true;
 }
@@ -350,9 +351,9 @@ static bool add_polled(struct jepsen_reading *reading, int64_t key, const struct
             }
             results[count++] = value_of(reading, edn_after(record + 1), SQ_STEP_LIST);
         }
-        struct chronicle_step *step = chronicle_add_step(reading->chronicle, SQ_STEP_LIST, key,
-                                                         first, is_asked ? limit : count);
-        chronicle_set_results(reading->chronicle, step, results, count);
+        struct op_history_step *step = op_history_add_step(reading->op_history, SQ_STEP_LIST, key,
+                                                           first, is_asked ? limit : count);
+        op_history_set_results(reading->op_history, step, results, count);
         is_asked = false;
     }
     return true;
@@ -373,8 +374,8 @@ static bool add_polls(struct jepsen_reading *reading, const struct edn *item,
                                  jepsen_word_of(reading, records));
         }
         if (!is_answered) {
-            chronicle_add_step(reading->chronicle, SQ_STEP_LIST, key_in_map(reading, key),
-                               poll->from > 0 ? poll->from : 0, poll->limit > 0 ? poll->limit : 0);
+            op_history_add_step(reading->op_history, SQ_STEP_LIST, key_in_map(reading, key),
+                                poll->from > 0 ? poll->from : 0, poll->limit > 0 ? poll->limit : 0);
         } else if (!add_polled(reading, key_in_map(reading, key), records, poll)) {
             return false;
         }
@@ -493,14 +494,14 @@ static void begin_operation(struct jepsen_reading *reading, const struct records
 {
     const struct jepsen_event *invoked = records->invoked;
     const struct jepsen_event *done = records->completed;
-    struct chronicle_operation *operation =
-        chronicle_add(reading->chronicle, invoked->process, invoked->place + span.start);
+    struct op_history_operation *operation =
+        op_history_add(reading->op_history, invoked->process, invoked->place + span.start);
     operation->id = (uint64_t)invoked->id;
     operation->invoked = invoked->time;
     if (done != NULL) {
         operation->outcome = done->outcome;
         operation->completed = done->time;
-        operation->finish = done->outcome == SQ_OUTCOME_INFO ? CHRONICLE_PENDING
+        operation->finish = done->outcome == SQ_OUTCOME_INFO ? OP_HISTORY_PENDING
                                                              : done->place + (uint64_t)span.finish;
     }
 }
@@ -521,7 +522,7 @@ static bool read_drain(struct jepsen_reading *reading, const struct records *rec
     } else if (key == NULL && asked != NULL && edn_is_pair(asked)) {
         key = asked + 1;
     }
-    *words = (struct words){key == NULL ? CHRONICLE_NIL : value_of(reading, key, SQ_STEP_LIST),
+    *words = (struct words){key == NULL ? OP_HISTORY_NIL : value_of(reading, key, SQ_STEP_LIST),
                             &nil, found};
     return found == NULL || found->kind == EDN_NIL || found->kind == EDN_LIST ||
            jepsen_refuse(reading, found, "a drain returns a list of elements, not %.40s",
@@ -591,7 +592,7 @@ static bool assign_places(struct jepsen_reading *reading)
 
 static bool add_operation(struct jepsen_reading *reading, uint32_t index)
 {
-    struct chronicle *chronicle = reading->chronicle;
+    struct op_history *op_history = reading->op_history;
     struct records records;
     if (!load_records(reading, index, &records)) {
         return false;
@@ -607,23 +608,23 @@ static bool add_operation(struct jepsen_reading *reading, uint32_t index)
     }
     begin_operation(reading, &records, (struct span){0, 0});
     const bool is_added = add_steps(reading, record, answer);
-    if (chronicle_at(chronicle, chronicle->operations.count - 1)->step_count == 0) {
-        vec_pop(&chronicle->operations); /* an empty transaction */
+    if (op_history_at(op_history, op_history->operations.count - 1)->step_count == 0) {
+        vec_pop(&op_history->operations); /* an empty transaction */
     }
     arena_reset(&reading->reader.arena);
     return is_added;
 }
 
-bool jepsen_read(struct chronicle *chronicle, struct jepsen_source *source, struct err *err)
+bool jepsen_read(struct op_history *op_history, struct jepsen_source *source, struct err *err)
 {
-    ASSERT(chronicle->operations.count == 0);
-    struct jepsen_reading reading = {.chronicle = chronicle, .source = source, .err = err};
+    ASSERT(op_history->operations.count == 0);
+    struct jepsen_reading reading = {.op_history = op_history, .source = source, .err = err};
     vec_init(&reading.events, sizeof(struct jepsen_event), JEPSEN_EVENTS_MAX);
     map_init(&reading.open);
     map_init(&reading.named);
     text_init(&reading.word);
     source->wrong_at = 0;
-    chronicle->has_strings = source->model == JEPSEN_KV;
+    op_history->has_strings = source->model == JEPSEN_KV;
     bool is_fine = jepsen_read_events(&reading) &&
                    edn_open(&reading.invocations, source->text, source->size, err) &&
                    assign_places(&reading);
@@ -656,11 +657,11 @@ static const struct edn *read_alone(struct jepsen_reading *reading, const char *
     return edn_again(&reading->reader, at, reading->err);
 }
 
-bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const char *text,
+bool jepsen_value(struct op_history *op_history, enum jepsen_model model, const char *text,
                   int64_t *value, struct err *err)
 {
     struct jepsen_source source = {.model = model};
-    struct jepsen_reading reading = {.chronicle = chronicle, .source = &source, .err = err};
+    struct jepsen_reading reading = {.op_history = op_history, .source = &source, .err = err};
     const struct edn *record = read_alone(&reading, text);
     if (record != NULL && model == JEPSEN_KV) {
         record = read_string(&reading, record, value) ? record : NULL;
@@ -674,20 +675,20 @@ bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const ch
     return record != NULL;
 }
 
-bool jepsen_balances(struct chronicle *chronicle, const char *text, struct err *err)
+bool jepsen_balances(struct op_history *op_history, const char *text, struct err *err)
 {
     struct jepsen_source source = {.model = JEPSEN_BANK};
-    struct jepsen_reading reading = {.chronicle = chronicle, .source = &source, .err = err};
+    struct jepsen_reading reading = {.op_history = op_history, .source = &source, .err = err};
     const struct edn *record = read_alone(&reading, text);
     bool is_fine = record != NULL && record->kind == EDN_MAP && record->count > 0;
     const struct edn *key = is_fine ? record + 1 : NULL;
     for (uint32_t i = 0; is_fine && i < record->count; i += 2) {
         const struct edn *balance = edn_after(key);
-        const struct chronicle_initial initial = {
-            chronicle_key(chronicle, key_in_map(&reading, key)),
+        const struct op_history_initial initial = {
+            op_history_key(op_history, key_in_map(&reading, key)),
             balance->kind == EDN_INTEGER ? balance->number : 0};
         is_fine = balance->kind == EDN_INTEGER;
-        vec_append(&chronicle->initials, &initial);
+        vec_append(&op_history->initials, &initial);
         key = edn_after(balance);
     }
     if (!is_fine) {

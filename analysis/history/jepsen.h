@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads a Jepsen history, in EDN or JSON, into a chronicle. Records are maps with :type, :f, :value
- * and :process, in chronological order. :f and :value take the forms that the tests of Jepsen,
- * Knossos and Elle write:
+ * Reads a Jepsen history, in EDN or JSON, into a op_history. Records are maps with :type, :f,
+ * :value and :process, in chronological order. :f and :value take the forms that the tests of
+ * Jepsen, Knossos and Elle write:
  *
  *   register, cas-register   read 5 · write 5 · cas [5 6]
  *   multi-register           txn [[read x 5] [write y 6]] · read {x 5} · write {y 6}
@@ -28,7 +28,7 @@
 #ifndef SQUALL_ANALYSIS_JEPSEN_H
 #define SQUALL_ANALYSIS_JEPSEN_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 #include "sim/base/err.h"
 
 #include <stdbool.h>
@@ -70,11 +70,11 @@ struct jepsen_source {
 const char *jepsen_model_name(enum jepsen_model model);
 bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *err);
 /* Parses a value of this model from EDN text. */
-bool jepsen_value(struct chronicle *chronicle, enum jepsen_model model, const char *text,
+bool jepsen_value(struct op_history *op_history, enum jepsen_model model, const char *text,
                   int64_t *value, struct err *err);
 /* Parses the initial balances from {KEY BALANCE ...} in EDN. */
-bool jepsen_balances(struct chronicle *chronicle, const char *text, struct err *err);
-/* Fills a chronicle that has no operations yet. */
-bool jepsen_read(struct chronicle *chronicle, struct jepsen_source *source, struct err *err);
+bool jepsen_balances(struct op_history *op_history, const char *text, struct err *err);
+/* Fills a op_history that has no operations yet. */
+bool jepsen_read(struct op_history *op_history, struct jepsen_source *source, struct err *err);
 
 #endif

@@ -84,14 +84,14 @@ static bool read_process(struct jepsen_reading *reading, const struct edn *proce
             : process->kind == EDN_NIL || process->kind == EDN_LIST || process->kind == EDN_MAP) {
         return jepsen_refuse(reading, process, "a process is a name, or a number of 0 or more");
     }
-    if (is_integer && process->number < CHRONICLE_NAMED) {
+    if (is_integer && process->number < OP_HISTORY_NAMED) {
         *number = (uint32_t)process->number;
         return true;
     }
-    struct vec *names = &reading->chronicle->process_names;
-    const int64_t name = chronicle_text(reading->chronicle, jepsen_word_of(reading, process));
+    struct vec *names = &reading->op_history->process_names;
+    const int64_t name = op_history_text(reading->op_history, jepsen_word_of(reading, process));
     if (map_find(&reading->named, (uint64_t)name) == NULL) {
-        map_put(&reading->named, (uint64_t)name, CHRONICLE_NAMED + names->count);
+        map_put(&reading->named, (uint64_t)name, OP_HISTORY_NAMED + names->count);
         vec_append(names, &name);
     }
     *number = (uint32_t)*map_find(&reading->named, (uint64_t)name);

@@ -23,7 +23,7 @@ struct jepsen_event {
 };
 
 struct jepsen_reading {
-    struct chronicle *chronicle;
+    struct op_history *op_history;
     struct jepsen_source *source;
     struct edn_reader reader;
     struct edn_reader invocations; /* holds an invocation while `reader` holds its completion */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The names of chronicle steps in each Jepsen model. */
+ * The names of op_history steps in each Jepsen model. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_WORDS_H
 #define SQUALL_ANALYSIS_JEPSEN_WORDS_H
 

@@ -16,7 +16,7 @@ struct moment {
 };
 
 struct writer {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     const struct jepsen_target *target;
     struct text line;
     uint64_t index;
@@ -25,16 +25,16 @@ struct writer {
 /* --------------------------------------------------------------------------------------- models */
 
 /* What was found by a scan can be told as reads, if that is all there is. */
-static bool is_told_as_reads(enum jepsen_model model, const struct chronicle *chronicle,
-                             const struct chronicle_operation *operation)
+static bool is_told_as_reads(enum jepsen_model model, const struct op_history *op_history,
+                             const struct op_history_operation *operation)
 {
-    const struct chronicle_step *step = chronicle_step_at(chronicle, operation, 0);
+    const struct op_history_step *step = op_history_step_at(op_history, operation, 0);
     return step->kind == SQ_STEP_SCAN && operation->step_count == 1 &&
            (model == JEPSEN_RW_REGISTER || model == JEPSEN_MULTI_REGISTER) &&
-           *(const int64_t *)vec_at(&chronicle->keys, step->key) < CHRONICLE_TEXTS;
+           *(const int64_t *)vec_at(&op_history->keys, step->key) < OP_HISTORY_TEXTS;
 }
 
-static const char *word_of(enum jepsen_model model, const struct chronicle_step *step)
+static const char *word_of(enum jepsen_model model, const struct op_history_step *step)
 {
     const bool is_partial =
         step->kind == SQ_STEP_LIST && model != JEPSEN_LOG && (step->value != 0 || step->other != 0);
@@ -48,19 +48,20 @@ static const char *word_of(enum jepsen_model model, const struct chronicle_step 
 }
 
 /* A transfer takes from one what it gives to another; else a bank is only read. */
-static const struct chronicle_step *find_untold_of_bank(const struct chronicle *chronicle,
-                                                        const struct chronicle_operation *operation)
+static const struct op_history_step *
+find_untold_of_bank(const struct op_history *op_history,
+                    const struct op_history_operation *operation)
 {
-    const struct chronicle_step *first = chronicle_step_at(chronicle, operation, 0);
+    const struct op_history_step *first = op_history_step_at(op_history, operation, 0);
     if (first->kind == SQ_STEP_ADD) {
-        const struct chronicle_step *second =
-            operation->step_count == 2 ? chronicle_step_at(chronicle, operation, 1) : first;
+        const struct op_history_step *second =
+            operation->step_count == 2 ? op_history_step_at(op_history, operation, 1) : first;
         const bool is_transfer = second->kind == SQ_STEP_ADD && first->value < 0 &&
                                  second->value == -first->value && second->other == 0;
         return is_transfer ? NULL : first;
     }
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         if (step->kind != SQ_STEP_READ) {
             return step;
         }
@@ -69,23 +70,23 @@ static const struct chronicle_step *find_untold_of_bank(const struct chronicle *
 }
 
 /* The first step that the model cannot tell, or NULL. */
-static const struct chronicle_step *find_untold(const struct chronicle *chronicle,
-                                                enum jepsen_model model)
+static const struct op_history_step *find_untold(const struct op_history *op_history,
+                                                 enum jepsen_model model)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
-        if (is_told_as_reads(model, chronicle, operation)) {
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
+        if (is_told_as_reads(model, op_history, operation)) {
             continue;
         }
         if (model == JEPSEN_BANK) {
-            const struct chronicle_step *untold = find_untold_of_bank(chronicle, operation);
+            const struct op_history_step *untold = find_untold_of_bank(op_history, operation);
             if (untold != NULL) {
                 return untold;
             }
             continue;
         }
         for (uint32_t k = 0; k < operation->step_count; k++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, k);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, k);
             if (word_of(model, step) == NULL || (k > 0 && !jepsen_has_transactions(model))) {
                 return step;
             }
@@ -94,14 +95,14 @@ static const struct chronicle_step *find_untold(const struct chronicle *chronicl
     return NULL;
 }
 
-bool jepsen_tells(const struct chronicle *chronicle, enum jepsen_model model)
+bool jepsen_tells(const struct op_history *op_history, enum jepsen_model model)
 {
-    return model != JEPSEN_MUTEX && model != JEPSEN_KV && find_untold(chronicle, model) == NULL;
+    return model != JEPSEN_MUTEX && model != JEPSEN_KV && find_untold(op_history, model) == NULL;
 }
 
-bool jepsen_choose(const struct chronicle *chronicle, enum jepsen_model *model, struct err *err)
+bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model, struct err *err)
 {
-    const struct chronicle_step *furthest = NULL; /* where the best of them gives up */
+    const struct op_history_step *furthest = NULL; /* where the best of them gives up */
     for (uint32_t i = 0; i < JEPSEN_MODEL_COUNT; i++) {
         if (i == JEPSEN_KV) {
             continue; /* runs have no string values */
@@ -109,16 +110,16 @@ bool jepsen_choose(const struct chronicle *chronicle, enum jepsen_model *model, 
         if (i == JEPSEN_MULTI_REGISTER) {
             continue; /* rw-register tells the same, and more judges know it */
         }
-        if (jepsen_tells(chronicle, (enum jepsen_model)i)) {
+        if (jepsen_tells(op_history, (enum jepsen_model)i)) {
             *model = (enum jepsen_model)i;
             return true;
         }
-        const struct chronicle_step *untold = find_untold(chronicle, (enum jepsen_model)i);
+        const struct op_history_step *untold = find_untold(op_history, (enum jepsen_model)i);
         furthest = untold > furthest ? untold : furthest;
     }
     struct text text;
     text_init(&text);
-    chronicle_print_step(&text, chronicle, furthest);
+    op_history_print_step(&text, op_history, furthest);
     err_set(err, ERR_INPUT, "no model of Jepsen's has words for all operations: '%.200s'",
             text_of(&text));
     text_release(&text);
@@ -149,21 +150,21 @@ static void add_gap(struct writer *writer)
 static void add_value(struct writer *writer, int64_t value)
 {
     struct text *line = &writer->line;
-    if (value == CHRONICLE_NIL) {
+    if (value == OP_HISTORY_NIL) {
         text_add(line, writer->target->is_json ? "null" : "nil");
-    } else if (value < CHRONICLE_TEXTS) {
+    } else if (value < OP_HISTORY_TEXTS) {
         text_printf(line, "%" PRId64, value);
     } else {
         struct text name;
         text_init(&name);
-        chronicle_print_value(&name, writer->chronicle, value);
+        op_history_print_value(&name, writer->op_history, value);
         text_add_json(line, text_of(&name));
         text_release(&name);
     }
 }
 
 /* What the step was asked with, or answered with. */
-static void add_words(struct writer *writer, const struct chronicle_step *step, bool is_answer)
+static void add_words(struct writer *writer, const struct op_history_step *step, bool is_answer)
 {
     struct text *line = &writer->line;
     const bool is_list = step->kind == SQ_STEP_LIST;
@@ -171,7 +172,7 @@ static void add_words(struct writer *writer, const struct chronicle_step *step, 
         writer->target->model == JEPSEN_BANK || writer->target->model == JEPSEN_COUNTER;
     if (step->kind == SQ_STEP_COMPARE) {
         text_add(line, "[");
-        add_value(writer, step->other == 0 ? CHRONICLE_NIL : step->other);
+        add_value(writer, step->other == 0 ? OP_HISTORY_NIL : step->other);
         add_gap(writer);
         add_value(writer, step->value);
         text_add(line, "]");
@@ -181,9 +182,9 @@ static void add_words(struct writer *writer, const struct chronicle_step *step, 
     } else if (is_answer && step->count == 0 && is_sum) {
         add_value(writer, 0); /* Jepsen's checkers reject nil as a balance */
     } else if (!is_answer || (!is_list && step->count == 0)) {
-        add_value(writer, CHRONICLE_NIL);
+        add_value(writer, OP_HISTORY_NIL);
     } else {
-        const int64_t *results = chronicle_results(writer->chronicle, step);
+        const int64_t *results = op_history_results(writer->op_history, step);
         text_add(line, is_list ? "[" : "");
         for (uint32_t i = 0; i < step->count; i++) {
             text_add(line, i == 0 ? "" : writer->target->is_json ? "," : " ");
@@ -193,22 +194,22 @@ static void add_words(struct writer *writer, const struct chronicle_step *step, 
     }
 }
 
-static int64_t key_of(const struct writer *writer, const struct chronicle_step *step)
+static int64_t key_of(const struct writer *writer, const struct op_history_step *step)
 {
-    return *(const int64_t *)vec_at(&writer->chronicle->keys, step->key);
+    return *(const int64_t *)vec_at(&writer->op_history->keys, step->key);
 }
 
 /* {from 3, to 5, amount 2} */
-static void add_transfer(struct writer *writer, const struct chronicle_operation *operation)
+static void add_transfer(struct writer *writer, const struct op_history_operation *operation)
 {
     struct text *line = &writer->line;
-    const struct chronicle_step *from = chronicle_step_at(writer->chronicle, operation, 0);
+    const struct op_history_step *from = op_history_step_at(writer->op_history, operation, 0);
     text_add(line, "{");
     add_word(writer, "from");
     text_add(line, writer->target->is_json ? ":" : " ");
     add_value(writer, key_of(writer, from));
     add_name(writer, "to");
-    add_value(writer, key_of(writer, chronicle_step_at(writer->chronicle, operation, 1)));
+    add_value(writer, key_of(writer, op_history_step_at(writer->op_history, operation, 1)));
     add_name(writer, "amount");
     add_value(writer, -from->value);
     if (from->other != 1) {
@@ -220,18 +221,18 @@ static void add_transfer(struct writer *writer, const struct chronicle_operation
 
 static void add_map_key(struct writer *writer, int64_t key)
 {
-    const bool is_quoted = writer->target->is_json && key < CHRONICLE_TEXTS;
+    const bool is_quoted = writer->target->is_json && key < OP_HISTORY_TEXTS;
     text_add(&writer->line, is_quoted ? "\"" : "");
     add_value(writer, key);
     text_add(&writer->line, is_quoted ? "\":" : writer->target->is_json ? ":" : " ");
 }
 
 /* {3 5, 4 6} */
-static void add_balances(struct writer *writer, const struct chronicle_operation *operation,
+static void add_balances(struct writer *writer, const struct op_history_operation *operation,
                          bool is_answer)
 {
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(writer->chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(writer->op_history, operation, i);
         text_add(&writer->line, i == 0 ? "{" : writer->target->is_json ? "," : ", ");
         add_map_key(writer, key_of(writer, step));
         add_words(writer, step, is_answer);
@@ -239,10 +240,10 @@ static void add_balances(struct writer *writer, const struct chronicle_operation
     text_add(&writer->line, "}");
 }
 
-static void add_business(struct writer *writer, const struct chronicle_operation *operation,
+static void add_business(struct writer *writer, const struct op_history_operation *operation,
                          bool is_answer)
 {
-    const bool is_read = chronicle_step_at(writer->chronicle, operation, 0)->kind == SQ_STEP_READ;
+    const bool is_read = op_history_step_at(writer->op_history, operation, 0)->kind == SQ_STEP_READ;
     add_name(writer, "f");
     add_word(writer, is_read ? "read" : "transfer");
     add_name(writer, "value");
@@ -264,12 +265,12 @@ static void add_placed(struct writer *writer, int64_t offset, int64_t value)
 }
 
 /* [[send 3 [0 5]]], or [[poll {3 [[0 5] [1 6]]}]] and what was asked for. */
-static void add_record(struct writer *writer, const struct chronicle_step *step, bool is_answer)
+static void add_record(struct writer *writer, const struct op_history_step *step, bool is_answer)
 {
     struct text *line = &writer->line;
     const bool is_poll = step->kind == SQ_STEP_LIST;
-    const bool is_told = is_answer && step->count != CHRONICLE_UNKNOWN && step->count > 0;
-    const int64_t *results = is_told ? chronicle_results(writer->chronicle, step) : NULL;
+    const bool is_told = is_answer && step->count != OP_HISTORY_UNKNOWN && step->count > 0;
+    const int64_t *results = is_told ? op_history_results(writer->op_history, step) : NULL;
     add_name(writer, "f");
     add_word(writer, word_of(JEPSEN_LOG, step));
     add_name(writer, "value");
@@ -304,10 +305,10 @@ static void add_record(struct writer *writer, const struct chronicle_step *step,
 }
 
 /* [[r 3 5] [r 4 6]], of the keys that were found. */
-static void add_scan(struct writer *writer, const struct chronicle_step *step, bool is_answer)
+static void add_scan(struct writer *writer, const struct op_history_step *step, bool is_answer)
 {
-    const struct chronicle_step read = {.kind = SQ_STEP_READ};
-    const int64_t *results = is_answer ? chronicle_results(writer->chronicle, step) : NULL;
+    const struct op_history_step read = {.kind = SQ_STEP_READ};
+    const int64_t *results = is_answer ? op_history_results(writer->op_history, step) : NULL;
     add_name(writer, "f");
     add_word(writer, "txn");
     add_name(writer, "value");
@@ -328,7 +329,7 @@ static void add_scan(struct writer *writer, const struct chronicle_step *step, b
 }
 
 /* Of models that name the key with each step, or with the only one. */
-static void add_usual(struct writer *writer, const struct chronicle_operation *operation,
+static void add_usual(struct writer *writer, const struct op_history_operation *operation,
                       bool is_answer)
 {
     const enum jepsen_model model = writer->target->model;
@@ -337,14 +338,14 @@ static void add_usual(struct writer *writer, const struct chronicle_operation *o
     add_name(writer, "f");
     add_word(writer, is_transaction
                          ? "txn"
-                         : word_of(model, chronicle_step_at(writer->chronicle, operation, 0)));
+                         : word_of(model, op_history_step_at(writer->op_history, operation, 0)));
     add_name(writer, "value");
     text_add(line, is_transaction ? "[" : "");
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(writer->chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(writer->op_history, operation, i);
         const int64_t key = key_of(writer, step);
         const bool has_key = !writer->target->has_key && model != JEPSEN_UNIQUE_IDS &&
-                             (is_transaction || key != CHRONICLE_NIL);
+                             (is_transaction || key != OP_HISTORY_NIL);
         if (i > 0) {
             add_gap(writer);
         }
@@ -363,29 +364,29 @@ static void add_usual(struct writer *writer, const struct chronicle_operation *o
     text_add(line, is_transaction ? "]" : "");
 }
 
-static void add_steps(struct writer *writer, const struct chronicle_operation *operation,
+static void add_steps(struct writer *writer, const struct op_history_operation *operation,
                       bool is_answer)
 {
-    if (is_told_as_reads(writer->target->model, writer->chronicle, operation)) {
-        add_scan(writer, chronicle_step_at(writer->chronicle, operation, 0), is_answer);
+    if (is_told_as_reads(writer->target->model, writer->op_history, operation)) {
+        add_scan(writer, op_history_step_at(writer->op_history, operation, 0), is_answer);
     } else if (writer->target->model == JEPSEN_BANK) {
         add_business(writer, operation, is_answer);
     } else if (writer->target->model == JEPSEN_LOG) {
-        add_record(writer, chronicle_step_at(writer->chronicle, operation, 0), is_answer);
+        add_record(writer, op_history_step_at(writer->op_history, operation, 0), is_answer);
     } else {
         add_usual(writer, operation, is_answer);
     }
 }
 
 /* What became of it, as far as it can be told. */
-static enum sq_outcome outcome_of(const struct chronicle *chronicle,
-                                  const struct chronicle_operation *operation)
+static enum sq_outcome outcome_of(const struct op_history *op_history,
+                                  const struct op_history_operation *operation)
 {
     bool is_known = true;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         is_known &=
-            step->count != CHRONICLE_UNKNOWN ||
+            step->count != OP_HISTORY_UNKNOWN ||
             (step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST &&
              step->kind != SQ_STEP_TAKE && step->kind != SQ_STEP_SCAN && step->kind != SQ_STEP_ID);
     }
@@ -394,10 +395,10 @@ static enum sq_outcome outcome_of(const struct chronicle *chronicle,
 
 static void write_moment(struct writer *writer, const struct moment *moment)
 {
-    const struct chronicle_operation *operation =
-        chronicle_at(writer->chronicle, moment->operation);
+    const struct op_history_operation *operation =
+        op_history_at(writer->op_history, moment->operation);
     const enum sq_outcome outcome =
-        moment->is_end ? outcome_of(writer->chronicle, operation) : SQ_OUTCOME_OPEN;
+        moment->is_end ? outcome_of(writer->op_history, operation) : SQ_OUTCOME_OPEN;
     const sq_time time = moment->is_end ? operation->completed : operation->invoked;
     struct text *line = &writer->line;
     text_clear(line);
@@ -426,25 +427,25 @@ static int compare_moments(const void *left, const void *right)
     return a->order < b->order ? -1 : a->order > b->order;
 }
 
-static bool is_wanted(const struct writer *writer, const struct chronicle_operation *operation)
+static bool is_wanted(const struct writer *writer, const struct op_history_operation *operation)
 {
     return !writer->target->has_key ||
-           key_of(writer, chronicle_step_at(writer->chronicle, operation, 0)) ==
+           key_of(writer, op_history_step_at(writer->op_history, operation, 0)) ==
                writer->target->key;
 }
 
-uint64_t jepsen_write(const struct chronicle *chronicle, const struct jepsen_target *target)
+uint64_t jepsen_write(const struct op_history *op_history, const struct jepsen_target *target)
 {
-    struct writer writer = {.chronicle = chronicle, .target = target};
+    struct writer writer = {.op_history = op_history, .target = target};
     struct vec moments; /* struct moment */
     struct vec given_up;
     uint64_t count = 0;
     text_init(&writer.line);
     vec_init(&moments, sizeof(struct moment), UINT32_MAX);
     vec_init(&given_up, sizeof(struct moment), UINT32_MAX);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
-        const bool has_end = operation->finish != CHRONICLE_PENDING;
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
+        const bool has_end = operation->finish != OP_HISTORY_PENDING;
         if (is_wanted(&writer, operation)) {
             count++;
             vec_append(&moments, &(struct moment){operation->start, i, false});
@@ -458,7 +459,7 @@ uint64_t jepsen_write(const struct chronicle *chronicle, const struct jepsen_tar
     uint32_t next = 0;
     for (uint32_t i = 0; i < moments.count; i++) {
         const struct moment *moment = vec_at(&moments, i);
-        const struct chronicle_operation *operation = chronicle_at(chronicle, moment->operation);
+        const struct op_history_operation *operation = op_history_at(op_history, moment->operation);
         const sq_time now = moment->is_end ? operation->completed : operation->invoked;
         for (; now >= 0 && next < given_up.count; next++) {
             const struct moment *earlier = vec_at(&given_up, next);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes a chronicle as a Jepsen history (analysis/history/jepsen.h), for external checkers. */
+ * Writes a op_history as a Jepsen history (analysis/history/jepsen.h), for external checkers. */
 #ifndef SQUALL_ANALYSIS_JEPSEN_WRITE_H
 #define SQUALL_ANALYSIS_JEPSEN_WRITE_H
 
@@ -17,11 +17,11 @@ struct jepsen_target {
 };
 
 /* True if the model can express every step of the history. */
-bool jepsen_tells(const struct chronicle *chronicle, enum jepsen_model model);
+bool jepsen_tells(const struct op_history *op_history, enum jepsen_model model);
 /* Chooses the first such model. Returns false if there is none; `err` then names a step. */
-bool jepsen_choose(const struct chronicle *chronicle, enum jepsen_model *model, struct err *err);
+bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model, struct err *err);
 /* Writes one record per line, in time order. A response that cannot be expressed becomes `info`.
  * Returns the number of operations written. */
-uint64_t jepsen_write(const struct chronicle *chronicle, const struct jepsen_target *target);
+uint64_t jepsen_write(const struct op_history *op_history, const struct jepsen_target *target);
 
 #endif

@@ -24,19 +24,20 @@ static int compare_observations(const void *left, const void *right)
     return a->offset < b->offset ? -1 : a->offset > b->offset;
 }
 
-static uint32_t result_count(const struct chronicle_step *step)
+static uint32_t result_count(const struct op_history_step *step)
 {
-    return step->count == CHRONICLE_UNKNOWN ? 0 : step->count;
+    return step->count == OP_HISTORY_UNKNOWN ? 0 : step->count;
 }
 
 /* `placed` receives a hash of each record that has an offset. */
-static void collect(const struct chronicle *chronicle, struct vec *observations, struct map *placed)
+static void collect(const struct op_history *op_history, struct vec *observations,
+                    struct map *placed)
 {
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        const struct chronicle_step *step = vec_at(&chronicle->steps, i);
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        const struct op_history_step *step = vec_at(&op_history->steps, i);
         const bool is_send = step->kind == SQ_STEP_APPEND;
         for (uint32_t j = 0; j < result_count(step); j++) {
-            const int64_t result = chronicle_results(chronicle, step)[j];
+            const int64_t result = op_history_results(op_history, step)[j];
             const struct observation seen = {step->key, is_send ? result : step->value + j};
             const uint64_t record = hash_mix((uint64_t)(is_send ? step->value : result), step->key);
             const uint64_t *known = map_find(placed, record);
@@ -50,14 +51,14 @@ static void collect(const struct chronicle *chronicle, struct vec *observations,
 }
 
 /* The keys that have an acknowledged record without an offset. */
-static void find_unplaced(const struct chronicle *chronicle, const struct map *placed,
+static void find_unplaced(const struct op_history *op_history, const struct map *placed,
                           struct map *keys)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; operation->outcome == SQ_OUTCOME_OK && j < operation->step_count;
              j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             if (step->kind == SQ_STEP_APPEND &&
                 map_find(placed, hash_mix((uint64_t)step->value, step->key)) == NULL) {
                 map_put(keys, step->key, 1);
@@ -66,7 +67,7 @@ static void find_unplaced(const struct chronicle *chronicle, const struct map *p
     }
 }
 
-static void build_table(struct chronicle *chronicle)
+static void build_table(struct op_history *op_history)
 {
     struct vec observations;
     struct map placed;
@@ -74,16 +75,16 @@ static void build_table(struct chronicle *chronicle)
     vec_init(&observations, sizeof(struct observation), ITEMS_MAX);
     map_init(&placed);
     map_init(&kept_keys);
-    collect(chronicle, &observations, &placed);
-    find_unplaced(chronicle, &placed, &kept_keys);
+    collect(op_history, &observations, &placed);
+    find_unplaced(op_history, &placed, &kept_keys);
     const struct observation *sorted = observations.items;
     uint32_t at = 0;
-    for (uint32_t key = 0; key <= chronicle->keys.count; key++) {
-        vec_append(&chronicle->offset_starts, &chronicle->offsets.count);
+    for (uint32_t key = 0; key <= op_history->keys.count; key++) {
+        vec_append(&op_history->offset_starts, &op_history->offsets.count);
         const bool is_kept = map_find(&kept_keys, key) != NULL;
         for (; at < observations.count && sorted[at].key == key; at++) {
             if (!is_kept && (at == 0 || compare_observations(&sorted[at - 1], &sorted[at]) != 0)) {
-                vec_append(&chronicle->offsets, &sorted[at].offset);
+                vec_append(&op_history->offsets, &sorted[at].offset);
             }
         }
     }
@@ -93,18 +94,18 @@ static void build_table(struct chronicle *chronicle)
 }
 
 /* The number of observed offsets of the step's key that are below `offset`. */
-static int64_t rank_of(const struct chronicle *chronicle, const struct chronicle_step *step,
+static int64_t rank_of(const struct op_history *op_history, const struct op_history_step *step,
                        int64_t offset)
 {
-    const uint32_t first = *(uint32_t *)vec_at(&chronicle->offset_starts, step->key);
+    const uint32_t first = *(uint32_t *)vec_at(&op_history->offset_starts, step->key);
     uint32_t low = first;
-    uint32_t high = *(uint32_t *)vec_at(&chronicle->offset_starts, step->key + 1);
+    uint32_t high = *(uint32_t *)vec_at(&op_history->offset_starts, step->key + 1);
     if (low == high) {
         return offset;
     }
     while (low < high) {
         const uint32_t middle = low + (high - low) / 2;
-        if (*(int64_t *)vec_at(&chronicle->offsets, middle) < offset) {
+        if (*(int64_t *)vec_at(&op_history->offsets, middle) < offset) {
             low = middle + 1;
         } else {
             high = middle;
@@ -116,10 +117,10 @@ static int64_t rank_of(const struct chronicle *chronicle, const struct chronicle
 /* The reader splits a poll at each gap. Returns true if `step` continues `last` and became a part
  * of it. Otherwise `last` is widened to what the poll implies, which no log explains: it covers the
  * positions that it skipped, or has the records that went backwards at a second position. */
-static bool join_polls(struct chronicle_step *last, const struct chronicle_step *step)
+static bool join_polls(struct op_history_step *last, const struct op_history_step *step)
 {
     if (last->kind != SQ_STEP_LIST || step->kind != SQ_STEP_LIST || last->key != step->key ||
-        last->count == CHRONICLE_UNKNOWN || result_count(step) == 0) {
+        last->count == OP_HISTORY_UNKNOWN || result_count(step) == 0) {
         return false;
     }
     const bool is_full = last->other > 0 && last->other == last->count;
@@ -134,22 +135,22 @@ static bool join_polls(struct chronicle_step *last, const struct chronicle_step 
     return is_next;
 }
 
-void offsets_renumber(struct chronicle *chronicle)
+void offsets_renumber(struct op_history *op_history)
 {
-    ASSERT(chronicle->offset_starts.count == 0);
-    build_table(chronicle);
-    struct chronicle_step *steps = chronicle->steps.items;
+    ASSERT(op_history->offset_starts.count == 0);
+    build_table(op_history);
+    struct op_history_step *steps = op_history->steps.items;
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(op_history, i);
         const uint32_t first = kept;
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            struct chronicle_step step = steps[operation->first_step + j];
+            struct op_history_step step = steps[operation->first_step + j];
             if (step.kind == SQ_STEP_LIST) {
-                step.value = rank_of(chronicle, &step, step.value);
+                step.value = rank_of(op_history, &step, step.value);
             } else if (result_count(&step) > 0) {
-                int64_t *offset = vec_at(&chronicle->values, step.first);
-                *offset = rank_of(chronicle, &step, *offset);
+                int64_t *offset = vec_at(&op_history->values, step.first);
+                *offset = rank_of(op_history, &step, *offset);
             }
             if (kept == first || !join_polls(&steps[kept - 1], &step)) {
                 steps[kept++] = step;
@@ -158,5 +159,5 @@ void offsets_renumber(struct chronicle *chronicle)
         operation->first_step = first;
         operation->step_count = kept - first;
     }
-    chronicle->steps.count = kept;
+    op_history->steps.count = kept;
 }

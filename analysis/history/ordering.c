@@ -10,16 +10,16 @@ static void on_invoke(void *context, const struct sq_operation *operation)
 {
     struct ordering *order = context;
     const bool is_asked = operation->load < order->spec->load_count || order->spec->load_count == 0;
-    record_on_invoke(&order->chronicle, order->spec, operation);
+    record_on_invoke(&order->op_history, order->spec, operation);
     spread_on_invoke(&order->spread, operation);
     vec_push(&order->conditions);
-    order->audit = is_asked ? order->chronicle.operations.count : order->audit;
+    order->audit = is_asked ? order->op_history.operations.count : order->audit;
 }
 
 static void on_complete(void *context, const struct sq_operation *operation)
 {
     struct ordering *order = context;
-    record_on_complete(&order->chronicle, operation);
+    record_on_complete(&order->op_history, operation);
     *(bool *)vec_at(&order->conditions, (uint32_t)operation->id) =
         operation->status == SQ_E_PRECONDITION;
 }
@@ -48,7 +48,7 @@ void ordering_init(struct ordering *order)
                                             .on_seen = on_seen,
                                             .on_life = on_life,
                                             .wants_updates = true}};
-    chronicle_init(&order->chronicle);
+    op_history_init(&order->op_history);
     spread_init(&order->spread);
     vec_init(&order->lives, sizeof(struct ordering_life), OPERATIONS_MAX);
     vec_init(&order->conditions, sizeof(bool), OPERATIONS_MAX);
@@ -56,7 +56,7 @@ void ordering_init(struct ordering *order)
 
 void ordering_release(struct ordering *order)
 {
-    chronicle_release(&order->chronicle);
+    op_history_release(&order->op_history);
     spread_release(&order->spread);
     vec_release(&order->lives);
     vec_release(&order->conditions);
@@ -66,7 +66,7 @@ void ordering_begin(struct ordering *order, const struct run_spec *spec)
 {
     order->spec = spec;
     order->audit = 0;
-    chronicle_clear(&order->chronicle);
+    op_history_clear(&order->op_history);
     spread_clear(&order->spread);
     vec_clear(&order->lives);
     vec_clear(&order->conditions);

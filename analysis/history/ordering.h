@@ -6,7 +6,7 @@
 #ifndef SQUALL_ANALYSIS_ORDERING_H
 #define SQUALL_ANALYSIS_ORDERING_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 #include "analysis/history/spread.h"
 #include "sim/spec/run.h"
 
@@ -19,7 +19,7 @@ struct ordering_life {
 struct ordering {
     struct sq_observer observer; /* fills the order */
     const struct run_spec *spec;
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct spread spread;
     struct vec lives;      /* struct ordering_life */
     struct vec conditions; /* bool, by operation: it was refused for a condition */

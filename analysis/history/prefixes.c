@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The trie has one node per byte and holds strings as the chronicle prints them, without the outer
+ * The trie has one node per byte and holds strings as the op_history prints them, without the outer
  * quotes. Escapes form a prefix code, so concatenating escaped strings is the same as escaping the
  * concatenation. */
 #include "analysis/history/prefixes.h"
@@ -25,13 +25,13 @@ static struct node *node_at(const struct prefixes *prefixes, uint32_t index)
 }
 
 /* The bytes of a value between its quotes. */
-static const char *bytes_of(const struct chronicle *chronicle, int64_t value, size_t *size)
+static const char *bytes_of(const struct op_history *op_history, int64_t value, size_t *size)
 {
-    if (value == CHRONICLE_NIL) {
+    if (value == OP_HISTORY_NIL) {
         *size = 0;
         return "";
     }
-    const char *name = *(char **)vec_at(&chronicle->names, (uint32_t)(value - CHRONICLE_TEXTS));
+    const char *name = *(char **)vec_at(&op_history->names, (uint32_t)(value - OP_HISTORY_TEXTS));
     ASSERT(name[0] == '"');
     *size = strlen(name) - 2;
     return name + 1;
@@ -47,12 +47,13 @@ static uint32_t find_child(const struct prefixes *prefixes, const struct node *p
 }
 
 /* Adds the result of a read and returns its state. */
-static int64_t insert(struct prefixes *prefixes, const struct chronicle_step *read)
+static int64_t insert(struct prefixes *prefixes, const struct op_history_step *read)
 {
-    const struct chronicle *chronicle = prefixes->chronicle;
+    const struct op_history *op_history = prefixes->op_history;
     size_t size;
     const char *bytes = bytes_of(
-        chronicle, read->count == 0 ? CHRONICLE_NIL : chronicle_results(chronicle, read)[0], &size);
+        op_history, read->count == 0 ? OP_HISTORY_NIL : op_history_results(op_history, read)[0],
+        &size);
     uint32_t at = read->key;
     for (size_t i = 0; i < size; i++) {
         struct node *parent = node_at(prefixes, at);
@@ -68,14 +69,14 @@ static int64_t insert(struct prefixes *prefixes, const struct chronicle_step *re
     return size == 0 ? PREFIXES_EMPTY : at;
 }
 
-int64_t prefixes_append(const struct prefixes *prefixes, const struct chronicle_step *step,
+int64_t prefixes_append(const struct prefixes *prefixes, const struct op_history_step *step,
                         int64_t state)
 {
-    if (state == PREFIXES_UNREAD || step->value == CHRONICLE_NIL) {
+    if (state == PREFIXES_UNREAD || step->value == OP_HISTORY_NIL) {
         return state;
     }
     size_t size;
-    const char *bytes = bytes_of(prefixes->chronicle, step->value, &size);
+    const char *bytes = bytes_of(prefixes->op_history, step->value, &size);
     uint32_t at = state == PREFIXES_EMPTY ? step->key : (uint32_t)state;
     for (size_t i = 0; i < size; i++) {
         at = find_child(prefixes, node_at(prefixes, at), bytes[i]);
@@ -86,25 +87,25 @@ int64_t prefixes_append(const struct prefixes *prefixes, const struct chronicle_
     return at;
 }
 
-void prefixes_init(struct prefixes *prefixes, const struct chronicle *chronicle)
+void prefixes_init(struct prefixes *prefixes, const struct op_history *op_history)
 {
-    prefixes->chronicle = chronicle;
+    prefixes->op_history = op_history;
     vec_init(&prefixes->nodes, sizeof(struct node), NODES_MAX);
     vec_init(&prefixes->states, sizeof(int64_t), NODES_MAX);
-    if (!chronicle->has_strings) {
+    if (!op_history->has_strings) {
         return;
     }
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         vec_push(&prefixes->nodes);
     }
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        const struct chronicle_step *step = vec_at(&chronicle->steps, i);
-        const bool is_read = step->kind == SQ_STEP_READ && step->count != CHRONICLE_UNKNOWN;
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        const struct op_history_step *step = vec_at(&op_history->steps, i);
+        const bool is_read = step->kind == SQ_STEP_READ && step->count != OP_HISTORY_UNKNOWN;
         const int64_t state = is_read ? insert(prefixes, step) : PREFIXES_UNREAD;
         vec_append(&prefixes->states, &state);
     }
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        const struct chronicle_step *step = vec_at(&chronicle->steps, i);
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        const struct op_history_step *step = vec_at(&op_history->steps, i);
         if (step->kind == SQ_STEP_WRITE) {
             *(int64_t *)vec_at(&prefixes->states, i) =
                 prefixes_append(prefixes, step, PREFIXES_EMPTY);
@@ -126,7 +127,7 @@ void prefixes_print(struct text *text, const struct prefixes *prefixes, int64_t 
     }
     struct vec reversed;
     vec_init(&reversed, sizeof(char), NODES_MAX);
-    for (uint32_t at = (uint32_t)state; at >= prefixes->chronicle->keys.count;
+    for (uint32_t at = (uint32_t)state; at >= prefixes->op_history->keys.count;
          at = node_at(prefixes, at)->parent) {
         vec_append(&reversed, &node_at(prefixes, at)->byte);
     }

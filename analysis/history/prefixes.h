@@ -9,23 +9,23 @@
 #ifndef SQUALL_ANALYSIS_PREFIXES_H
 #define SQUALL_ANALYSIS_PREFIXES_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 
 #define PREFIXES_EMPTY  INT64_C(0)  /* the state of "" */
 #define PREFIXES_UNREAD INT64_C(-1) /* the state of every string that no read begins with */
 
 struct prefixes {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct vec nodes;  /* struct node; the first ones are the roots, by key */
     struct vec states; /* int64_t, by step: the state that a READ returned or a WRITE stores */
 };
 
-/* Stays empty unless the chronicle has strings. */
-void prefixes_init(struct prefixes *prefixes, const struct chronicle *chronicle);
+/* Stays empty unless the op_history has strings. */
+void prefixes_init(struct prefixes *prefixes, const struct op_history *op_history);
 void prefixes_release(struct prefixes *prefixes);
 
 /* The state of the step's key after the step's value is appended in `state`. */
-int64_t prefixes_append(const struct prefixes *prefixes, const struct chronicle_step *step,
+int64_t prefixes_append(const struct prefixes *prefixes, const struct op_history_step *step,
                         int64_t state);
 /* The state of a WRITE, or of a READ with a known result. */
 static inline int64_t prefixes_of_step(const struct prefixes *prefixes, uint32_t step)

@@ -34,7 +34,7 @@ struct element {
 };
 
 struct queue {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct vec elements; /* struct element, by start of their append */
     struct vec by_end;   /* struct ending: those certainly appended, by finish of it */
     struct map element_of;
@@ -63,7 +63,7 @@ static struct element *element_at(const struct queue *queue, uint32_t index)
 /* ------------------------------------------------------------------------------------ collecting
  */
 
-static bool add_append(struct queue *queue, const struct chronicle_step *step,
+static bool add_append(struct queue *queue, const struct op_history_step *step,
                        const struct span *span)
 {
     if (map_find(&queue->element_of, (uint64_t)step->value) != NULL) {
@@ -72,25 +72,25 @@ static bool add_append(struct queue *queue, const struct chronicle_step *step,
     map_put(&queue->element_of, (uint64_t)step->value, queue->elements.count);
     vec_append(&queue->elements, &(struct element){.append = *span,
                                                    .take = {UINT64_MAX, UINT64_MAX, NOBODY},
-                                                   .deadline = CHRONICLE_PENDING,
+                                                   .deadline = OP_HISTORY_PENDING,
                                                    .witness = NOBODY,
                                                    .after = NOBODY});
     return true;
 }
 
-static bool add_take(struct queue *queue, const struct chronicle_step *step,
+static bool add_take(struct queue *queue, const struct op_history_step *step,
                      const struct span *span)
 {
-    if (span->finish == CHRONICLE_PENDING) {
+    if (span->finish == OP_HISTORY_PENDING) {
         vec_append(&queue->unknown, span);
         return true;
     }
-    if (step->count == CHRONICLE_UNKNOWN) {
+    if (step->count == OP_HISTORY_UNKNOWN) {
         return report(queue, QUEUE_UNKNOWN, NULL, 0);
     }
     const int64_t value =
-        step->count == 0 ? CHRONICLE_NIL : chronicle_results(queue->chronicle, step)[0];
-    if (value == CHRONICLE_NIL) {
+        step->count == 0 ? OP_HISTORY_NIL : op_history_results(queue->op_history, step)[0];
+    if (value == OP_HISTORY_NIL) {
         vec_append(&queue->empties, span);
         return true;
     }
@@ -113,8 +113,9 @@ static bool collect(struct queue *queue, const uint32_t *operations, uint32_t co
 {
     bool is_fine = true;
     for (uint32_t i = 0; i < count && is_fine; i++) {
-        const struct chronicle_operation *operation = chronicle_at(queue->chronicle, operations[i]);
-        const struct chronicle_step *step = chronicle_step_at(queue->chronicle, operation, 0);
+        const struct op_history_operation *operation =
+            op_history_at(queue->op_history, operations[i]);
+        const struct op_history_step *step = op_history_step_at(queue->op_history, operation, 0);
         const struct span span = {operation->start, operation->finish, operations[i]};
         if (step->kind != SQ_STEP_APPEND && step->kind != SQ_STEP_TAKE) {
             is_fine = report(queue, QUEUE_UNKNOWN, NULL, 0);
@@ -130,7 +131,7 @@ static void sort_by_end(struct queue *queue)
 {
     for (uint32_t i = 0; i < queue->elements.count; i++) {
         const uint64_t finish = element_at(queue, i)->append.finish;
-        if (finish != CHRONICLE_PENDING) {
+        if (finish != OP_HISTORY_PENDING) {
             vec_append(&queue->by_end, &(struct ending){finish, i});
         }
     }
@@ -191,7 +192,7 @@ static bool assign_takes(struct queue *queue)
     set_deadlines(queue);
     for (uint32_t i = 0; i < queue->elements.count; i++) {
         const struct element *element = element_at(queue, i);
-        if (element->deadline != CHRONICLE_PENDING) {
+        if (element->deadline != OP_HISTORY_PENDING) {
             vec_append(&needy, &(struct ending){element->deadline, i});
         }
     }
@@ -282,10 +283,10 @@ static bool has_empties(struct queue *queue)
     return true;
 }
 
-struct queue_report queue_judge(const struct chronicle *chronicle, const uint32_t *operations,
+struct queue_report queue_judge(const struct op_history *op_history, const uint32_t *operations,
                                 uint32_t count)
 {
-    struct queue queue = {.chronicle = chronicle, .report = {.reason = QUEUE_KEPT}};
+    struct queue queue = {.op_history = op_history, .report = {.reason = QUEUE_KEPT}};
     vec_init(&queue.elements, sizeof(struct element), ITEMS_MAX);
     vec_init(&queue.by_end, sizeof(struct ending), ITEMS_MAX);
     vec_init(&queue.empties, sizeof(struct span), ITEMS_MAX);
@@ -306,7 +307,7 @@ struct queue_report queue_judge(const struct chronicle *chronicle, const uint32_
 
 /* ------------------------------------------------------------------------------------- in words */
 
-void queue_describe(struct text *text, const struct chronicle *chronicle,
+void queue_describe(struct text *text, const struct op_history *op_history,
                     const struct queue_report *report)
 {
     static const char *const joints[][4] = {
@@ -318,7 +319,7 @@ void queue_describe(struct text *text, const struct chronicle *chronicle,
     };
     for (uint32_t i = 0; i < report->count; i++) {
         text_add(text, i < 3 ? joints[report->reason][i] : " began after the end of ");
-        chronicle_print(text, chronicle, report->operations[i]);
+        op_history_print(text, op_history, report->operations[i]);
     }
     if (report->reason == QUEUE_PHANTOM && report->count == 1) {
         text_add(text, " took what nobody has appended");

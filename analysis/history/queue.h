@@ -7,7 +7,7 @@
 #ifndef SQUALL_ANALYSIS_QUEUE_H
 #define SQUALL_ANALYSIS_QUEUE_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 
 enum queue_reason {
     QUEUE_KEPT,
@@ -22,15 +22,15 @@ enum queue_reason {
 
 struct queue_report {
     enum queue_reason reason;
-    uint32_t operations[4]; /* indices in the chronicle */
+    uint32_t operations[4]; /* indices in the op_history */
     uint32_t count;
 };
 
 /* The operations must have one step each, on one key, and be sorted by start. */
-struct queue_report queue_judge(const struct chronicle *chronicle, const uint32_t *operations,
+struct queue_report queue_judge(const struct op_history *op_history, const uint32_t *operations,
                                 uint32_t count);
 /* Describes the violation. */
-void queue_describe(struct text *text, const struct chronicle *chronicle,
+void queue_describe(struct text *text, const struct op_history *op_history,
                     const struct queue_report *report);
 
 #endif

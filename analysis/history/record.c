@@ -23,7 +23,7 @@ static const struct spec_client *find_sharing(const struct run_spec *spec, uint3
 
 /* Keys of the first group are numbers, others have its name before them. Shards have one range of
  * keys together, also for a load that asks one of them alone; what that has besides is its own. */
-static int64_t key_of(struct chronicle *chronicle, const struct run_spec *spec, uint32_t load,
+static int64_t key_of(struct op_history *op_history, const struct run_spec *spec, uint32_t load,
                       uint64_t key)
 {
     if (spec->load_count == 0) {
@@ -38,29 +38,29 @@ static int64_t key_of(struct chronicle *chronicle, const struct run_spec *spec, 
     struct text name;
     text_init(&name);
     text_printf(&name, "%s/%" PRIu64, is_shared ? sharing->target : spec->groups[group].name, key);
-    const int64_t value = chronicle_text(chronicle, text_of(&name));
+    const int64_t value = op_history_text(op_history, text_of(&name));
     text_release(&name);
     return value;
 }
 
-void record_on_invoke(struct chronicle *chronicle, const struct run_spec *spec,
+void record_on_invoke(struct op_history *op_history, const struct run_spec *spec,
                       const struct sq_operation *operation)
 {
-    ASSERT(operation->id == chronicle->operations.count);
-    struct chronicle_operation *made =
-        chronicle_add(chronicle, operation->process, operation->invoke_order);
+    ASSERT(operation->id == op_history->operations.count);
+    struct op_history_operation *made =
+        op_history_add(op_history, operation->process, operation->invoke_order);
     made->invoked = operation->invoked;
     if (operation->kind != SQ_KV_STEPS) {
         const bool is_read = operation->kind == SQ_KV_READ;
-        chronicle_add_step(chronicle, is_read ? SQ_STEP_READ : SQ_STEP_WRITE,
-                           key_of(chronicle, spec, operation->load, operation->key),
-                           (int64_t)operation->argument, 0);
+        op_history_add_step(op_history, is_read ? SQ_STEP_READ : SQ_STEP_WRITE,
+                            key_of(op_history, spec, operation->load, operation->key),
+                            (int64_t)operation->argument, 0);
     }
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct sq_step *step = &operation->steps[i];
-        chronicle_add_step(chronicle, step->kind,
-                           key_of(chronicle, spec, operation->load, step->key),
-                           (int64_t)step->value, (int64_t)step->other);
+        op_history_add_step(op_history, step->kind,
+                            key_of(op_history, spec, operation->load, step->key),
+                            (int64_t)step->value, (int64_t)step->other);
     }
 }
 
@@ -85,9 +85,9 @@ static bool is_refused(const struct sq_operation *operation)
            operation->steps[0].other != 0;
 }
 
-void record_on_complete(struct chronicle *chronicle, const struct sq_operation *operation)
+void record_on_complete(struct op_history *op_history, const struct sq_operation *operation)
 {
-    struct chronicle_operation *made = chronicle_at(chronicle, (uint32_t)operation->id);
+    struct op_history_operation *made = op_history_at(op_history, (uint32_t)operation->id);
     made->outcome = operation->outcome;
     made->completed = operation->completed;
     made->answered_by = operation->replied_by;
@@ -101,8 +101,8 @@ void record_on_complete(struct chronicle *chronicle, const struct sq_operation *
     }
     if (operation->kind != SQ_KV_STEPS) {
         const int64_t value = (int64_t)operation->result;
-        chronicle_set_results(chronicle, chronicle_step_at(chronicle, made, 0), &value,
-                              operation->kind == SQ_KV_READ && value != 0);
+        op_history_set_results(op_history, op_history_step_at(op_history, made, 0), &value,
+                               operation->kind == SQ_KV_READ && value != 0);
         return;
     }
     if (!record_is_whole(operation)) {
@@ -110,8 +110,8 @@ void record_on_complete(struct chronicle *chronicle, const struct sq_operation *
     }
     const uint64_t *word = operation->words;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        chronicle_set_results(chronicle, chronicle_step_at(chronicle, made, i),
-                              (const int64_t *)(word + 1), (uint32_t)word[0]);
+        op_history_set_results(op_history, op_history_step_at(op_history, made, i),
+                               (const int64_t *)(word + 1), (uint32_t)word[0]);
         word += 1 + word[0];
     }
 }

@@ -25,22 +25,22 @@
  * 2^-50. The memo is bounded and then forgets entries, which costs time but not correctness. */
 #include "analysis/history/search.h"
 
-#include "analysis/history/debts.h"
 #include "analysis/history/ending.h"
-#include "analysis/history/needs.h"
+#include "analysis/history/search_heuristic.h"
+#include "analysis/history/search_prune.h"
 #include "sim/base/hash.h"
 #include "sim/base/rng.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define NOBODY       PLAYS_NOBODY
+#define NOBODY       SEARCH_OPS_NOBODY
 #define EXHAUSTED    (UINT32_MAX - 1)
 #define REACHED_MIN  (UINT32_C(1) << 10)
 #define REACHED_MAX  (UINT32_C(1) << 22) /* 64 MiB */
 #define REACHED_NEAR 16                  /* places in which one may lie */
 #define TWINS_MAX    64                  /* looked at for each operation */
-/* Rounds of guesses (debts.h). */
+/* Rounds of guesses (search_heuristic.h). */
 #define EVERYTHING  UINT32_MAX
 #define ROUND_SHARE 200 /* each may cost this part of the budget */
 #define DETOURS_MAX 4   /* below it; the next round may take one more */
@@ -58,13 +58,13 @@ struct set {
 };
 
 struct search {
-    struct machine *machine;
+    struct sequential_spec *machine;
     const struct search_question *question;
     struct search_answer *answer;
-    struct plays plays;
+    struct search_ops plays;
     struct vec placements;
     uint32_t required; /* still to be placed */
-    struct needs needs;
+    struct search_prune needs;
     struct set placed;
     struct set *reached;
     uint32_t reached_size;
@@ -81,21 +81,21 @@ struct search {
 static void add_play(struct search *search, uint32_t index)
 {
     const struct search_question *question = search->question;
-    const struct chronicle *chronicle = search->machine->chronicle;
-    const struct chronicle_operation *operation =
-        chronicle_at(chronicle, question->operations[index]);
+    const struct op_history *op_history = search->machine->op_history;
+    const struct op_history_operation *operation =
+        op_history_at(op_history, question->operations[index]);
     const bool is_weak = question->is_weak != NULL && question->is_weak[index];
     const bool is_refused = operation->outcome == SQ_OUTCOME_FAIL;
     const bool is_open = is_weak || operation->finish > question->end;
-    const bool is_look = is_refused || machine_is_look(chronicle, operation);
+    const bool is_look = is_refused || sequential_spec_is_look(op_history, operation);
     if (operation->start > question->end || (is_look && is_open)) {
         return;
     }
     search->has_refusals = search->has_refusals || is_refused;
-    struct play *play = vec_push(&search->plays.items);
-    *play = (struct play){
+    struct search_op *play = vec_push(&search->plays.items);
+    *play = (struct search_op){
         .start = operation->start,
-        .finish = is_open ? CHRONICLE_PENDING : operation->finish,
+        .finish = is_open ? OP_HISTORY_PENDING : operation->finish,
         .operation = question->operations[index],
         .twin = NOBODY,
         .follower = NOBODY,
@@ -103,14 +103,14 @@ static void add_play(struct search *search, uint32_t index)
         .is_answered = !is_weak && operation->outcome == SQ_OUTCOME_OK,
         .is_refused = is_refused,
     };
-    if (play->finish == CHRONICLE_PENDING) {
+    if (play->finish == OP_HISTORY_PENDING) {
         play->kind = PLAY_OPTION;
     }
 }
 
 /* An APPEND that was told where. */
 struct place {
-    const struct chronicle_step *step;
+    const struct op_history_step *step;
     bool is_taken; /* it must be explained */
 };
 
@@ -118,20 +118,20 @@ struct place {
 static void learn_answers(struct search *search, struct vec *lists, struct vec *places)
 {
     for (uint32_t i = 0; i < search->plays.count; i++) {
-        const struct play *play = play_at(&search->plays, i);
-        const struct chronicle_operation *operation = play_operation(&search->plays, play);
+        const struct search_op *play = search_op_at(&search->plays, i);
+        const struct op_history_operation *operation = search_op_operation(&search->plays, play);
         for (uint32_t j = 0; j < operation->step_count && play->is_answered; j++) {
-            const struct chronicle_step *step =
-                chronicle_step_at(search->machine->chronicle, operation, j);
-            if (step->count == CHRONICLE_UNKNOWN) {
+            const struct op_history_step *step =
+                op_history_step_at(search->machine->op_history, operation, j);
+            if (step->count == OP_HISTORY_UNKNOWN) {
                 continue;
             }
-            if (step->kind == SQ_STEP_LIST && play->finish != CHRONICLE_PENDING) {
+            if (step->kind == SQ_STEP_LIST && play->finish != OP_HISTORY_PENDING) {
                 vec_append(lists, &step);
             } else if (step->kind == SQ_STEP_LIST) {
-                machine_want(search->machine, step);
+                sequential_spec_want(search->machine, step);
             } else if (step->kind == SQ_STEP_APPEND && step->count > 0) {
-                vec_append(places, &(struct place){step, play->finish != CHRONICLE_PENDING});
+                vec_append(places, &(struct place){step, play->finish != OP_HISTORY_PENDING});
             }
         }
     }
@@ -141,36 +141,36 @@ static void learn(struct search *search)
 {
     struct vec lists;
     struct vec places;
-    vec_init(&lists, sizeof(const struct chronicle_step *), PLAYS_MAX);
-    vec_init(&places, sizeof(struct place), PLAYS_MAX);
+    vec_init(&lists, sizeof(const struct op_history_step *), SEARCH_OPS_MAX);
+    vec_init(&places, sizeof(struct place), SEARCH_OPS_MAX);
     for (uint32_t i = 0; i < search->plays.count; i++) {
-        const struct chronicle_operation *operation =
-            play_operation(&search->plays, play_at(&search->plays, i));
+        const struct op_history_operation *operation =
+            search_op_operation(&search->plays, search_op_at(&search->plays, i));
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            machine_forget(search->machine, operation->first_step + j);
+            sequential_spec_forget(search->machine, operation->first_step + j);
         }
     }
     learn_answers(search, &lists, &places);
     if (!search->question->is_told) {
-        machine_learn(search->machine, &lists);
+        sequential_spec_learn(search->machine, &lists);
     }
     for (uint32_t i = 0; i < places.count; i++) {
         const struct place *place = vec_at(&places, i);
-        machine_learn_place(search->machine, place->step, place->is_taken);
+        sequential_spec_learn_place(search->machine, place->step, place->is_taken);
     }
     vec_release(&lists);
     vec_release(&places);
 }
 
 /* Does it write values alone, none of which anybody needs, and elements that nobody finds? */
-static bool is_unseen(const struct search *search, const struct play *play)
+static bool is_unseen(const struct search *search, const struct search_op *play)
 {
-    const struct chronicle_operation *operation = play_operation(&search->plays, play);
+    const struct op_history_operation *operation = search_op_operation(&search->plays, play);
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step =
-            chronicle_step_at(search->machine->chronicle, operation, i);
-        if (!needs_nothing_of(&search->needs, step) &&
-            !machine_is_unseen(search->machine, operation->first_step + i)) {
+        const struct op_history_step *step =
+            op_history_step_at(search->machine->op_history, operation, i);
+        if (!search_prune_nothing_of(&search->needs, step) &&
+            !sequential_spec_is_unseen(search->machine, operation->first_step + i)) {
             return false;
         }
     }
@@ -181,22 +181,22 @@ static void drop_unseen(struct search *search)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < search->plays.items.count; i++) {
-        const struct play play = *play_at(&search->plays, i);
+        const struct search_op play = *search_op_at(&search->plays, i);
         if (play.kind != PLAY_OPTION || !is_unseen(search, &play)) {
-            *play_at(&search->plays, kept++) = play;
+            *search_op_at(&search->plays, kept++) = play;
         }
     }
     search->plays.items.count = kept;
     search->plays.count = kept;
 }
 
-static uint64_t class_of(const struct search *search, const struct play *play)
+static uint64_t class_of(const struct search *search, const struct search_op *play)
 {
-    const struct chronicle_operation *operation = play_operation(&search->plays, play);
+    const struct op_history_operation *operation = search_op_operation(&search->plays, play);
     uint64_t class = 0;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        class = hash_mix(
-            class, machine_class(search->machine, operation->first_step + i, play->is_answered));
+        class = hash_mix(class, sequential_spec_class(search->machine, operation->first_step + i,
+                                                      play->is_answered));
     }
     return class;
 }
@@ -207,11 +207,11 @@ static void find_twins(struct search *search)
     struct map latest; /* class -> play */
     struct vec before; /* uint32_t, by play: the one of the same class before it */
     map_init(&latest);
-    vec_init(&before, sizeof(uint32_t), PLAYS_MAX);
+    vec_init(&before, sizeof(uint32_t), SEARCH_OPS_MAX);
     for (uint32_t i = 0; i < search->plays.count; i++) {
         uint32_t *same = vec_push(&before);
         *same = NOBODY;
-        struct play *play = play_at(&search->plays, i);
+        struct search_op *play = search_op_at(&search->plays, i);
         if (play->kind == PLAY_LOOK) {
             continue;
         }
@@ -220,7 +220,7 @@ static void find_twins(struct search *search)
         *same = known == NULL ? NOBODY : (uint32_t)*known;
         uint32_t twin = *same;
         for (uint32_t tries = 0;
-             twin != NOBODY && play_at(&search->plays, twin)->finish > play->finish; tries++) {
+             twin != NOBODY && search_op_at(&search->plays, twin)->finish > play->finish; tries++) {
             twin = tries < TWINS_MAX ? *(uint32_t *)vec_at(&before, twin) : NOBODY;
         }
         play->twin = twin;
@@ -234,29 +234,29 @@ static void find_twins(struct search *search)
 
 static void add_to_ends(struct search *search, uint32_t index)
 {
-    struct play *head = play_at(&search->plays, search->plays.count);
-    struct play *play = play_at(&search->plays, index);
+    struct search_op *head = search_op_at(&search->plays, search->plays.count);
+    struct search_op *play = search_op_at(&search->plays, index);
     play->later = search->plays.count;
     play->earlier = head->earlier;
-    play_at(&search->plays, head->earlier)->later = index;
+    search_op_at(&search->plays, head->earlier)->later = index;
     head->earlier = index;
 }
 
 static void add_to_list(struct search *search, uint32_t index)
 {
-    struct play *play = play_at(&search->plays, index);
-    struct play *head = play_at(&search->plays, search->plays.count + play->kind);
+    struct search_op *play = search_op_at(&search->plays, index);
+    struct search_op *head = search_op_at(&search->plays, search->plays.count + play->kind);
     play->next = search->plays.count + play->kind;
     play->previous = head->previous;
-    play_at(&search->plays, head->previous)->next = index;
+    search_op_at(&search->plays, head->previous)->next = index;
     head->previous = index;
 }
 
 static void take_from_list(struct search *search, uint32_t index)
 {
-    const struct play *play = play_at(&search->plays, index);
-    play_at(&search->plays, play->previous)->next = play->next;
-    play_at(&search->plays, play->next)->previous = play->previous;
+    const struct search_op *play = search_op_at(&search->plays, index);
+    search_op_at(&search->plays, play->previous)->next = play->next;
+    search_op_at(&search->plays, play->next)->previous = play->previous;
 }
 
 /* Each client's operations follow each other. Time counts for nothing but to choose what to try
@@ -266,13 +266,13 @@ static void line_up(struct search *search)
     struct map latest; /* client -> its latest play */
     map_init(&latest);
     for (uint32_t i = 0; i < search->plays.count; i++) {
-        struct play *play = play_at(&search->plays, i);
-        const uint32_t client = play_operation(&search->plays, play)->process;
+        struct search_op *play = search_op_at(&search->plays, i);
+        const uint32_t client = search_op_operation(&search->plays, play)->process;
         const uint64_t *before = map_find(&latest, client);
         if (before != NULL) {
-            play_at(&search->plays, (uint32_t)*before)->follower = i;
+            search_op_at(&search->plays, (uint32_t)*before)->follower = i;
         }
-        play->finish = play->finish == CHRONICLE_PENDING ? CHRONICLE_PENDING : play->start + 1;
+        play->finish = play->finish == OP_HISTORY_PENDING ? OP_HISTORY_PENDING : play->start + 1;
         play->start = 0;
         map_put(&latest, client, i);
     }
@@ -283,9 +283,9 @@ static void line_up(struct search *search)
  * be placed. */
 static void let_follow(struct search *search, uint32_t first)
 {
-    for (uint32_t at = first; at != NOBODY; at = play_at(&search->plays, at)->follower) {
+    for (uint32_t at = first; at != NOBODY; at = search_op_at(&search->plays, at)->follower) {
         add_to_list(search, at);
-        if (play_at(&search->plays, at)->finish != CHRONICLE_PENDING) {
+        if (search_op_at(&search->plays, at)->finish != OP_HISTORY_PENDING) {
             return;
         }
     }
@@ -293,9 +293,9 @@ static void let_follow(struct search *search, uint32_t first)
 
 static void let_wait(struct search *search, uint32_t first)
 {
-    for (uint32_t at = first; at != NOBODY; at = play_at(&search->plays, at)->follower) {
+    for (uint32_t at = first; at != NOBODY; at = search_op_at(&search->plays, at)->follower) {
         take_from_list(search, at);
-        if (play_at(&search->plays, at)->finish != CHRONICLE_PENDING) {
+        if (search_op_at(&search->plays, at)->finish != OP_HISTORY_PENDING) {
             return;
         }
     }
@@ -304,25 +304,25 @@ static void let_wait(struct search *search, uint32_t first)
 static void make_lists(struct search *search)
 {
     struct vec endings;
-    vec_init(&endings, sizeof(struct ending), PLAYS_MAX);
+    vec_init(&endings, sizeof(struct ending), SEARCH_OPS_MAX);
     for (uint32_t kind = 0; kind < PLAY_KINDS; kind++) {
         const uint32_t self = search->plays.count + kind;
-        const struct play head = {.finish = CHRONICLE_PENDING,
-                                  .start = CHRONICLE_PENDING,
-                                  .next = self,
-                                  .previous = self,
-                                  .later = self,
-                                  .earlier = self};
+        const struct search_op head = {.finish = OP_HISTORY_PENDING,
+                                       .start = OP_HISTORY_PENDING,
+                                       .next = self,
+                                       .previous = self,
+                                       .later = self,
+                                       .earlier = self};
         vec_append(&search->plays.items, &head);
     }
     bool *is_following = calloc((size_t)search->plays.count + 1, sizeof(*is_following));
     ASSERT(is_following != NULL);
     for (uint32_t i = 0; i < search->plays.count; i++) {
-        const struct play *play = play_at(&search->plays, i);
+        const struct search_op *play = search_op_at(&search->plays, i);
         if (play->follower != NOBODY) {
             is_following[play->follower] = true;
         }
-        if (play->finish != CHRONICLE_PENDING) {
+        if (play->finish != OP_HISTORY_PENDING) {
             vec_append(&endings, &(struct ending){play->finish, i});
         }
     }
@@ -341,9 +341,9 @@ static void make_lists(struct search *search)
 }
 
 /* The one that must be placed before anything that begins after its finish. */
-static const struct play *first_to_finish(const struct search *search)
+static const struct search_op *first_to_finish(const struct search *search)
 {
-    return play_at(&search->plays, play_at(&search->plays, search->plays.count)->later);
+    return search_op_at(&search->plays, search_op_at(&search->plays, search->plays.count)->later);
 }
 
 static void toggle(struct search *search, uint32_t index, bool is_placed)
@@ -353,21 +353,21 @@ static void toggle(struct search *search, uint32_t index, bool is_placed)
     struct set *placed = &search->placed;
     placed->low = is_placed ? placed->low + low : placed->low - low;
     placed->high = is_placed ? placed->high + high : placed->high - high;
-    play_at(&search->plays, index)->is_placed = is_placed;
+    search_op_at(&search->plays, index)->is_placed = is_placed;
 }
 
 static void place(struct search *search, uint32_t index, uint32_t changes, bool is_free)
 {
-    const struct play *play = play_at(&search->plays, index);
+    const struct search_op *play = search_op_at(&search->plays, index);
     take_from_list(search, index);
-    if (play->finish != CHRONICLE_PENDING) {
-        play_at(&search->plays, play->earlier)->later = play->later;
-        play_at(&search->plays, play->later)->earlier = play->earlier;
+    if (play->finish != OP_HISTORY_PENDING) {
+        search_op_at(&search->plays, play->earlier)->later = play->later;
+        search_op_at(&search->plays, play->later)->earlier = play->earlier;
         search->required--;
         let_follow(search, play->follower);
     }
     toggle(search, index, true);
-    needs_on_place(&search->needs, play);
+    search_prune_on_place(&search->needs, play);
     vec_append(&search->placements, &(struct placement){index, changes, is_free, 0});
 }
 
@@ -376,18 +376,18 @@ static uint32_t take_back(struct search *search)
 {
     while (search->placements.count > 0) {
         const struct placement last = *(struct placement *)vec_pop(&search->placements);
-        const struct play *play = play_at(&search->plays, last.play);
-        if (play->finish != CHRONICLE_PENDING) {
+        const struct search_op *play = search_op_at(&search->plays, last.play);
+        if (play->finish != OP_HISTORY_PENDING) {
             let_wait(search, play->follower);
-            play_at(&search->plays, play->earlier)->later = last.play;
-            play_at(&search->plays, play->later)->earlier = last.play;
+            search_op_at(&search->plays, play->earlier)->later = last.play;
+            search_op_at(&search->plays, play->later)->earlier = last.play;
             search->required++;
         }
-        play_at(&search->plays, play->previous)->next = last.play;
-        play_at(&search->plays, play->next)->previous = last.play;
+        search_op_at(&search->plays, play->previous)->next = last.play;
+        search_op_at(&search->plays, play->next)->previous = last.play;
         toggle(search, last.play, false);
-        needs_on_take_back(&search->needs, play);
-        machine_undo(search->machine, last.changes);
+        search_prune_on_take_back(&search->needs, play);
+        sequential_spec_undo(search->machine, last.changes);
         if (!last.is_free) {
             return last.play;
         }
@@ -448,15 +448,15 @@ static bool was_reached(struct search *search)
 
 /* Does the operation if it is answered as it was, else leaves everything as it is. `refuser`: NULL,
  * or where the step goes that is not. */
-static bool perform(struct search *search, const struct play *play, uint32_t *refuser)
+static bool perform(struct search *search, const struct search_op *play, uint32_t *refuser)
 {
-    struct machine *machine = search->machine;
-    const struct chronicle_operation *operation = play_operation(&search->plays, play);
+    struct sequential_spec *machine = search->machine;
+    const struct op_history_operation *operation = search_op_operation(&search->plays, play);
     const uint32_t changes = machine->changes.count;
     search->answer->steps++;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        if (!machine_do(machine, operation->first_step + i, play->is_answered)) {
-            machine_undo(machine, changes);
+        if (!sequential_spec_do(machine, operation->first_step + i, play->is_answered)) {
+            sequential_spec_undo(machine, changes);
             if (refuser != NULL) {
                 *refuser = operation->first_step + i;
             }
@@ -464,7 +464,7 @@ static bool perform(struct search *search, const struct play *play, uint32_t *re
         }
     }
     if (play->is_refused) {
-        machine_undo(machine, changes);
+        sequential_spec_undo(machine, changes);
     }
     return !play->is_refused;
 }
@@ -472,65 +472,66 @@ static bool perform(struct search *search, const struct play *play, uint32_t *re
 /* Places all that fit and change nothing. */
 static void place_looks(struct search *search)
 {
-    const struct machine *machine = search->machine;
+    const struct sequential_spec *machine = search->machine;
     uint32_t before = search->plays.count + PLAY_LOOK;
-    uint32_t at = play_at(&search->plays, before)->next;
-    while (play_at(&search->plays, at)->start < first_to_finish(search)->finish) {
-        if (perform(search, play_at(&search->plays, at), NULL)) {
+    uint32_t at = search_op_at(&search->plays, before)->next;
+    while (search_op_at(&search->plays, at)->start < first_to_finish(search)->finish) {
+        if (perform(search, search_op_at(&search->plays, at), NULL)) {
             place(search, at, machine->changes.count, true);
         } else {
             before = at;
         }
-        at = play_at(&search->plays, before)->next;
+        at = search_op_at(&search->plays, before)->next;
     }
 }
 
 /* Would the store be the same if the operation of unknown outcome that came last had not happened,
  * or only after this one, which must? Everything is as before afterwards. */
-static bool is_last_idle(struct search *search, const struct play *play)
+static bool is_last_idle(struct search *search, const struct search_op *play)
 {
-    struct machine *machine = search->machine;
+    struct sequential_spec *machine = search->machine;
     const struct placement *last = search->placements.count == 0
                                        ? NULL
                                        : vec_at(&search->placements, search->placements.count - 1);
-    if (last == NULL || play_at(&search->plays, last->play)->kind != PLAY_OPTION) {
+    if (last == NULL || search_op_at(&search->plays, last->play)->kind != PLAY_OPTION) {
         return false;
     }
-    const struct play *option = play_at(&search->plays, last->play);
+    const struct search_op *option = search_op_at(&search->plays, last->play);
     const uint64_t print = machine->print;
-    machine_undo(machine, last->changes);
+    sequential_spec_undo(machine, last->changes);
     bool is_idle = perform(search, play, NULL) && machine->print == print;
     if (!is_idle && play->kind != PLAY_OPTION && machine->changes.count > last->changes) {
         is_idle = perform(search, option, NULL) && machine->print == print;
     }
-    machine_undo(machine, last->changes);
+    sequential_spec_undo(machine, last->changes);
     const bool is_back = perform(search, option, NULL) && perform(search, play, NULL);
     ASSERT(is_back);
     return is_idle;
 }
 
-static bool is_its_turn(const struct search *search, const struct play *play)
+static bool is_its_turn(const struct search *search, const struct search_op *play)
 {
-    return play->twin == NOBODY || play_at(&search->plays, play->twin)->is_placed;
+    return play->twin == NOBODY || search_op_at(&search->plays, play->twin)->is_placed;
 }
 
 /* How many guesses in a row would have paid nothing if this one came next? DETOURS_MAX and more: it
  * leads away from what somebody must find. */
-static uint32_t detours_of(struct search *search, const struct play *option)
+static uint32_t detours_of(struct search *search, const struct search_op *option)
 {
     const uint32_t placed = search->placements.count;
     const struct placement *last = placed == 0 ? NULL : vec_at(&search->placements, placed - 1);
-    const int64_t paid = debts_are_known(&search->plays, option)
-                             ? debts_paid(&search->plays, option, first_to_finish(search)->finish)
-                             : 1;
+    const int64_t paid =
+        search_heuristic_are_known(&search->plays, option)
+            ? search_heuristic_paid(&search->plays, option, first_to_finish(search)->finish)
+            : 1;
     search->answer->steps++;
     return paid < 0 ? DETOURS_MAX + 1 : (last == NULL ? 0 : last->detours) + (paid == 0 ? 1 : 0);
 }
 
 static bool try_to_place(struct search *search, uint32_t index)
 {
-    struct machine *machine = search->machine;
-    const struct play *play = play_at(&search->plays, index);
+    struct sequential_spec *machine = search->machine;
+    const struct search_op *play = search_op_at(&search->plays, index);
     const uint32_t changes = machine->changes.count;
     const uint64_t print = machine->print;
     const bool is_guess = play->kind == PLAY_OPTION && search->round != EVERYTHING;
@@ -539,13 +540,13 @@ static bool try_to_place(struct search *search, uint32_t index)
         return false;
     }
     if ((play->kind == PLAY_OPTION && machine->print == print) || is_last_idle(search, play)) {
-        machine_undo(machine, changes);
+        sequential_spec_undo(machine, changes);
         return false;
     }
     place(search, index, changes, false);
     ((struct placement *)vec_at(&search->placements, search->placements.count - 1))->detours =
         detours;
-    if (!search->question->is_told && needs_are_in_vain(&search->needs, changes)) {
+    if (!search->question->is_told && search_prune_are_in_vain(&search->needs, changes)) {
         (void)take_back(search);
         return false;
     }
@@ -559,9 +560,9 @@ static uint32_t guess_after(struct search *search, uint32_t after)
     const uint64_t floor = after == NOBODY ? 0 : hash_mix(after, search->round);
     uint64_t least = UINT64_MAX;
     uint32_t best = NOBODY;
-    for (uint32_t at = play_after(&search->plays, search->plays.count + PLAY_OPTION, limit);
-         at != NOBODY; at = play_after(&search->plays, at, limit)) {
-        const struct play *play = play_at(&search->plays, at);
+    for (uint32_t at = search_op_after(&search->plays, search->plays.count + PLAY_OPTION, limit);
+         at != NOBODY; at = search_op_after(&search->plays, at, limit)) {
+        const struct search_op *play = search_op_at(&search->plays, at);
         const uint64_t rank = hash_mix(at, search->round);
         if (rank <= floor || rank >= least || !is_its_turn(search, play)) {
             continue;
@@ -584,8 +585,8 @@ static uint32_t option_after(struct search *search, uint32_t after)
     const uint64_t limit = first_to_finish(search)->finish;
     uint32_t option = after == NOBODY ? search->plays.count + PLAY_OPTION : after;
     do {
-        option = play_after(&search->plays, option, limit);
-    } while (option != NOBODY && !is_its_turn(search, play_at(&search->plays, option)));
+        option = search_op_after(&search->plays, option, limit);
+    } while (option != NOBODY && !is_its_turn(search, search_op_at(&search->plays, option)));
     return option;
 }
 
@@ -593,16 +594,16 @@ static uint32_t option_after(struct search *search, uint32_t after)
  * NOBODY: nothing is left. `after` NOBODY: nothing was tried. */
 static uint32_t candidate_after(struct search *search, uint32_t after)
 {
-    if (after != NOBODY && play_at(&search->plays, after)->kind == PLAY_OPTION) {
+    if (after != NOBODY && search_op_at(&search->plays, after)->kind == PLAY_OPTION) {
         return option_after(search, after);
     }
     const uint64_t limit = first_to_finish(search)->finish;
-    const uint64_t floor = after == NOBODY ? 0 : play_at(&search->plays, after)->finish;
-    uint64_t finish = CHRONICLE_PENDING;
+    const uint64_t floor = after == NOBODY ? 0 : search_op_at(&search->plays, after)->finish;
+    uint64_t finish = OP_HISTORY_PENDING;
     uint32_t best = NOBODY;
     for (uint32_t at = search->plays.count + PLAY_CHANGE;
-         (at = play_after(&search->plays, at, limit)) != NOBODY;) {
-        const struct play *play = play_at(&search->plays, at);
+         (at = search_op_after(&search->plays, at, limit)) != NOBODY;) {
+        const struct search_op *play = search_op_at(&search->plays, at);
         if (play->finish > floor && play->finish < finish && is_its_turn(search, play)) {
             best = at;
             finish = play->finish;
@@ -614,19 +615,19 @@ static uint32_t candidate_after(struct search *search, uint32_t after)
 /* ------------------------------------------------------------------------------------- in words */
 
 /* What is there in the stead of what the stuck operation was answered with. */
-static void note_store(struct search *search, const struct play *stuck)
+static void note_store(struct search *search, const struct search_op *stuck)
 {
     struct search_answer *answer = search->answer;
     const uint32_t changes = search->machine->changes.count;
-    uint32_t step = play_operation(&search->plays, stuck)->first_step;
+    uint32_t step = search_op_operation(&search->plays, stuck)->first_step;
     if (answer->has_more || perform(search, stuck, &step)) {
-        machine_undo(search->machine, changes);
+        sequential_spec_undo(search->machine, changes);
         return;
     }
-    const struct chronicle_step *refuser = vec_at(&search->machine->chronicle->steps, step);
+    const struct op_history_step *refuser = vec_at(&search->machine->op_history->steps, step);
     struct text text;
     text_init(&text);
-    machine_print(&text, search->machine, refuser->key);
+    sequential_spec_print(&text, search->machine, refuser->key);
     bool is_known = false;
     for (uint32_t i = 0; i < answer->found_count; i++) {
         is_known = is_known || strcmp(text_of(&answer->found[i]), text_of(&text)) == 0;
@@ -643,7 +644,7 @@ static void note_store(struct search *search, const struct play *stuck)
 static void note_end(struct search *search)
 {
     struct search_answer *answer = search->answer;
-    const struct play *stuck = first_to_finish(search);
+    const struct search_op *stuck = first_to_finish(search);
     if (stuck->finish < search->best) {
         return;
     }
@@ -665,7 +666,7 @@ static void note_end(struct search *search)
         for (uint32_t i = 0; i < answer->last_count; i++) {
             const struct placement *placement =
                 vec_at(&search->placements, placed - answer->last_count + i);
-            answer->last[i] = play_at(&search->plays, placement->play)->operation;
+            answer->last[i] = search_op_at(&search->plays, placement->play)->operation;
         }
     }
     note_store(search, stuck);
@@ -721,9 +722,9 @@ static enum finding_verdict guess(struct search *search)
     const uint64_t share = budget / ROUND_SHARE + 4 * (uint64_t)search->plays.count;
     bool has_debts = false;
     for (uint32_t i = 0; i < search->plays.count && !search->question->is_told; i++) {
-        const struct play *play = play_at(&search->plays, i);
-        has_debts =
-            has_debts || (play->kind == PLAY_OPTION && debts_are_known(&search->plays, play));
+        const struct search_op *play = search_op_at(&search->plays, i);
+        has_debts = has_debts ||
+                    (play->kind == PLAY_OPTION && search_heuristic_are_known(&search->plays, play));
     }
     for (uint32_t i = 0; has_debts && search->answer->steps + share < budget / 2; i++) {
         search->round = i % (DETOURS_MAX + 1) == DETOURS_MAX ? EVERYTHING : i;
@@ -752,37 +753,38 @@ void search_release(struct search_answer *answer)
     }
 }
 
-void search_run(struct machine *machine, const struct search_question *question,
+void search_run(struct sequential_spec *machine, const struct search_question *question,
                 struct search_answer *answer)
 {
     struct search search = {.machine = machine, .question = question, .answer = answer};
     search.plays.machine = machine;
-    vec_init(&search.plays.items, sizeof(struct play), PLAYS_MAX);
-    vec_init(&search.placements, sizeof(struct placement), PLAYS_MAX);
-    needs_init(&search.needs, &search.plays);
+    vec_init(&search.plays.items, sizeof(struct search_op), SEARCH_OPS_MAX);
+    vec_init(&search.placements, sizeof(struct placement), SEARCH_OPS_MAX);
+    search_prune_init(&search.needs, &search.plays);
     for (uint32_t i = 0; i < question->count; i++) {
         add_play(&search, i);
     }
     search.plays.count = search.plays.items.count;
     learn(&search);
     /* What could not be done needs no value by name, nor does a scan whose keys have texts. */
-    if ((machine->ranked == NULL || machine->chronicle->names.count == 0) && !search.has_refusals) {
-        needs_collect(&search.needs);
+    if ((machine->ranked == NULL || machine->op_history->names.count == 0) &&
+        !search.has_refusals) {
+        search_prune_collect(&search.needs);
         drop_unseen(&search);
     }
     if (question->order == SEARCH_BY_CLIENT) {
         line_up(&search);
     }
-    needs_begin(&search.needs, question->order == SEARCH_BY_TIME);
+    search_prune_begin(&search.needs, question->order == SEARCH_BY_TIME);
     make_lists(&search);
     if (question->order == SEARCH_BY_TIME) {
         find_twins(&search);
     }
     resize_memory(&search, REACHED_MIN);
     answer->verdict = guess(&search);
-    machine_undo(machine, 0);
+    sequential_spec_undo(machine, 0);
     vec_release(&search.plays.items);
     vec_release(&search.placements);
-    needs_release(&search.needs);
+    search_prune_release(&search.needs);
     free(search.reached);
 }

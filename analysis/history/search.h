@@ -5,7 +5,7 @@
 #define SQUALL_ANALYSIS_SEARCH_H
 
 #include "analysis/history/finding.h"
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 
 #define SEARCH_SHOWN_MAX 4
 
@@ -15,7 +15,7 @@ enum search_order {
 };
 
 struct search_question {
-    const uint32_t *operations; /* indices in the chronicle, in order of start */
+    const uint32_t *operations; /* indices in the op_history, in order of start */
     uint32_t count;
     /* NULL, or a flag per operation: it may take effect at any time after its start, or never, with
      * any response. */
@@ -45,7 +45,7 @@ struct search_answer {
 void search_init(struct search_answer *answer);
 void search_release(struct search_answer *answer);
 /* The machine must be in its initial state, and is restored to it. */
-void search_run(struct machine *machine, const struct search_question *question,
+void search_run(struct sequential_spec *machine, const struct search_question *question,
                 struct search_answer *answer);
 
 #endif

@@ -3,7 +3,7 @@
  * Runs the linearizability search only if another checker gave up. */
 #include "analysis/history/stronger.h"
 
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 
 static void say_why(struct finding *finding, enum finding_verdict strongest)
 {
@@ -16,18 +16,18 @@ static void say_why(struct finding *finding, enum finding_verdict strongest)
     finding->text = text;
 }
 
-void stronger_settle(const struct chronicle *chronicle, bool is_strict, struct finding *finding)
+void stronger_settle(const struct op_history *op_history, bool is_strict, struct finding *finding)
 {
     const bool is_open = finding->verdict == FINDING_UNKNOWN ||
                          (finding->verdict == FINDING_NONE && finding->compared == 0);
-    const struct linearity_options usual = {.step_budget = LINEARITY_STEPS,
-                                            .initial = CHRONICLE_NIL};
+    const struct linearizability_options usual = {.step_budget = LINEARIZABILITY_STEPS,
+                                                  .initial = OP_HISTORY_NIL};
     struct finding strongest;
     if (!is_open) {
         return;
     }
     finding_init(&strongest);
-    linearity_judge(chronicle, &usual, &strongest);
+    linearizability_judge(op_history, &usual, &strongest);
     const bool is_kept = strongest.verdict == FINDING_NONE && strongest.compared > 0;
     if (is_kept || (is_strict && strongest.verdict == FINDING_VIOLATED)) {
         finding_release(finding);

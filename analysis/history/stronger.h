@@ -6,12 +6,12 @@
 #ifndef SQUALL_ANALYSIS_STRONGER_H
 #define SQUALL_ANALYSIS_STRONGER_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 /* Passes a finding that is undecided, or made no comparison, if the history is linearizable.
  * Otherwise the finding stays unknown and gives the reason. `is_strict`: the model is strict
  * serializability, which is the same property, so a violation counts too. */
-void stronger_settle(const struct chronicle *chronicle, bool is_strict, struct finding *finding);
+void stronger_settle(const struct op_history *op_history, bool is_strict, struct finding *finding);
 
 #endif

@@ -34,7 +34,7 @@ static void conclude(const struct versions *versions, const struct transactions_
     text_add(&finding->text, text_of(&told->text));
 }
 
-void transactions_judge(const struct chronicle *chronicle,
+void transactions_judge(const struct op_history *op_history,
                         const struct transactions_options *options, struct finding *finding)
 {
     ASSERT(options->promise < TRANSACTIONS_PROMISE_COUNT);
@@ -47,8 +47,8 @@ void transactions_judge(const struct chronicle *chronicle,
     struct versions versions;
     struct dependencies graph;
     arena_init(&arena);
-    anomalies_init(&anomalies, chronicle);
-    versions_init(&versions, chronicle, &arena, &anomalies);
+    anomalies_init(&anomalies, op_history);
+    versions_init(&versions, op_history, &arena, &anomalies);
     dependencies_init(&graph, &versions, &edges);
     finding->spent = cycles_find(&graph, &anomalies);
     finding->compared = versions.compared;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Checks transactions for dependency cycles, like Elle (Kingsbury & Alvaro, VLDB 2020; Adya 1999).
- * Each operation of a chronicle is a transaction. Keys are lists (append, list) or registers
+ * Each operation of a op_history is a transaction. Keys are lists (append, list) or registers
  * (write, read). Every value is written once per key.
  *
  * A history of lists that were read to their end is decided exactly. Registers do not reveal their
@@ -15,13 +15,13 @@
  * The verdict is unknown if a key has a duplicate value or another kind of step, and the other keys
  * show no violation. `compared` is the number of reads. `operations` are those of the shortest
  * cycle, in order, and the text has a line for each. Time and memory grow with the history: a
- * million operations of two or three steps take 1 to 2 s, and 210 MB besides the chronicle. */
+ * million operations of two or three steps take 1 to 2 s, and 210 MB besides the op_history. */
 #ifndef SQUALL_ANALYSIS_TRANSACTIONS_H
 #define SQUALL_ANALYSIS_TRANSACTIONS_H
 
 #include "analysis/history/anomalies.h"
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -38,7 +38,7 @@ struct transactions_options {
 };
 
 /* `finding` has been initialised. */
-void transactions_judge(const struct chronicle *chronicle,
+void transactions_judge(const struct op_history *op_history,
                         const struct transactions_options *options, struct finding *finding);
 
 #endif

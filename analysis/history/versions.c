@@ -30,12 +30,12 @@ struct follower {
     uint32_t operation;
 };
 
-static const struct chronicle_step *step_of(const struct versions *versions, uint32_t step)
+static const struct op_history_step *step_of(const struct versions *versions, uint32_t step)
 {
-    return vec_at(&versions->chronicle->steps, step);
+    return vec_at(&versions->op_history->steps, step);
 }
 
-static bool is_write(const struct chronicle_step *step)
+static bool is_write(const struct op_history_step *step)
 {
     return step->kind == SQ_STEP_APPEND || step->kind == SQ_STEP_WRITE;
 }
@@ -43,7 +43,7 @@ static bool is_write(const struct chronicle_step *step)
 static bool has_failed(const struct versions *versions, const struct version *version)
 {
     return version->writer != VERSIONS_NONE &&
-           chronicle_at(versions->chronicle, version->writer)->outcome == SQ_OUTCOME_FAIL;
+           op_history_at(versions->op_history, version->writer)->outcome == SQ_OUTCOME_FAIL;
 }
 
 /* ------------------------------------------------------------------------------------- in words */
@@ -51,23 +51,23 @@ static bool has_failed(const struct versions *versions, const struct version *ve
 static void print_key(struct text *text, const struct versions *versions, uint32_t key)
 {
     text_add(text, "key ");
-    chronicle_print_value(text, versions->chronicle,
-                          *(int64_t *)vec_at(&versions->chronicle->keys, key));
+    op_history_print_value(text, versions->op_history,
+                           *(int64_t *)vec_at(&versions->op_history->keys, key));
 }
 
 void versions_print_operation(struct text *text, const struct versions *versions,
                               uint32_t operation)
 {
-    text_printf(text, "#%" PRIu64, chronicle_at(versions->chronicle, operation)->id);
+    text_printf(text, "#%" PRIu64, op_history_at(versions->op_history, operation)->id);
 }
 
 void versions_print_write(struct text *text, const struct versions *versions, uint32_t version)
 {
     const struct version *written = &versions->items[version];
-    text_add(text, versions->chronicle->has_elements                 ? "added "
+    text_add(text, versions->op_history->has_elements                ? "added "
                    : versions_is_list(&versions->keys[written->key]) ? "appended "
                                                                      : "wrote ");
-    chronicle_print_value(text, versions->chronicle, written->value);
+    op_history_print_value(text, versions->op_history, written->value);
     text_add(text, " to ");
     print_key(text, versions, written->key);
 }
@@ -127,10 +127,10 @@ static uint32_t add_version(struct versions *versions, uint32_t key, int64_t val
 
 static void number_steps(struct versions *versions, uint32_t index)
 {
-    const struct chronicle_operation *operation = chronicle_at(versions->chronicle, index);
+    const struct op_history_operation *operation = op_history_at(versions->op_history, index);
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const uint32_t at = operation->first_step + i;
-        const struct chronicle_step *step = step_of(versions, at);
+        const struct op_history_step *step = step_of(versions, at);
         struct version_key *key = &versions->keys[step->key];
         key->kinds |= UINT32_C(1) << step->kind;
         versions->of_step[at] = VERSIONS_NONE;
@@ -151,7 +151,7 @@ static void find_unclear_kinds(struct versions *versions)
 {
     const uint32_t list = 1 << SQ_STEP_APPEND | 1 << SQ_STEP_LIST;
     const uint32_t of_register = 1 << SQ_STEP_WRITE | 1 << SQ_STEP_READ;
-    for (uint32_t i = 0; i < versions->chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < versions->op_history->keys.count; i++) {
         struct version_key *key = &versions->keys[i];
         if ((key->kinds & ~list) == 0 || (key->kinds & ~of_register) == 0) {
             continue;
@@ -167,9 +167,9 @@ static void find_unclear_kinds(struct versions *versions)
 
 static void number_versions(struct versions *versions)
 {
-    const struct chronicle *chronicle = versions->chronicle;
-    uint32_t count = chronicle->keys.count;
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
+    const struct op_history *op_history = versions->op_history;
+    uint32_t count = op_history->keys.count;
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
         count += is_write(step_of(versions, i)) ? 1 : 0;
     }
     uint32_t slots = 4;
@@ -180,17 +180,17 @@ static void number_versions(struct versions *versions)
     versions->slots = arena_alloc_raw(versions->arena, (size_t)slots * sizeof(*versions->slots));
     memset(versions->slots, 0xFF, (size_t)slots * sizeof(*versions->slots));
     versions->items = arena_alloc_raw(versions->arena, (size_t)count * sizeof(*versions->items));
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         versions->keys[i] = (struct version_key){
             .last = i, .trunk = VERSIONS_NONE, .reader = VERSIONS_NONE, .end = i};
-        add_version(versions, i, CHRONICLE_NIL, VERSIONS_NONE);
+        add_version(versions, i, OP_HISTORY_NIL, VERSIONS_NONE);
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
         number_steps(versions, i);
     }
     find_unclear_kinds(versions);
-    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
-        const struct chronicle_initial *initial = vec_at(&chronicle->initials, i);
+    for (uint32_t i = 0; i < op_history->initials.count; i++) {
+        const struct op_history_initial *initial = vec_at(&op_history->initials, i);
         versions->keys[initial->key].is_unclear = true;
         if (versions->unclear.length == 0) {
             print_key(&versions->unclear, versions, initial->key);
@@ -202,9 +202,9 @@ static void number_versions(struct versions *versions)
 /* --------------------------------------------------------------------------------------- lists */
 
 /* Does the step say what its key was like? Of a list: all of it? */
-static bool is_telling(const struct versions *versions, const struct chronicle_step *step)
+static bool is_telling(const struct versions *versions, const struct op_history_step *step)
 {
-    if (step->count == CHRONICLE_UNKNOWN || versions->keys[step->key].is_unclear) {
+    if (step->count == OP_HISTORY_UNKNOWN || versions->keys[step->key].is_unclear) {
         return false;
     }
     return step->kind == SQ_STEP_READ ||
@@ -215,7 +215,7 @@ static bool is_telling(const struct versions *versions, const struct chronicle_s
 /* Notes that a step shows this value. Returns its version, or NONE if nobody wrote it. */
 static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, int64_t value)
 {
-    const struct chronicle_step *step = step_of(versions, at);
+    const struct op_history_step *step = step_of(versions, at);
     const uint32_t found = *slot_of(versions, step->key, value);
     if (found == VERSIONS_NONE || versions->items[found].writer == VERSIONS_NONE) {
         struct text *text =
@@ -223,7 +223,7 @@ static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, 
         if (text != NULL) {
             versions_print_operation(text, versions, operation);
             text_add(text, " read ");
-            chronicle_print_value(text, versions->chronicle, value);
+            op_history_print_value(text, versions->op_history, value);
             text_add(text, " in ");
             print_key(text, versions, step->key);
             text_add(text, ", which nobody wrote");
@@ -245,8 +245,8 @@ static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, 
 /* Looks at every element. Returns how many there are before the first that is there twice. */
 static uint32_t see_list(struct versions *versions, uint32_t operation, uint32_t at)
 {
-    const struct chronicle_step *step = step_of(versions, at);
-    const int64_t *values = chronicle_results(versions->chronicle, step);
+    const struct op_history_step *step = step_of(versions, at);
+    const int64_t *values = op_history_results(versions->op_history, step);
     uint32_t clean = step->count;
     for (uint32_t i = 0; i < step->count; i++) {
         const uint32_t found = see(versions, operation, at, values[i]);
@@ -272,11 +272,12 @@ static uint32_t see_list(struct versions *versions, uint32_t operation, uint32_t
 }
 
 /* How many elements do both lists begin with? */
-static uint32_t common_count(const struct chronicle *chronicle, const struct chronicle_step *left,
-                             const struct chronicle_step *right)
+static uint32_t common_count(const struct op_history *op_history,
+                             const struct op_history_step *left,
+                             const struct op_history_step *right)
 {
-    const int64_t *a = chronicle_results(chronicle, left);
-    const int64_t *b = chronicle_results(chronicle, right);
+    const int64_t *a = op_history_results(op_history, left);
+    const int64_t *b = op_history_results(op_history, right);
     const uint32_t count = left->count < right->count ? left->count : right->count;
     if (count == 0 || memcmp(a, b, count * sizeof(*a)) == 0) {
         return count;
@@ -290,7 +291,7 @@ static uint32_t common_count(const struct chronicle *chronicle, const struct chr
 
 static void find_trunk(struct versions *versions, uint32_t operation, uint32_t at)
 {
-    const struct chronicle_step *step = step_of(versions, at);
+    const struct op_history_step *step = step_of(versions, at);
     struct version_key *key = &versions->keys[step->key];
     if (key->trunk == VERSIONS_NONE || step_of(versions, key->trunk)->count < step->count) {
         key->trunk = at;
@@ -301,9 +302,9 @@ static void find_trunk(struct versions *versions, uint32_t operation, uint32_t a
 
 static void compare_with_trunk(struct versions *versions, uint32_t operation, uint32_t at)
 {
-    const struct chronicle_step *step = step_of(versions, at);
+    const struct op_history_step *step = step_of(versions, at);
     struct version_key *key = &versions->keys[step->key];
-    const uint32_t common = common_count(versions->chronicle, step_of(versions, key->trunk), step);
+    const uint32_t common = common_count(versions->op_history, step_of(versions, key->trunk), step);
     if (common == step->count) {
         return;
     }
@@ -317,12 +318,12 @@ static void compare_with_trunk(struct versions *versions, uint32_t operation, ui
     text_add(text, "of ");
     print_key(text, versions, step->key);
     for (uint32_t i = 0; i < 2; i++) {
-        const struct chronicle_step *shown = i == 0 ? step_of(versions, key->trunk) : step;
+        const struct op_history_step *shown = i == 0 ? step_of(versions, key->trunk) : step;
         text_add(text, i == 0 ? " " : ", but ");
         versions_print_operation(text, versions, i == 0 ? key->reader : operation);
         text_add(text, " read ");
-        chronicle_print_value(text, versions->chronicle,
-                              chronicle_results(versions->chronicle, shown)[common]);
+        op_history_print_value(text, versions->op_history,
+                               op_history_results(versions->op_history, shown)[common]);
     }
     text_printf(text, " behind the first %u elements", common);
 }
@@ -331,11 +332,11 @@ static void compare_with_trunk(struct versions *versions, uint32_t operation, ui
 static void for_lists(struct versions *versions,
                       void (*visit)(struct versions *versions, uint32_t operation, uint32_t step))
 {
-    for (uint32_t i = 0; i < versions->chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(versions->chronicle, i);
+    for (uint32_t i = 0; i < versions->op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(versions->op_history, i);
         for (uint32_t j = 0; operation->outcome == SQ_OUTCOME_OK && j < operation->step_count;
              j++) {
-            const struct chronicle_step *step = step_of(versions, operation->first_step + j);
+            const struct op_history_step *step = step_of(versions, operation->first_step + j);
             if (step->kind == SQ_STEP_LIST && is_telling(versions, step)) {
                 visit(versions, i, operation->first_step + j);
             }
@@ -357,7 +358,7 @@ static void check_append_order(struct versions *versions, const struct version_k
     if (text != NULL) {
         print_sight(text, versions, key->reader, found);
         text_add(text, ", but that transaction's earlier append of ");
-        chronicle_print_value(text, versions->chronicle, versions->items[version->before].value);
+        op_history_print_value(text, versions->op_history, versions->items[version->before].value);
         text_add(text, " does not precede it");
     }
 }
@@ -365,7 +366,7 @@ static void check_append_order(struct versions *versions, const struct version_k
 /* Links what is certain of a trunk; what failed is left out, as it was never there. */
 static void link_trunk(struct versions *versions, struct version_key *key)
 {
-    const int64_t *values = chronicle_results(versions->chronicle, step_of(versions, key->trunk));
+    const int64_t *values = op_history_results(versions->op_history, step_of(versions, key->trunk));
     uint32_t aborted = VERSIONS_NONE;
     for (uint32_t i = 0; i < key->certain; i++) {
         const uint32_t found = *slot_of(versions, versions->items[key->end].key, values[i]);
@@ -378,7 +379,7 @@ static void link_trunk(struct versions *versions, struct version_key *key)
             continue;
         }
         const bool is_ok =
-            chronicle_at(versions->chronicle, version->writer)->outcome == SQ_OUTCOME_OK;
+            op_history_at(versions->op_history, version->writer)->outcome == SQ_OUTCOME_OK;
         struct text *text = aborted != VERSIONS_NONE && is_ok
                                 ? anomalies_add(versions->anomalies, ANOMALY_DIRTY_UPDATE,
                                                 versions->items[aborted].writer, version->writer)
@@ -403,7 +404,7 @@ static void order_lists(struct versions *versions)
 {
     for_lists(versions, find_trunk);
     for_lists(versions, compare_with_trunk);
-    for (uint32_t i = 0; i < versions->chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < versions->op_history->keys.count; i++) {
         struct version_key *key = &versions->keys[i];
         if (key->trunk != VERSIONS_NONE) {
             const uint32_t clean = see_list(versions, key->reader, key->trunk);
@@ -417,24 +418,24 @@ static void order_lists(struct versions *versions)
 
 /* Does the step show what its transaction has read and written before? */
 static bool is_consistent(const struct versions *versions, const struct touch *touch,
-                          const struct chronicle_step *step)
+                          const struct op_history_step *step)
 {
-    const struct chronicle *chronicle = versions->chronicle;
-    const int64_t *values = chronicle_results(chronicle, step);
-    const struct chronicle_step *earlier =
+    const struct op_history *op_history = versions->op_history;
+    const int64_t *values = op_history_results(op_history, step);
+    const struct op_history_step *earlier =
         touch->read == VERSIONS_NONE ? NULL : step_of(versions, touch->read);
     if (step->kind == SQ_STEP_READ) {
-        const int64_t value = step->count == 0 ? CHRONICLE_NIL : values[0];
+        const int64_t value = step->count == 0 ? OP_HISTORY_NIL : values[0];
         if (touch->since > 0) {
             return value == versions->items[touch->written].value;
         }
         return earlier == NULL ||
-               value ==
-                   (earlier->count == 0 ? CHRONICLE_NIL : *chronicle_results(chronicle, earlier));
+               value == (earlier->count == 0 ? OP_HISTORY_NIL
+                                             : *op_history_results(op_history, earlier));
     }
     if (touch->since > step->count ||
         (earlier != NULL && (earlier->count != step->count - touch->since ||
-                             common_count(chronicle, earlier, step) != earlier->count))) {
+                             common_count(op_history, earlier, step) != earlier->count))) {
         return false;
     }
     uint32_t own = touch->written;
@@ -448,14 +449,14 @@ static bool is_consistent(const struct versions *versions, const struct touch *t
 }
 
 static void add_internal(struct versions *versions, uint32_t operation,
-                         const struct chronicle_step *step)
+                         const struct op_history_step *step)
 {
     struct text *text = anomalies_add(versions->anomalies, ANOMALY_INTERNAL, operation, operation);
     if (text != NULL) {
         text_add(text, "in ");
         versions_print_operation(text, versions, operation);
         text_add(text, ", ");
-        chronicle_print_step(text, versions->chronicle, step);
+        op_history_print_step(text, versions->op_history, step);
         text_add(text, " does not fit what it did before");
     }
 }
@@ -463,16 +464,16 @@ static void add_internal(struct versions *versions, uint32_t operation,
 /* What the step shows as the newest version; NONE: nobody wrote it. */
 static uint32_t version_shown(struct versions *versions, uint32_t operation, uint32_t at)
 {
-    const struct chronicle_step *step = step_of(versions, at);
+    const struct op_history_step *step = step_of(versions, at);
     if (step->count == 0) {
         return step->key;
     }
-    const int64_t *values = chronicle_results(versions->chronicle, step);
+    const int64_t *values = op_history_results(versions->op_history, step);
     if (step->kind == SQ_STEP_LIST) {
         const uint32_t found = *slot_of(versions, step->key, values[step->count - 1]);
         return found == step->key ? VERSIONS_NONE : found;
     }
-    if (values[0] == CHRONICLE_NIL || values[0] == 0) {
+    if (values[0] == OP_HISTORY_NIL || values[0] == 0) {
         return step->key; /* 0 is no value, as in squall.h */
     }
     const uint32_t found = see(versions, operation, at, values[0]);
@@ -500,9 +501,9 @@ static bool was_read_early(const struct versions *versions, const struct touch *
     if (touch->longest == VERSIONS_NONE || version->position == 0) {
         return false;
     }
-    const struct chronicle_step *read = step_of(versions, touch->longest);
+    const struct op_history_step *read = step_of(versions, touch->longest);
     return version->position < read->count &&
-           chronicle_results(versions->chronicle, read)[version->position - 1] == version->value;
+           op_history_results(versions->op_history, read)[version->position - 1] == version->value;
 }
 
 /* Does the version say on whom its reader depends? What is wrong with it is noted. */
@@ -533,7 +534,7 @@ static bool is_foreign(const struct follower *follower, const struct touch *touc
 static void follow_read(const struct follower *follower, struct touch *touch, uint32_t at)
 {
     struct versions *versions = follower->versions;
-    const struct chronicle_step *step = step_of(versions, at);
+    const struct op_history_step *step = step_of(versions, at);
     versions->compared++;
     const uint32_t shown = version_shown(versions, follower->operation, at);
     if (!is_consistent(versions, touch, step)) {
@@ -582,7 +583,7 @@ static void follow_write(const struct follower *follower, struct touch *touch, u
         text_add(text, " and ");
         versions_print_operation(text, versions, follower->operation);
         text_add(text, " both read ");
-        chronicle_print_value(text, versions->chronicle, read->value);
+        op_history_print_value(text, versions->op_history, read->value);
         text_add(text, " as the newest in ");
         print_key(text, versions, read->key);
         text_add(text, ", and both wrote it then");
@@ -592,11 +593,11 @@ static void follow_write(const struct follower *follower, struct touch *touch, u
 static void follow_operation(const struct follower *follower)
 {
     struct versions *versions = follower->versions;
-    const struct chronicle_operation *operation =
-        chronicle_at(versions->chronicle, follower->operation);
+    const struct op_history_operation *operation =
+        op_history_at(versions->op_history, follower->operation);
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const uint32_t at = operation->first_step + i;
-        const struct chronicle_step *step = step_of(versions, at);
+        const struct op_history_step *step = step_of(versions, at);
         struct touch *touch = &follower->touches[step->key];
         if (touch->operation != follower->operation + 1) {
             *touch = (struct touch){.operation = follower->operation + 1,
@@ -633,17 +634,17 @@ static void find_what_happened(struct versions *versions)
     }
 }
 
-void versions_init(struct versions *versions, const struct chronicle *chronicle,
+void versions_init(struct versions *versions, const struct op_history *op_history,
                    struct arena *arena, struct anomalies *anomalies)
 {
-    const uint32_t keys = chronicle->keys.count;
-    const uint32_t operations = chronicle->operations.count;
+    const uint32_t keys = op_history->keys.count;
+    const uint32_t operations = op_history->operations.count;
     *versions = (struct versions){
-        .chronicle = chronicle,
+        .op_history = op_history,
         .anomalies = anomalies,
         .arena = arena,
         .keys = arena_alloc_raw(arena, keys * sizeof(struct version_key)),
-        .of_step = arena_alloc_raw(arena, chronicle->steps.count * sizeof(uint32_t)),
+        .of_step = arena_alloc_raw(arena, op_history->steps.count * sizeof(uint32_t)),
         .has_happened = arena_alloc_array(arena, operations, sizeof(bool)),
     };
     text_init(&versions->unclear);
@@ -655,7 +656,7 @@ void versions_init(struct versions *versions, const struct chronicle *chronicle,
     };
     for (uint32_t i = 0; i < operations; i++) {
         follower.operation = i;
-        if (chronicle_at(chronicle, i)->outcome == SQ_OUTCOME_OK) {
+        if (op_history_at(op_history, i)->outcome == SQ_OUTCOME_OK) {
             versions->has_happened[i] = true;
             follow_operation(&follower);
         }

@@ -6,7 +6,7 @@
 #define SQUALL_ANALYSIS_VERSIONS_H
 
 #include "analysis/history/anomalies.h"
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 #include "sim/base/arena.h"
 #include "sim/base/text.h"
 
@@ -43,13 +43,13 @@ struct version_key {
 };
 
 struct versions {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct anomalies *anomalies;
     struct arena *arena;
     struct version *items;
     uint32_t count;
     struct version_key *keys;
-    /* For each step of the chronicle: the version that it wrote, or read from another transaction;
+    /* For each step of the op_history: the version that it wrote, or read from another transaction;
      * NONE: the step gives no information. */
     uint32_t *of_step;
     bool *has_happened;  /* for every operation */
@@ -60,7 +60,7 @@ struct versions {
 };
 
 /* Memory comes from the arena. Anomalies are added. */
-void versions_init(struct versions *versions, const struct chronicle *chronicle,
+void versions_init(struct versions *versions, const struct op_history *op_history,
                    struct arena *arena, struct anomalies *anomalies);
 void versions_release(struct versions *versions);
 

@@ -12,7 +12,7 @@
 #include "analysis/history/sequential.h"
 #include "analysis/history/stronger.h"
 #include "analysis/history/transactions.h"
-#include "analysis/history/weaker.h"
+#include "analysis/history/weak_consistency.h"
 #include "sim/base/base.h"
 #include "sim/input/source.h"
 
@@ -72,10 +72,10 @@ static const struct argp_option options[] = {
 
 /* What decides. */
 enum road {
-    ROAD_SEARCH,   /* linearity.h, of any model */
+    ROAD_SEARCH,   /* linearizability.h, of any model */
     ROAD_SEQUENCE, /* sequential.h, the same */
     ROAD_CYCLES,   /* transactions.h */
-    ROAD_CAUSES,   /* weaker.h */
+    ROAD_CAUSES,   /* weak_consistency.h */
     ROAD_ELEMENTS, /* elements.h */
 };
 
@@ -86,7 +86,7 @@ struct arguments {
     enum jepsen_model model;
     enum road road;
     enum transactions_promise promise;
-    enum weaker_promise weaker;
+    enum weak_consistency_promise weaker;
     uint64_t budget;
     bool has_model;
     bool is_strict_fail;
@@ -105,7 +105,7 @@ static void parse_promise(struct argp_state *state, const char *text)
         arguments->road = ROAD_ELEMENTS;
     } else if (transactions_promise_find(text, &arguments->promise)) {
         arguments->road = ROAD_CYCLES;
-    } else if (weaker_find(text, &arguments->weaker)) {
+    } else if (weak_consistency_find(text, &arguments->weaker)) {
         arguments->road = ROAD_CAUSES;
     } else {
         argp_error(state, "unknown promise '%s': --help names those that --consistency takes",
@@ -204,7 +204,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 
 struct judged {
     const struct arguments *arguments;
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct finding finding;
     uint64_t anomalies[ANOMALY_COUNT];
     int status;
@@ -221,7 +221,7 @@ static void require_evidence(struct judged *judged, int64_t initial)
     };
     struct text gap;
     text_init(&gap);
-    if (judged->finding.verdict == FINDING_NONE && gaps_find(judged->chronicle, &needs, &gap)) {
+    if (judged->finding.verdict == FINDING_NONE && gaps_find(judged->op_history, &needs, &gap)) {
         judged->finding.verdict = FINDING_UNKNOWN;
         text_clear(&judged->finding.text);
         text_add(&judged->finding.text, text_of(&gap));
@@ -232,10 +232,10 @@ static void require_evidence(struct judged *judged, int64_t initial)
 static void judge(struct judged *judged, int64_t initial)
 {
     const struct arguments *arguments = judged->arguments;
-    const struct chronicle *chronicle = judged->chronicle;
+    const struct op_history *op_history = judged->op_history;
     struct finding *finding = &judged->finding;
-    const struct linearity_options how = {
-        .step_budget = arguments->budget > 0 ? arguments->budget : LINEARITY_STEPS,
+    const struct linearizability_options how = {
+        .step_budget = arguments->budget > 0 ? arguments->budget : LINEARIZABILITY_STEPS,
         .initial = initial,
         .is_strict_fail = arguments->is_strict_fail,
     };
@@ -244,21 +244,22 @@ static void judge(struct judged *judged, int64_t initial)
     finding_init(finding);
     switch (arguments->road) {
     case ROAD_SEARCH:
-        linearity_judge(chronicle, &how, finding);
+        linearizability_judge(op_history, &how, finding);
         break;
     case ROAD_SEQUENCE:
-        sequential_judge(chronicle, &how, finding);
+        sequential_judge(op_history, &how, finding);
         break;
     case ROAD_CYCLES:
-        transactions_judge(chronicle, &cycles, finding);
-        stronger_settle(chronicle, arguments->promise == TRANSACTIONS_STRICT_SERIALIZABLE, finding);
+        transactions_judge(op_history, &cycles, finding);
+        stronger_settle(op_history, arguments->promise == TRANSACTIONS_STRICT_SERIALIZABLE,
+                        finding);
         break;
     case ROAD_CAUSES:
-        weaker_judge(chronicle, arguments->weaker, finding);
-        stronger_settle(chronicle, false, finding);
+        weak_consistency_judge(op_history, arguments->weaker, finding);
+        stronger_settle(op_history, false, finding);
         break;
     case ROAD_ELEMENTS:
-        judge_of(arguments->model)(chronicle, finding);
+        judge_of(arguments->model)(op_history, finding);
         break;
     }
     require_evidence(judged, initial);
@@ -268,10 +269,10 @@ static void judge(struct judged *judged, int64_t initial)
 }
 
 /* Operations by what became of them. */
-static void count_outcomes(const struct chronicle *chronicle, uint64_t counts[4])
+static void count_outcomes(const struct op_history *op_history, uint64_t counts[4])
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        counts[chronicle_at(chronicle, i)->outcome]++;
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        counts[op_history_at(op_history, i)->outcome]++;
     }
 }
 
@@ -288,13 +289,13 @@ static void print_text(const struct judged *judged)
 {
     const struct finding *finding = &judged->finding;
     uint64_t counts[4] = {0};
-    count_outcomes(judged->chronicle, counts);
+    count_outcomes(judged->op_history, counts);
     printf("%s  %s, %" PRIu32 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64
            " unknown; %" PRIu32 " %s\n",
            judged->arguments->file, jepsen_model_name(judged->arguments->model),
-           judged->chronicle->operations.count, counts[SQ_OUTCOME_OK], counts[SQ_OUTCOME_FAIL],
-           counts[SQ_OUTCOME_INFO], judged->chronicle->keys.count,
-           judged->chronicle->keys.count == 1 ? "key" : "keys");
+           judged->op_history->operations.count, counts[SQ_OUTCOME_OK], counts[SQ_OUTCOME_FAIL],
+           counts[SQ_OUTCOME_INFO], judged->op_history->keys.count,
+           judged->op_history->keys.count == 1 ? "key" : "keys");
     printf("  %s %s: %" PRIu64 " %s\n",
            judged->status == EXIT_HELD           ? "✓"
            : judged->status == EXIT_CHECK_FAILED ? "✗"
@@ -327,7 +328,7 @@ static void print_json(const struct judged *judged)
     text_init(&out);
     text_printf(
         &out, "{\"exit\":%d,\"operations\":%" PRIu32 ",\"compared\":%" PRIu64 ",\"steps\":%" PRIu64,
-        judged->status, judged->chronicle->operations.count, finding->compared, finding->spent);
+        judged->status, judged->op_history->operations.count, finding->compared, finding->spent);
     add_pair(&out, "file", judged->arguments->file);
     add_pair(&out, "model", jepsen_model_name(judged->arguments->model));
     add_pair(&out, "consistency", judged->arguments->consistency);
@@ -345,7 +346,7 @@ static void print_json(const struct judged *judged)
     text_add(&out, ",\"involved\":[");
     for (uint32_t i = 0; i < finding->operation_count; i++) {
         text_printf(&out, "%s%" PRIu64, i > 0 ? "," : "",
-                    chronicle_at(judged->chronicle, finding->operations[i])->id);
+                    op_history_at(judged->op_history, finding->operations[i])->id);
     }
     text_add(&out, "],\"anomalies\":{");
     const char *comma = "";
@@ -393,11 +394,11 @@ static void warn_of_options(const char *file, const struct arguments *arguments,
 
 /* Without --initial all accounts begin at 0. That is a usage error if no read agrees with it. */
 static bool check_funds(const char *file, const struct arguments *arguments,
-                        const struct chronicle *chronicle, struct diag *diag)
+                        const struct op_history *op_history, struct diag *diag)
 {
     int64_t total = 0;
     if (arguments->model != JEPSEN_BANK || arguments->initial != NULL ||
-        !balances_have_funds(chronicle, &total)) {
+        !balances_have_funds(op_history, &total)) {
         return true;
     }
     return diag_error(diag, (struct spec_place){file, 0, 0}, 0,
@@ -408,7 +409,7 @@ static bool check_funds(const char *file, const struct arguments *arguments,
 }
 
 static bool read_history(const char *file, const struct arguments *arguments,
-                         struct chronicle *chronicle, struct diag *diag)
+                         struct op_history *op_history, struct diag *diag)
 {
     struct err err = {0};
     struct text content;
@@ -421,7 +422,7 @@ static bool read_history(const char *file, const struct arguments *arguments,
                                        .is_nil_unknown = arguments->initial != NULL &&
                                                          has_initial_value(arguments->model) &&
                                                          arguments->model != JEPSEN_BANK};
-        is_fine = jepsen_read(chronicle, &source, &err);
+        is_fine = jepsen_read(op_history, &source, &err);
         if (source.backwards_count > 0) {
             warn_of_time(file, &source, diag);
         }
@@ -434,9 +435,9 @@ static bool read_history(const char *file, const struct arguments *arguments,
     text_release(&content);
     warn_of_options(file, arguments, diag);
     if (is_fine && arguments->model == JEPSEN_LOG) {
-        offsets_renumber(chronicle);
+        offsets_renumber(op_history);
     }
-    return is_fine && check_funds(file, arguments, chronicle, diag);
+    return is_fine && check_funds(file, arguments, op_history, diag);
 }
 
 int cmd_check_history(int argc, char **argv)
@@ -444,22 +445,22 @@ int cmd_check_history(int argc, char **argv)
     static const struct argp argp = {options, parse, "FILE", doc, NULL, NULL, NULL};
     struct arguments arguments = {.file = NULL};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    int64_t initial = CHRONICLE_NIL;
+    int64_t initial = OP_HISTORY_NIL;
     struct err err = {0};
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct diag diag;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     diag_init(&diag);
     int status = EXIT_USAGE;
     if (arguments.initial != NULL &&
         !(arguments.model == JEPSEN_BANK
-              ? jepsen_balances(&chronicle, arguments.initial, &err)
-              : jepsen_value(&chronicle, arguments.model, arguments.initial, &initial, &err))) {
+              ? jepsen_balances(&op_history, arguments.initial, &err)
+              : jepsen_value(&op_history, arguments.model, arguments.initial, &initial, &err))) {
         err_wrap(&err, "--initial");
         status = fail(&err);
     } else if (read_history(strcmp(arguments.file, "-") == 0 ? "/dev/stdin" : arguments.file,
-                            &arguments, &chronicle, &diag)) {
-        struct judged judged = {.arguments = &arguments, .chronicle = &chronicle};
+                            &arguments, &op_history, &diag)) {
+        struct judged judged = {.arguments = &arguments, .op_history = &op_history};
         judge(&judged, initial);
         (arguments.is_json ? print_json : print_text)(&judged);
         finding_release(&judged.finding);
@@ -467,6 +468,6 @@ int cmd_check_history(int argc, char **argv)
     }
     diag_print(&diag, stderr);
     diag_release(&diag);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return status;
 }

@@ -75,16 +75,16 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 }
 
 /* Which model and which key to write, as asked. */
-static bool choose_words(const struct arguments *arguments, struct chronicle *chronicle,
+static bool choose_words(const struct arguments *arguments, struct op_history *op_history,
                          struct jepsen_target *target, struct err *err)
 {
     if (arguments->model == NULL) {
-        if (!jepsen_choose(chronicle, &target->model, err)) {
+        if (!jepsen_choose(op_history, &target->model, err)) {
             return false;
         }
     } else if (!jepsen_model_find(arguments->model, &target->model, err)) {
         return false;
-    } else if (!jepsen_tells(chronicle, target->model)) {
+    } else if (!jepsen_tells(op_history, target->model)) {
         return err_set(err, ERR_INPUT, "the model %s has no words for all operations of this run",
                        arguments->model);
     }
@@ -94,36 +94,36 @@ static bool choose_words(const struct arguments *arguments, struct chronicle *ch
     uint64_t number = 0;
     const bool is_number = units_u64(arguments->key, &number, NULL);
     target->has_key = true;
-    target->key = is_number ? (int64_t)number : chronicle_text(chronicle, arguments->key);
-    return map_find(&chronicle->key_of, (uint64_t)target->key) != NULL ||
+    target->key = is_number ? (int64_t)number : op_history_text(op_history, arguments->key);
+    return map_find(&op_history->key_of, (uint64_t)target->key) != NULL ||
            err_set(err, ERR_INPUT, "no operation has the key '%s'", arguments->key);
 }
 
 static int write_history(const struct arguments *arguments, const struct runner *runner)
 {
     struct err err = {0};
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct jepsen_target target = {.is_json = arguments->is_json};
     const struct vec *operations = &runner->world->history.operations;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < operations->count; i++) {
-        record_on_invoke(&chronicle, runner->world->spec, vec_at(operations, i));
-        record_on_complete(&chronicle, vec_at(operations, i));
+        record_on_invoke(&op_history, runner->world->spec, vec_at(operations, i));
+        record_on_complete(&op_history, vec_at(operations, i));
     }
     struct outfile file = {.stream = stdout};
     const char *path = arguments->failure.output;
-    bool is_fine = choose_words(arguments, &chronicle, &target, &err) &&
+    bool is_fine = choose_words(arguments, &op_history, &target, &err) &&
                    (path == NULL || outfile_open(&file, path, OUTFILE_OUTPUT, &err));
     if (is_fine) {
         target.out = file.stream;
-        const uint64_t count = jepsen_write(&chronicle, &target);
+        const uint64_t count = jepsen_write(&op_history, &target);
         is_fine = path == NULL || outfile_commit(&file, &err);
         if (is_fine) {
             fprintf(stderr, "squall: %" PRIu64 " operations, for --model %s\n", count,
                     jepsen_model_name(target.model));
         }
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return is_fine ? EXIT_HELD : fail(&err);
 }
 

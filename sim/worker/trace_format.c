@@ -47,20 +47,20 @@ static void add_duration(struct text *out, int64_t ns)
 static void add_steps(struct text *out, const struct world *world,
                       const struct sq_operation *operation)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct sq_operation first = *operation;
     first.id = 0;
-    chronicle_init(&chronicle);
-    record_on_invoke(&chronicle, world->spec, &first);
+    op_history_init(&op_history);
+    record_on_invoke(&op_history, world->spec, &first);
     if (operation->outcome != SQ_OUTCOME_OPEN) {
-        record_on_complete(&chronicle, &first);
+        record_on_complete(&op_history, &first);
     }
-    const struct chronicle_operation *made = chronicle_at(&chronicle, 0);
+    const struct op_history_operation *made = op_history_at(&op_history, 0);
     for (uint32_t i = 0; i < made->step_count; i++) {
         text_add(out, i > 0 ? ", " : "");
-        chronicle_print_step(out, &chronicle, chronicle_step_at(&chronicle, made, i));
+        op_history_print_step(out, &op_history, op_history_step_at(&op_history, made, i));
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 static void add_request(struct text *out, const struct sq_kv_request *request)

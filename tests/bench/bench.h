@@ -66,10 +66,10 @@ void bench_availability(const struct bench *bench);
 void bench_coverage(const struct bench *bench);
 /* objects.c */
 void bench_commits(const struct bench *bench);
-/* linearity.c */
+/* linearizability.c */
 void bench_linearity(const struct bench *bench);
 void bench_linearity_judged(const struct bench *bench);
-/* weaker.c */
+/* weak_consistency.c */
 void bench_weaker(const struct bench *bench);
 void bench_weaker_judged(const struct bench *bench);
 /* transactions.c */

@@ -36,7 +36,7 @@ struct store {
 
 struct world {
     const struct histories_plan *plan;
-    struct chronicle *chronicle;
+    struct op_history *op_history;
     struct rng rng;
     struct client *clients;
     struct vec stores; /* struct store, by key */
@@ -48,49 +48,49 @@ static int64_t key_for(struct world *world)
 {
     const struct histories_plan *plan = world->plan;
     const uint32_t generation =
-        world->chronicle->operations.count / ((uint32_t)plan->keys * plan->uses);
+        world->op_history->operations.count / ((uint32_t)plan->keys * plan->uses);
     return (int64_t)generation * plan->keys + (int64_t)rng_below(&world->rng, plan->keys);
 }
 
 static void ask_step(struct world *world)
 {
-    struct chronicle *chronicle = world->chronicle;
-    const int64_t unique = chronicle->steps.count + 1;
+    struct op_history *op_history = world->op_history;
+    const int64_t unique = op_history->steps.count + 1;
     const int64_t key = key_for(world);
     const int64_t any = 1 + (int64_t)rng_below(&world->rng, VALUES);
     const bool is_read = rng_below(&world->rng, 2) == 0;
     switch (world->plan->type) {
     case HISTORIES_REGISTER:
     case HISTORIES_TRANSACTIONS:
-        chronicle_add_step(chronicle, is_read ? SQ_STEP_READ : SQ_STEP_WRITE, key,
-                           is_read ? 0 : unique, 0);
+        op_history_add_step(op_history, is_read ? SQ_STEP_READ : SQ_STEP_WRITE, key,
+                            is_read ? 0 : unique, 0);
         break;
     case HISTORIES_CAS:
-        chronicle_add_step(chronicle,
-                           is_read    ? SQ_STEP_READ
-                           : any <= 2 ? SQ_STEP_WRITE
-                                      : SQ_STEP_COMPARE,
-                           key, is_read ? 0 : any,
-                           any <= 2 ? 0 : 1 + (int64_t)rng_below(&world->rng, VALUES));
+        op_history_add_step(op_history,
+                            is_read    ? SQ_STEP_READ
+                            : any <= 2 ? SQ_STEP_WRITE
+                                       : SQ_STEP_COMPARE,
+                            key, is_read ? 0 : any,
+                            any <= 2 ? 0 : 1 + (int64_t)rng_below(&world->rng, VALUES));
         break;
     case HISTORIES_MUTEX:
-        chronicle_add_step(chronicle, SQ_STEP_COMPARE, key, is_read, !is_read);
+        op_history_add_step(op_history, SQ_STEP_COMPARE, key, is_read, !is_read);
         break;
     case HISTORIES_APPEND:
     case HISTORIES_SET:
-        chronicle_add_step(chronicle,
-                           is_read                                 ? SQ_STEP_LIST
-                           : world->plan->type == HISTORIES_APPEND ? SQ_STEP_APPEND
-                                                                   : SQ_STEP_INCLUDE,
-                           key, is_read ? 0 : unique, 0);
+        op_history_add_step(op_history,
+                            is_read                                 ? SQ_STEP_LIST
+                            : world->plan->type == HISTORIES_APPEND ? SQ_STEP_APPEND
+                                                                    : SQ_STEP_INCLUDE,
+                            key, is_read ? 0 : unique, 0);
         break;
     case HISTORIES_COUNTER:
-        chronicle_add_step(chronicle, is_read ? SQ_STEP_READ : SQ_STEP_ADD, key, is_read ? 0 : any,
-                           0);
+        op_history_add_step(op_history, is_read ? SQ_STEP_READ : SQ_STEP_ADD, key,
+                            is_read ? 0 : any, 0);
         break;
     case HISTORIES_QUEUE:
-        chronicle_add_step(chronicle, is_read ? SQ_STEP_TAKE : SQ_STEP_APPEND, key,
-                           is_read ? 0 : unique, 0);
+        op_history_add_step(op_history, is_read ? SQ_STEP_TAKE : SQ_STEP_APPEND, key,
+                            is_read ? 0 : unique, 0);
         break;
     case HISTORIES_TYPES:
         break;
@@ -99,8 +99,8 @@ static void ask_step(struct world *world)
 
 static void ask(struct world *world, struct client *client)
 {
-    client->operation = world->chronicle->operations.count;
-    chronicle_add(world->chronicle, client->process, world->order++);
+    client->operation = world->op_history->operations.count;
+    op_history_add(world->op_history, client->process, world->order++);
     const uint32_t steps = world->plan->type == HISTORIES_TRANSACTIONS ? 3 : 1;
     for (uint32_t i = 0; i < steps; i++) {
         ask_step(world);
@@ -113,7 +113,7 @@ static void ask(struct world *world, struct client *client)
 }
 
 /* Results of the step, or false: it cannot be done. */
-static bool do_step(struct world *world, struct chronicle_step *step, bool is_lost)
+static bool do_step(struct world *world, struct op_history_step *step, bool is_lost)
 {
     while (world->stores.count <= step->key) {
         struct store *made = vec_push(&world->stores);
@@ -142,19 +142,19 @@ static bool do_step(struct world *world, struct chronicle_step *step, bool is_lo
         store->first += step->kind == SQ_STEP_TAKE && length > 0;
     }
     if (!is_lost && (step->kind == SQ_STEP_READ || step->kind >= SQ_STEP_LIST)) {
-        chronicle_set_results(world->chronicle, step, results, count);
+        op_history_set_results(world->op_history, step, results, count);
     }
     return true;
 }
 
 static void take_effect(struct world *world, struct client *client)
 {
-    struct chronicle_operation *operation = chronicle_at(world->chronicle, client->operation);
+    struct op_history_operation *operation = op_history_at(world->op_history, client->operation);
     const bool happens = !client->is_lost || rng_below(&world->rng, 2) == 0;
     bool is_done = true;
     for (uint32_t i = 0; i < operation->step_count && happens && is_done; i++) {
         is_done =
-            do_step(world, chronicle_step_at(world->chronicle, operation, i), client->is_lost);
+            do_step(world, op_history_step_at(world->op_history, operation, i), client->is_lost);
     }
     operation->outcome = client->is_lost ? SQ_OUTCOME_INFO
                          : is_done       ? SQ_OUTCOME_OK
@@ -176,7 +176,7 @@ static void happen(struct world *world, struct client *client)
         if (client->is_lost) {
             client->process = world->process_count++;
         } else {
-            chronicle_at(world->chronicle, client->operation)->finish = world->order++;
+            op_history_at(world->op_history, client->operation)->finish = world->order++;
         }
         client->next += 1 + rng_below(&world->rng, 100);
         client->state = STATE_IDLE;
@@ -184,10 +184,10 @@ static void happen(struct world *world, struct client *client)
     }
 }
 
-void histories_make(struct chronicle *chronicle, const struct histories_plan *plan)
+void histories_make(struct op_history *op_history, const struct histories_plan *plan)
 {
     struct world world = {.plan = plan,
-                          .chronicle = chronicle,
+                          .op_history = op_history,
                           .rng = rng_stream(plan->seed, "history", 0, "bench"),
                           .clients = calloc(plan->clients, sizeof(struct client))};
     vec_init(&world.stores, sizeof(struct store), UINT32_C(1) << 30);
@@ -197,7 +197,7 @@ void histories_make(struct chronicle *chronicle, const struct histories_plan *pl
     bool is_busy = true;
     while (is_busy) {
         struct client *first = NULL;
-        const bool is_over = chronicle->operations.count >= plan->operations;
+        const bool is_over = op_history->operations.count >= plan->operations;
         for (uint32_t i = 0; i < plan->clients; i++) {
             struct client *client = &world.clients[i];
             if ((!is_over || client->state != STATE_IDLE) &&
@@ -217,18 +217,18 @@ void histories_make(struct chronicle *chronicle, const struct histories_plan *pl
     free(world.clients);
 }
 
-void histories_spoil(struct chronicle *chronicle)
+void histories_spoil(struct op_history *op_history)
 {
-    for (uint32_t i = chronicle->operations.count / 2; i < chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
-        struct chronicle_step *step = chronicle_step_at(chronicle, operation, 0);
+    for (uint32_t i = op_history->operations.count / 2; i < op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(op_history, i);
+        struct op_history_step *step = op_history_step_at(op_history, operation, 0);
         if (operation->outcome == SQ_OUTCOME_FAIL) {
             operation->outcome = SQ_OUTCOME_OK;
             return;
         }
-        if (operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN &&
+        if (operation->outcome == SQ_OUTCOME_OK && step->count != OP_HISTORY_UNKNOWN &&
             step->count > (step->kind == SQ_STEP_LIST ? 1 : 0)) {
-            int64_t *value = (int64_t *)chronicle->values.items + step->first;
+            int64_t *value = (int64_t *)op_history->values.items + step->first;
             *value = step->kind == SQ_STEP_TAKE ? *value - 100 : *value;
             *value = step->kind == SQ_STEP_READ ? *value % VALUES + 1 : *value;
             step->count -= step->kind == SQ_STEP_LIST;

@@ -5,7 +5,7 @@
 #ifndef SQUALL_TESTS_BENCH_HISTORIES_H
 #define SQUALL_TESTS_BENCH_HISTORIES_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 
 enum histories_type {
     HISTORIES_REGISTER, /* values are unique */
@@ -30,8 +30,8 @@ struct histories_plan {
 };
 
 extern const char *const histories_names[HISTORIES_TYPES];
-void histories_make(struct chronicle *chronicle, const struct histories_plan *plan);
+void histories_make(struct op_history *op_history, const struct histories_plan *plan);
 /* Replaces one response in the second half with that of another store. */
-void histories_spoil(struct chronicle *chronicle);
+void histories_spoil(struct op_history *op_history);
 
 #endif

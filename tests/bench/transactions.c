@@ -21,7 +21,7 @@
 #define VALUES_OF_LIST ((uint32_t)APPENDS + 64)
 
 struct store {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct rng rng;
     int64_t names[KEYS];
     int64_t lists[KEYS][VALUES_OF_LIST];
@@ -32,19 +32,19 @@ struct store {
 /* One transaction of up to four steps, all at once: half of them append. */
 static void invoke(struct store *store, uint32_t client, uint64_t time)
 {
-    chronicle_add(&store->chronicle, client, time)->outcome = SQ_OUTCOME_OK;
+    op_history_add(&store->op_history, client, time)->outcome = SQ_OUTCOME_OK;
     const uint32_t steps = 1 + (uint32_t)rng_below(&store->rng, 4);
     for (uint32_t i = 0; i < steps; i++) {
         const uint32_t key = (uint32_t)rng_below(&store->rng, KEYS);
         const int64_t name = store->names[key];
         if (rng_below(&store->rng, 2) == 0) {
             const int64_t value = store->counts[key] + 1;
-            chronicle_add_step(&store->chronicle, SQ_STEP_APPEND, name, value, 0);
+            op_history_add_step(&store->op_history, SQ_STEP_APPEND, name, value, 0);
             store->lists[key][store->counts[key]++] = value;
         } else {
-            struct chronicle_step *step =
-                chronicle_add_step(&store->chronicle, SQ_STEP_LIST, name, 0, 0);
-            chronicle_set_results(&store->chronicle, step, store->lists[key], store->counts[key]);
+            struct op_history_step *step =
+                op_history_add_step(&store->op_history, SQ_STEP_LIST, name, 0, 0);
+            op_history_set_results(&store->op_history, step, store->lists[key], store->counts[key]);
         }
     }
     for (uint32_t i = 0; i < KEYS; i++) {
@@ -64,13 +64,13 @@ static void fill(struct store *store)
     for (uint32_t i = 0; i < KEYS; i++) {
         store->names[i] = store->next_name++;
     }
-    for (uint64_t time = 0; store->chronicle.operations.count < OPERATIONS; time++) {
+    for (uint64_t time = 0; store->op_history.operations.count < OPERATIONS; time++) {
         const uint32_t client = (uint32_t)rng_below(&store->rng, CLIENTS);
         if (running[client] == IDLE) {
-            running[client] = store->chronicle.operations.count;
+            running[client] = store->op_history.operations.count;
             invoke(store, client, time);
         } else {
-            chronicle_at(&store->chronicle, running[client])->finish = time;
+            op_history_at(&store->op_history, running[client])->finish = time;
             running[client] = IDLE;
         }
     }
@@ -84,7 +84,7 @@ static size_t peak_bytes(void)
 }
 
 struct question {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     enum transactions_promise promise;
     enum finding_verdict expected;
 };
@@ -95,7 +95,7 @@ static void work_judge(void *context, uint64_t operations)
     struct finding finding;
     finding_init(&finding);
     const struct transactions_options options = {.promise = question->promise};
-    transactions_judge(question->chronicle, &options, &finding);
+    transactions_judge(question->op_history, &options, &finding);
     if (finding.verdict != question->expected) {
         (void)fprintf(stderr, "bench: wrong verdict on %llu operations: %s\n",
                       (unsigned long long)operations, text_of(&finding.text));
@@ -105,10 +105,10 @@ static void work_judge(void *context, uint64_t operations)
 }
 
 /* A list that was read whole loses its last element: stale by one. */
-static void break_one_read(struct chronicle *chronicle)
+static void break_one_read(struct op_history *op_history)
 {
-    for (uint32_t i = chronicle->steps.count / 2;; i++) {
-        struct chronicle_step *step = vec_at(&chronicle->steps, i);
+    for (uint32_t i = op_history->steps.count / 2;; i++) {
+        struct op_history_step *step = vec_at(&op_history->steps, i);
         if (step->kind == SQ_STEP_LIST && step->count > APPENDS / 2) {
             step->count -= APPENDS / 2;
             return;
@@ -123,11 +123,11 @@ void bench_transactions(const struct bench *bench)
     if (store == NULL) {
         return;
     }
-    chronicle_init(&store->chronicle);
+    op_history_init(&store->op_history);
     store->rng = rng_keyed(1, 2, 0, 3);
     fill(store);
     const size_t before = peak_bytes();
-    struct question question = {.chronicle = &store->chronicle,
+    struct question question = {.op_history = &store->op_history,
                                 .promise = TRANSACTIONS_STRICT_SERIALIZABLE,
                                 .expected = FINDING_NONE};
     struct bench_row row = {.name = "transactions-strict", .what = "txn"};
@@ -138,13 +138,13 @@ void bench_transactions(const struct bench *bench)
     row = (struct bench_row){.name = "transactions", .what = "txn"};
     row.ns = bench_least(REPETITIONS, OPERATIONS, &question, work_judge);
     bench_print(&row);
-    break_one_read(&store->chronicle);
+    break_one_read(&store->op_history);
     question.promise = TRANSACTIONS_STRICT_SERIALIZABLE;
     question.expected = FINDING_VIOLATED;
     row = (struct bench_row){.name = "transactions-violated", .what = "txn"};
     row.ns = bench_least(1, OPERATIONS, &question, work_judge);
     bench_print(&row);
-    chronicle_release(&store->chronicle);
+    op_history_release(&store->op_history);
     free(store);
 }
 

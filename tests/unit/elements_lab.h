@@ -11,20 +11,21 @@
 
 /* A step with its operation. Histories have one step in each but those of banks. */
 struct fact {
-    const struct chronicle_operation *operation;
-    const struct chronicle_step *step;
+    const struct op_history_operation *operation;
+    const struct op_history_step *step;
     const int64_t *values;
     uint32_t count;
     bool is_known; /* its response is known */
 };
 
-static inline struct fact fact_at(const struct chronicle *chronicle, uint32_t index, uint32_t step)
+static inline struct fact fact_at(const struct op_history *op_history, uint32_t index,
+                                  uint32_t step)
 {
-    const struct chronicle_operation *operation = chronicle_at(chronicle, index);
+    const struct op_history_operation *operation = op_history_at(op_history, index);
     struct fact fact = {.operation = operation,
-                        .step = chronicle_step_at(chronicle, operation, step)};
-    fact.is_known = operation->outcome == SQ_OUTCOME_OK && fact.step->count != CHRONICLE_UNKNOWN;
-    fact.values = fact.is_known ? chronicle_results(chronicle, fact.step) : NULL;
+                        .step = op_history_step_at(op_history, operation, step)};
+    fact.is_known = operation->outcome == SQ_OUTCOME_OK && fact.step->count != OP_HISTORY_UNKNOWN;
+    fact.values = fact.is_known ? op_history_results(op_history, fact.step) : NULL;
     fact.count = fact.is_known ? fact.step->count : 0;
     return fact;
 }
@@ -40,12 +41,12 @@ static inline bool fact_has(const struct fact *fact, int64_t value)
 }
 
 /* Counts the operations that may have added the value before `before`. */
-static inline uint32_t count_adders(const struct chronicle *chronicle, uint32_t kind, int64_t value,
-                                    uint64_t before)
+static inline uint32_t count_adders(const struct op_history *op_history, uint32_t kind,
+                                    int64_t value, uint64_t before)
 {
     uint32_t count = 0;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact fact = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact fact = fact_at(op_history, i, 0);
         count += fact.step->kind == kind && fact.step->value == value &&
                  fact.operation->outcome != SQ_OUTCOME_FAIL && fact.operation->start < before;
     }
@@ -53,12 +54,12 @@ static inline uint32_t count_adders(const struct chronicle *chronicle, uint32_t 
 }
 
 /* True if an operation that ended before `before` added or observed the value. */
-static inline bool was_there(const struct chronicle *chronicle, uint32_t kind, int64_t value,
+static inline bool was_there(const struct op_history *op_history, uint32_t kind, int64_t value,
                              uint64_t before)
 {
     bool was_there = false;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact fact = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact fact = fact_at(op_history, i, 0);
         const bool is_added = fact.step->kind == kind && fact.step->value == value &&
                               fact.operation->outcome == SQ_OUTCOME_OK;
         const bool is_seen = fact.step->kind == SQ_STEP_LIST && fact_has(&fact, value);
@@ -68,17 +69,17 @@ static inline bool was_there(const struct chronicle *chronicle, uint32_t kind, i
 }
 
 /* True if every listed value was added, and appears no more often than it was added. */
-static inline bool lists_are_expected(const struct chronicle *chronicle, uint32_t kind)
+static inline bool lists_are_expected(const struct op_history *op_history, uint32_t kind)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact list = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact list = fact_at(op_history, i, 0);
         for (uint32_t j = 0; list.step->kind == SQ_STEP_LIST && j < list.count; j++) {
-            const uint32_t adders = count_adders(chronicle, kind, list.values[j], UINT64_MAX);
+            const uint32_t adders = count_adders(op_history, kind, list.values[j], UINT64_MAX);
             bool is_again = false;
             for (uint32_t k = 0; k < j; k++) {
                 is_again = is_again || list.values[k] == list.values[j];
             }
-            if (count_adders(chronicle, kind, list.values[j], list.operation->finish) == 0 ||
+            if (count_adders(op_history, kind, list.values[j], list.operation->finish) == 0 ||
                 (is_again && (adders == 1 || kind == SQ_STEP_INCLUDE))) {
                 return false;
             }
@@ -87,38 +88,38 @@ static inline bool lists_are_expected(const struct chronicle *chronicle, uint32_
     return true;
 }
 
-static inline bool lab_set_holds(const struct chronicle *chronicle)
+static inline bool lab_set_holds(const struct op_history *op_history)
 {
     struct fact last = {.operation = NULL};
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact fact = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact fact = fact_at(op_history, i, 0);
         last = fact.step->kind == SQ_STEP_LIST && fact.is_known ? fact : last;
     }
     for (int64_t value = 0; last.operation != NULL && value < 64; value++) {
-        if (was_there(chronicle, SQ_STEP_INCLUDE, value, last.operation->start) &&
+        if (was_there(op_history, SQ_STEP_INCLUDE, value, last.operation->start) &&
             !fact_has(&last, value)) {
             return false;
         }
     }
-    return lists_are_expected(chronicle, SQ_STEP_INCLUDE);
+    return lists_are_expected(op_history, SQ_STEP_INCLUDE);
 }
 
 /* -------------------------------------------------------------------------------------- counter */
 
-static inline bool lab_counter_holds(const struct chronicle *chronicle)
+static inline bool lab_counter_holds(const struct op_history *op_history)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact read = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact read = fact_at(op_history, i, 0);
         if (read.step->kind != SQ_STEP_READ || !read.is_known) {
             continue;
         }
         int64_t least = INT64_MAX;
         int64_t most = INT64_MIN;
-        for (uint32_t set = 0; set < UINT32_C(1) << chronicle->operations.count; set++) {
+        for (uint32_t set = 0; set < UINT32_C(1) << op_history->operations.count; set++) {
             int64_t sum = 0;
             bool is_possible = true;
-            for (uint32_t j = 0; j < chronicle->operations.count; j++) {
-                const struct fact add = fact_at(chronicle, j, 0);
+            for (uint32_t j = 0; j < op_history->operations.count; j++) {
+                const struct fact add = fact_at(op_history, j, 0);
                 const bool is_in = (set >> j & 1) != 0;
                 const bool can_be = add.step->kind == SQ_STEP_ADD &&
                                     add.operation->outcome != SQ_OUTCOME_FAIL &&
@@ -142,19 +143,19 @@ static inline bool lab_counter_holds(const struct chronicle *chronicle)
 /* ---------------------------------------------------------------------------------------- queue */
 
 /* `taken`: the values assumed for the takes without a response; -1: none. */
-static inline bool lab_queue_lacks(const struct chronicle *chronicle, const int64_t *taken)
+static inline bool lab_queue_lacks(const struct op_history *op_history, const int64_t *taken)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact empty = fact_at(chronicle, i, 0);
-        for (uint32_t j = 0; j < chronicle->operations.count; j++) {
-            const struct fact put = fact_at(chronicle, j, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact empty = fact_at(op_history, i, 0);
+        for (uint32_t j = 0; j < op_history->operations.count; j++) {
+            const struct fact put = fact_at(op_history, j, 0);
             bool is_left =
                 empty.step->kind == SQ_STEP_TAKE && empty.is_known && empty.count == 0 &&
                 put.step->kind == SQ_STEP_APPEND && put.operation->outcome == SQ_OUTCOME_OK &&
                 put.operation->finish < empty.operation->start &&
-                count_adders(chronicle, SQ_STEP_APPEND, put.step->value, UINT64_MAX) == 1;
-            for (uint32_t k = 0; k < chronicle->operations.count; k++) {
-                const struct fact take = fact_at(chronicle, k, 0);
+                count_adders(op_history, SQ_STEP_APPEND, put.step->value, UINT64_MAX) == 1;
+            for (uint32_t k = 0; k < op_history->operations.count; k++) {
+                const struct fact take = fact_at(op_history, k, 0);
                 const bool has_it = take.step->kind == SQ_STEP_TAKE &&
                                     (fact_has(&take, put.step->value) ||
                                      (taken[k] == put.step->value &&
@@ -170,46 +171,46 @@ static inline bool lab_queue_lacks(const struct chronicle *chronicle, const int6
 }
 
 /* Tries every value for the takes without a response. */
-static inline bool lab_queue_explains(const struct chronicle *chronicle, uint32_t from,
+static inline bool lab_queue_explains(const struct op_history *op_history, uint32_t from,
                                       int64_t *taken)
 {
-    if (from == chronicle->operations.count) {
-        return !lab_queue_lacks(chronicle, taken);
+    if (from == op_history->operations.count) {
+        return !lab_queue_lacks(op_history, taken);
     }
-    const struct fact take = fact_at(chronicle, from, 0);
+    const struct fact take = fact_at(op_history, from, 0);
     taken[from] = -1;
-    bool is_explained = lab_queue_explains(chronicle, from + 1, taken);
+    bool is_explained = lab_queue_explains(op_history, from + 1, taken);
     if (take.step->kind != SQ_STEP_TAKE || take.is_known ||
         take.operation->outcome == SQ_OUTCOME_FAIL) {
         return is_explained;
     }
-    for (uint32_t i = 0; i < chronicle->operations.count && !is_explained; i++) {
-        const struct fact put = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count && !is_explained; i++) {
+        const struct fact put = fact_at(op_history, i, 0);
         taken[from] = put.step->kind == SQ_STEP_APPEND ? put.step->value : -1;
-        is_explained = lab_queue_explains(chronicle, from + 1, taken);
+        is_explained = lab_queue_explains(op_history, from + 1, taken);
     }
     return is_explained;
 }
 
-static inline bool lab_queue_holds(const struct chronicle *chronicle)
+static inline bool lab_queue_holds(const struct op_history *op_history)
 {
     int64_t taken[32] = {0};
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact take = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact take = fact_at(op_history, i, 0);
         if (take.step->kind != SQ_STEP_TAKE || take.count == 0) {
             continue;
         }
         uint32_t takers = 0;
-        for (uint32_t j = 0; j < chronicle->operations.count; j++) {
-            const struct fact other = fact_at(chronicle, j, 0);
+        for (uint32_t j = 0; j < op_history->operations.count; j++) {
+            const struct fact other = fact_at(op_history, j, 0);
             takers += other.step->kind == SQ_STEP_TAKE && fact_has(&other, take.values[0]);
         }
-        if (takers > count_adders(chronicle, SQ_STEP_APPEND, take.values[0], UINT64_MAX) ||
-            count_adders(chronicle, SQ_STEP_APPEND, take.values[0], take.operation->finish) == 0) {
+        if (takers > count_adders(op_history, SQ_STEP_APPEND, take.values[0], UINT64_MAX) ||
+            count_adders(op_history, SQ_STEP_APPEND, take.values[0], take.operation->finish) == 0) {
             return false;
         }
     }
-    return lab_queue_explains(chronicle, 0, taken);
+    return lab_queue_explains(op_history, 0, taken);
 }
 
 /* ------------------------------------------------------------------------------------------ log */
@@ -228,12 +229,12 @@ static inline int64_t lab_offset(const struct fact *fact, int64_t value)
     return -1;
 }
 
-static inline bool lab_log_has_place(const struct chronicle *chronicle, int64_t value,
+static inline bool lab_log_has_place(const struct op_history *op_history, int64_t value,
                                      int64_t *place)
 {
     *place = -1;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct fact fact = fact_at(chronicle, i, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct fact fact = fact_at(op_history, i, 0);
         const int64_t offset = lab_offset(&fact, value);
         if (offset >= 0 && *place >= 0 && offset != *place) {
             return false;
@@ -243,15 +244,15 @@ static inline bool lab_log_has_place(const struct chronicle *chronicle, int64_t 
     return true;
 }
 
-static inline bool lab_log_holds(const struct chronicle *chronicle)
+static inline bool lab_log_holds(const struct op_history *op_history)
 {
     int64_t places[64];
     for (int64_t value = 0; value < 64; value++) {
         places[value] = -1;
-        if (count_adders(chronicle, SQ_STEP_APPEND, value, UINT64_MAX) != 1) {
+        if (count_adders(op_history, SQ_STEP_APPEND, value, UINT64_MAX) != 1) {
             continue;
         }
-        if (!lab_log_has_place(chronicle, value, &places[value])) {
+        if (!lab_log_has_place(op_history, value, &places[value])) {
             return false;
         }
         for (int64_t other = 0; other < value; other++) {
@@ -260,8 +261,8 @@ static inline bool lab_log_holds(const struct chronicle *chronicle)
             }
         }
         struct fact last = {.operation = NULL};
-        for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-            const struct fact poll = fact_at(chronicle, i, 0);
+        for (uint32_t i = 0; i < op_history->operations.count; i++) {
+            const struct fact poll = fact_at(op_history, i, 0);
             const int64_t place = places[value] < 0 ? 0 : places[value];
             const bool is_whole = poll.step->value == 0 && poll.step->other == 0;
             const bool reaches =
@@ -273,23 +274,23 @@ static inline bool lab_log_holds(const struct chronicle *chronicle)
             }
         }
         if (last.operation != NULL && !fact_has(&last, value) &&
-            was_there(chronicle, SQ_STEP_APPEND, value, last.operation->start)) {
+            was_there(op_history, SQ_STEP_APPEND, value, last.operation->start)) {
             return false;
         }
     }
-    return lists_are_expected(chronicle, SQ_STEP_APPEND);
+    return lists_are_expected(op_history, SQ_STEP_APPEND);
 }
 
 /* ----------------------------------------------------------------------------------------- bank */
 
 /* True if an operation that may have happened withdraws from the account unconditionally or, with
  * `is_any`, changes it at all. */
-static inline bool lab_is_touched(const struct chronicle *chronicle, uint32_t key, bool is_any)
+static inline bool lab_is_touched(const struct op_history *op_history, uint32_t key, bool is_any)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             if (step->kind == SQ_STEP_ADD && step->key == key &&
                 operation->outcome != SQ_OUTCOME_FAIL &&
                 (is_any || (step->value < 0 && step->other == 0))) {
@@ -300,21 +301,21 @@ static inline bool lab_is_touched(const struct chronicle *chronicle, uint32_t ke
     return false;
 }
 
-static inline bool lab_bank_holds(const struct chronicle *chronicle)
+static inline bool lab_bank_holds(const struct op_history *op_history)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         int64_t sum = 0;
         bool is_whole = true;
-        for (uint32_t key = 0; key < chronicle->keys.count; key++) {
-            bool is_read = !lab_is_touched(chronicle, key, true);
+        for (uint32_t key = 0; key < op_history->keys.count; key++) {
+            bool is_read = !lab_is_touched(op_history, key, true);
             for (uint32_t j = 0; j < operation->step_count; j++) {
-                const struct fact read = fact_at(chronicle, i, j);
+                const struct fact read = fact_at(op_history, i, j);
                 if (read.count == 0 || read.step->kind != SQ_STEP_READ || read.step->key != key ||
                     is_read) {
                     continue;
                 }
-                if (read.values[0] < 0 && !lab_is_touched(chronicle, key, false)) {
+                if (read.values[0] < 0 && !lab_is_touched(op_history, key, false)) {
                     return false;
                 }
                 is_read = true;
@@ -331,30 +332,30 @@ static inline bool lab_bank_holds(const struct chronicle *chronicle)
 
 /* -------------------------------------------------------------------------------- side by side */
 
-static inline void make_list_or_sum(struct chronicle *chronicle, enum small_type type,
+static inline void make_list_or_sum(struct op_history *op_history, enum small_type type,
                                     struct rng *rng)
 {
-    small_make(chronicle, type, rng);
+    small_make(op_history, type, rng);
     if (type == SMALL_QUEUE) {
-        small_spoil(chronicle, rng);
+        small_spoil(op_history, rng);
     }
 }
 
 /* Transfers among three accounts, of which the first may be overdrawn, and reads. Some responses
  * are wrong. */
-static inline void make_bank(struct chronicle *chronicle, struct rng *rng)
+static inline void make_bank(struct op_history *op_history, struct rng *rng)
 {
     int64_t balances[3] = {0};
-    chronicle_clear(chronicle);
+    op_history_clear(op_history);
     for (uint64_t i = 0; i < 8; i++) {
-        struct chronicle_operation *operation = chronicle_add(chronicle, 0, 2 * i);
+        struct op_history_operation *operation = op_history_add(op_history, 0, 2 * i);
         const uint64_t from = rng_below(rng, 3);
         const uint64_t to = (from + 1 + rng_below(rng, 2)) % 3;
         operation->finish = 2 * i + 1;
         operation->outcome = SQ_OUTCOME_OK;
         if (rng_below(rng, 2) == 0) {
-            chronicle_add_step(chronicle, SQ_STEP_ADD, (int64_t)from, -1, from != 0);
-            chronicle_add_step(chronicle, SQ_STEP_ADD, (int64_t)to, 1, 0);
+            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)from, -1, from != 0);
+            op_history_add_step(op_history, SQ_STEP_ADD, (int64_t)to, 1, 0);
             const bool is_done = from == 0 || balances[from] > 0;
             operation->outcome = is_done ? SQ_OUTCOME_OK : SQ_OUTCOME_FAIL;
             balances[from] -= is_done ? 1 : 0;
@@ -365,8 +366,9 @@ static inline void make_bank(struct chronicle *chronicle, struct rng *rng)
         seen[from] -= rng_below(rng, 8) == 0 ? 1 : 0;
         seen[to] += rng_below(rng, 8) == 0 ? 1 : 0;
         for (int64_t key = 0; key < 2 + (int64_t)rng_below(rng, 2); key++) {
-            chronicle_set_results(chronicle, chronicle_add_step(chronicle, SQ_STEP_READ, key, 0, 0),
-                                  &seen[key], 1);
+            op_history_set_results(op_history,
+                                   op_history_add_step(op_history, SQ_STEP_READ, key, 0, 0),
+                                   &seen[key], 1);
         }
     }
 }
@@ -376,7 +378,7 @@ static inline struct small_score lab_compare_elements(const char *judge, uint32_
     static const struct {
         const char *judge;
         enum small_type type;
-        bool (*holds)(const struct chronicle *chronicle);
+        bool (*holds)(const struct op_history *op_history);
     } rows[] = {
         {"set", SMALL_SET, lab_set_holds},     {"queue", SMALL_QUEUE, lab_queue_holds},
         {"log", SMALL_APPEND, lab_log_holds},  {"counter", SMALL_COUNTER, lab_counter_holds},
@@ -384,27 +386,27 @@ static inline struct small_score lab_compare_elements(const char *judge, uint32_
     };
     struct small_score score = {0};
     struct rng rng = rng_stream(1, judge, 0, "elements");
-    struct chronicle chronicle;
+    struct op_history op_history;
     uint32_t row = 0;
     while (strcmp(rows[row].judge, judge) != 0) {
         row++;
     }
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < histories; i++) {
         struct finding finding;
         finding_init(&finding);
         if (rows[row].type == SMALL_TYPES) {
-            make_bank(&chronicle, &rng);
+            make_bank(&op_history, &rng);
         } else {
-            make_list_or_sum(&chronicle, rows[row].type, &rng);
+            make_list_or_sum(&op_history, rows[row].type, &rng);
         }
-        elements_find(judge)(&chronicle, &finding);
-        const bool is_valid = rows[row].holds(&chronicle);
+        elements_find(judge)(&op_history, &finding);
+        const bool is_valid = rows[row].holds(&op_history);
         score.valid += is_valid;
         score.wrong += is_valid != (finding.verdict == FINDING_NONE);
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 

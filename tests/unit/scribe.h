@@ -15,14 +15,14 @@
 #ifndef SQUALL_TESTS_SCRIBE_H
 #define SQUALL_TESTS_SCRIBE_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 
 #include <string.h>
 
 #define SCRIBE_MAX 24
 
 struct scribe {
-    struct chronicle *chronicle;
+    struct op_history *op_history;
     uint64_t time;
     bool is_open[SCRIBE_MAX];
     bool is_long[SCRIBE_MAX];
@@ -30,8 +30,8 @@ struct scribe {
 
 static inline void scribe_end(struct scribe *scribe, bool with_long)
 {
-    for (uint32_t i = 0; i < scribe->chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(scribe->chronicle, i);
+    for (uint32_t i = 0; i < scribe->op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(scribe->op_history, i);
         if (scribe->is_open[i] && (with_long || !scribe->is_long[i])) {
             scribe->is_open[i] = false;
             operation->finish = scribe->time++;
@@ -53,16 +53,16 @@ static inline uint32_t scribe_kind(char kind)
 static inline const char *scribe_step(struct scribe *scribe, const char *at, bool is_ok)
 {
     const char kind = *at++;
-    const int64_t key = chronicle_text(scribe->chronicle, (const char[]){*at++, 0});
+    const int64_t key = op_history_text(scribe->op_history, (const char[]){*at++, 0});
     const bool is_write = strchr("awipmn", kind) != NULL;
     const int64_t sign = strchr("mno", kind) != NULL ? -1 : 1;
     int64_t values[SCRIBE_MAX] = {0};
     uint32_t count = 0;
     for (; *at == '-' || (*at >= '0' && *at <= '9'); at++) {
-        values[count++] = *at == '-' ? CHRONICLE_NIL : sign * (*at - '0');
+        values[count++] = *at == '-' ? OP_HISTORY_NIL : sign * (*at - '0');
     }
-    struct chronicle_step *step = chronicle_add_step(scribe->chronicle, scribe_kind(kind), key,
-                                                     is_write ? values[0] : 0, kind == 'm');
+    struct op_history_step *step = op_history_add_step(scribe->op_history, scribe_kind(kind), key,
+                                                       is_write ? values[0] : 0, kind == 'm');
     count = is_write ? 0 : count;
     for (; *at == '=' || *at == '@' || *at == '#'; at += 2) {
         const int64_t number = at[1] - '0';
@@ -75,17 +75,17 @@ static inline const char *scribe_step(struct scribe *scribe, const char *at, boo
         }
     }
     if (is_ok && (!is_write || count > 0)) {
-        chronicle_set_results(scribe->chronicle, step, values, count);
+        op_history_set_results(scribe->op_history, step, values, count);
     }
     return at;
 }
 
-static inline void scribe_write(struct chronicle *chronicle, const char *at)
+static inline void scribe_write(struct op_history *op_history, const char *at)
 {
-    struct scribe scribe = {.chronicle = chronicle};
-    chronicle_clear(chronicle);
+    struct scribe scribe = {.op_history = op_history};
+    op_history_clear(op_history);
     while (*at != 0) {
-        const uint32_t index = chronicle->operations.count;
+        const uint32_t index = op_history->operations.count;
         uint32_t client = 100 + index;
         enum sq_outcome outcome = SQ_OUTCOME_OK;
         for (; *at < 'a' || *at > 'z'; at++) {
@@ -96,7 +96,7 @@ static inline void scribe_write(struct chronicle *chronicle, const char *at)
             outcome = *at == '!' ? SQ_OUTCOME_FAIL : *at == '?' ? SQ_OUTCOME_INFO : outcome;
             client = *at >= '0' && *at <= '9' ? (uint32_t)(*at - '0') : client;
         }
-        chronicle_add(chronicle, client, scribe.time++)->outcome = outcome;
+        op_history_add(op_history, client, scribe.time++)->outcome = outcome;
         scribe.is_open[index] = outcome != SQ_OUTCOME_INFO;
         while (*at != 0 && *at != ';') {
             at = *at == ' ' ? at + 1 : scribe_step(&scribe, at, outcome == SQ_OUTCOME_OK);

@@ -6,7 +6,7 @@
 #define SQUALL_TESTS_UNIT_SMALL_HISTORIES_H
 
 #include "analysis/history/elements.h"
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
 
@@ -50,7 +50,7 @@ struct small_store {
 };
 
 /* Does a step; false: it cannot be done. Results go to `results`, their number to `count`. */
-static inline bool small_step(struct small_store *store, const struct chronicle_step *step,
+static inline bool small_step(struct small_store *store, const struct op_history_step *step,
                               int64_t *results, uint32_t *count)
 {
     struct small_key *key = &store->keys[step->key];
@@ -61,11 +61,11 @@ static inline bool small_step(struct small_store *store, const struct chronicle_
         *count = key->has_value ? 1 : 0;
         return true;
     case SQ_STEP_COMPARE:
-        if (key->value != (step->other == CHRONICLE_NIL ? 0 : step->other)) {
+        if (key->value != (step->other == OP_HISTORY_NIL ? 0 : step->other)) {
             return false;
         }
-        key->value = step->value == CHRONICLE_NIL ? 0 : step->value;
-        key->has_value = step->value != CHRONICLE_NIL;
+        key->value = step->value == OP_HISTORY_NIL ? 0 : step->value;
+        key->has_value = step->value != OP_HISTORY_NIL;
         return true;
     case SQ_STEP_WRITE:
         key->value = step->value;
@@ -121,14 +121,14 @@ static inline bool small_step(struct small_store *store, const struct chronicle_
 }
 
 /* Any id is valid that has not been issued before. */
-static inline bool small_is_new(struct small_store *store, const struct chronicle *chronicle,
-                                const struct chronicle_step *step)
+static inline bool small_is_new(struct small_store *store, const struct op_history *op_history,
+                                const struct op_history_step *step)
 {
     struct small_key *key = &store->keys[step->key];
-    const int64_t number = step->count == CHRONICLE_UNKNOWN || step->count == 0
-                               ? CHRONICLE_NIL
-                               : chronicle_results(chronicle, step)[0];
-    for (uint32_t i = 0; i < key->length && number != CHRONICLE_NIL; i++) {
+    const int64_t number = step->count == OP_HISTORY_UNKNOWN || step->count == 0
+                               ? OP_HISTORY_NIL
+                               : op_history_results(op_history, step)[0];
+    for (uint32_t i = 0; i < key->length && number != OP_HISTORY_NIL; i++) {
         if (key->list[i] == number) {
             return false;
         }
@@ -149,14 +149,14 @@ static inline void small_sort(int64_t *values, uint32_t count)
 }
 
 /* True if these results match the history's. No value equals 0, and a set's order is ignored. */
-static inline bool small_is_same(const struct chronicle *chronicle,
-                                 const struct chronicle_step *step, enum small_type type,
+static inline bool small_is_same(const struct op_history *op_history,
+                                 const struct op_history_step *step, enum small_type type,
                                  const int64_t *results, uint32_t count)
 {
-    if (step->count == CHRONICLE_UNKNOWN || (step->kind == SQ_STEP_APPEND && step->count == 0)) {
+    if (step->count == OP_HISTORY_UNKNOWN || (step->kind == SQ_STEP_APPEND && step->count == 0)) {
         return true;
     }
-    const int64_t *known = chronicle_results(chronicle, step);
+    const int64_t *known = op_history_results(op_history, step);
     if (step->kind == SQ_STEP_READ) {
         return (step->count == 0 ? 0 : known[0]) == (count == 0 ? 0 : results[0]);
     }
@@ -177,21 +177,21 @@ static inline bool small_is_same(const struct chronicle *chronicle,
 }
 
 /* Applies the operation. Returns false if its recorded response is impossible. */
-static inline bool small_do(const struct chronicle *chronicle, enum small_type type,
-                            const struct chronicle_operation *operation, struct small_store *store)
+static inline bool small_do(const struct op_history *op_history, enum small_type type,
+                            const struct op_history_operation *operation, struct small_store *store)
 {
     struct small_store done = *store;
     bool can_be_done = true;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         int64_t results[SMALL_LIST];
         uint32_t count;
         if (type == SMALL_IDS) {
-            return small_is_new(store, chronicle, step);
+            return small_is_new(store, op_history, step);
         }
         can_be_done = can_be_done && small_step(&done, step, results, &count);
         if (can_be_done && operation->outcome == SQ_OUTCOME_OK &&
-            !small_is_same(chronicle, step, type, results, count)) {
+            !small_is_same(op_history, step, type, results, count)) {
             return false;
         }
     }
@@ -203,35 +203,35 @@ static inline bool small_do(const struct chronicle *chronicle, enum small_type t
 }
 
 /* `left`: bits of the operations that are still to be ordered. */
-static inline bool small_has_order(const struct chronicle *chronicle, enum small_type type,
+static inline bool small_has_order(const struct op_history *op_history, enum small_type type,
                                    uint32_t left, const struct small_store *store)
 {
     bool is_done = true;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *one = chronicle_at(chronicle, i);
-        is_done = is_done && ((left >> i & 1) == 0 || one->finish == CHRONICLE_PENDING);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *one = op_history_at(op_history, i);
+        is_done = is_done && ((left >> i & 1) == 0 || one->finish == OP_HISTORY_PENDING);
     }
-    for (uint32_t i = 0; i < chronicle->operations.count && !is_done; i++) {
-        const struct chronicle_operation *next = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count && !is_done; i++) {
+        const struct op_history_operation *next = op_history_at(op_history, i);
         bool is_first = (left >> i & 1) != 0;
-        for (uint32_t j = 0; j < chronicle->operations.count; j++) {
+        for (uint32_t j = 0; j < op_history->operations.count; j++) {
             is_first = is_first &&
-                       ((left >> j & 1) == 0 || chronicle_at(chronicle, j)->finish > next->start);
+                       ((left >> j & 1) == 0 || op_history_at(op_history, j)->finish > next->start);
         }
         struct small_store after = *store;
-        is_done = is_first && small_do(chronicle, type, next, &after) &&
-                  small_has_order(chronicle, type, left & ~(1u << i), &after);
+        is_done = is_first && small_do(op_history, type, next, &after) &&
+                  small_has_order(op_history, type, left & ~(1u << i), &after);
     }
     return is_done;
 }
 
 /* True if the operation only reads and changes values, and one of its steps can be refused. */
-static inline bool small_can_fail(const struct chronicle *chronicle,
-                                  const struct chronicle_operation *operation)
+static inline bool small_can_fail(const struct op_history *op_history,
+                                  const struct op_history_operation *operation)
 {
     bool can_fail = false;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         if (step->kind > SQ_STEP_ADD) {
             return false;
         }
@@ -243,18 +243,18 @@ static inline bool small_can_fail(const struct chronicle *chronicle,
 
 /* With `is_strict_fail`, an operation that can be refused failed because it was impossible. Other
  * failed operations are omitted. */
-static inline bool small_is_linearizable(const struct chronicle *chronicle, enum small_type type,
+static inline bool small_is_linearizable(const struct op_history *op_history, enum small_type type,
                                          bool is_strict_fail)
 {
     const struct small_store empty = {0};
     uint32_t left = 0;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
         const bool is_in = operation->outcome != SQ_OUTCOME_FAIL ||
-                           (is_strict_fail && small_can_fail(chronicle, operation));
+                           (is_strict_fail && small_can_fail(op_history, operation));
         left |= (is_in ? 1u : 0u) << i;
     }
-    return small_has_order(chronicle, type, left, &empty);
+    return small_has_order(op_history, type, left, &empty);
 }
 
 /* ----------------------------------------------------------------------------------- generation */
@@ -264,10 +264,10 @@ static inline int64_t small_below(struct rng *rng, uint64_t bound)
     return (int64_t)rng_below(rng, bound);
 }
 
-static inline void small_add_step(struct chronicle *chronicle, enum small_type type,
+static inline void small_add_step(struct op_history *op_history, enum small_type type,
                                   struct rng *rng)
 {
-    const int64_t unique = chronicle->steps.count + 1;
+    const int64_t unique = op_history->steps.count + 1;
     const bool is_look = rng_below(rng, 2) == 0;
     const int64_t any = 1 + small_below(rng, 3);
     const bool has_keys =
@@ -285,8 +285,8 @@ static inline void small_add_step(struct chronicle *chronicle, enum small_type t
         other = kind == SQ_STEP_COMPARE ? small_below(rng, 4) : 0;
     } else if (type == SMALL_MUTEX) {
         kind = SQ_STEP_COMPARE;
-        value = is_look ? 1 : CHRONICLE_NIL;
-        other = is_look ? CHRONICLE_NIL : 1;
+        value = is_look ? 1 : OP_HISTORY_NIL;
+        other = is_look ? OP_HISTORY_NIL : 1;
     } else if (type == SMALL_APPEND || type == SMALL_SET) {
         kind = is_look ? SQ_STEP_LIST : type == SMALL_SET ? SQ_STEP_INCLUDE : SQ_STEP_APPEND;
         value = !is_look ? (any == 1 ? small_below(rng, 4) : unique) : 0;
@@ -316,27 +316,27 @@ static inline void small_add_step(struct chronicle *chronicle, enum small_type t
                 : kind == SQ_STEP_LIST  ? SMALL_LIST /* so that no key is a set */
                                         : 0;
     }
-    chronicle_add_step(chronicle, kind, key, value, other);
+    op_history_add_step(op_history, kind, key, value, other);
 }
 
 /* Adds a read of all accounts, or a transfer. */
-static inline void small_add_business(struct chronicle *chronicle, struct rng *rng)
+static inline void small_add_business(struct op_history *op_history, struct rng *rng)
 {
     const int64_t from = small_below(rng, SMALL_KEYS);
     const int64_t to = (from + 1 + small_below(rng, SMALL_KEYS - 1)) % SMALL_KEYS;
     const int64_t amount = 1 + small_below(rng, 2);
     if (rng_below(rng, 2) == 0) {
-        chronicle_add_step(chronicle, SQ_STEP_ADD, from, -amount, from == 0 ? 0 : 1);
-        chronicle_add_step(chronicle, SQ_STEP_ADD, to, amount, 0);
+        op_history_add_step(op_history, SQ_STEP_ADD, from, -amount, from == 0 ? 0 : 1);
+        op_history_add_step(op_history, SQ_STEP_ADD, to, amount, 0);
         return;
     }
     for (int64_t key = 0; key < SMALL_KEYS; key++) {
-        chronicle_add_step(chronicle, SQ_STEP_READ, key, 0, 0);
+        op_history_add_step(op_history, SQ_STEP_READ, key, 0, 0);
     }
 }
 
 /* Starts and finishes are distinct instants, most of them near each other. */
-static inline void small_add_operations(struct chronicle *chronicle, enum small_type type,
+static inline void small_add_operations(struct op_history *op_history, enum small_type type,
                                         struct rng *rng, uint32_t count)
 {
     uint32_t instants[2 * SMALL_OPERATIONS];
@@ -355,27 +355,27 @@ static inline void small_add_operations(struct chronicle *chronicle, enum small_
     for (uint32_t i = 0; i < 2 * count; i++) {
         const uint32_t which = instants[i];
         if ((is_open >> which & 1) != 0) {
-            chronicle_at(chronicle, index_of[which])->finish = i;
+            op_history_at(op_history, index_of[which])->finish = i;
             continue;
         }
         is_open |= 1u << which;
-        index_of[which] = chronicle->operations.count;
-        chronicle_add(chronicle, which, i);
+        index_of[which] = op_history->operations.count;
+        op_history_add(op_history, which, i);
         if (type == SMALL_BANK) {
-            small_add_business(chronicle, rng);
+            small_add_business(op_history, rng);
             continue;
         }
         const bool is_transaction = type == SMALL_MULTI || type == SMALL_LISTS || type == SMALL_ANY;
         const uint32_t steps = is_transaction ? 1 + (uint32_t)rng_below(rng, 3) : 1;
         for (uint32_t j = 0; j < steps; j++) {
-            small_add_step(chronicle, type, rng);
+            small_add_step(op_history, type, rng);
         }
     }
 }
 
 /* Applies the operation to the store and records its response. */
-static inline void small_answer(struct chronicle *chronicle, enum small_type type,
-                                struct chronicle_operation *operation, struct small_store *store,
+static inline void small_answer(struct op_history *op_history, enum small_type type,
+                                struct op_history_operation *operation, struct small_store *store,
                                 struct rng *rng)
 {
     struct small_store done = *store;
@@ -384,50 +384,50 @@ static inline void small_answer(struct chronicle *chronicle, enum small_type typ
     bool can_be_done = true;
     for (uint32_t i = 0; i < operation->step_count && can_be_done; i++) {
         can_be_done =
-            small_step(&done, chronicle_step_at(chronicle, operation, i), results[i], &counts[i]);
+            small_step(&done, op_history_step_at(op_history, operation, i), results[i], &counts[i]);
     }
     operation->outcome = can_be_done ? SQ_OUTCOME_OK : SQ_OUTCOME_FAIL;
     *store = can_be_done ? done : *store;
     for (uint32_t i = 0; i < operation->step_count && can_be_done; i++) {
-        struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        struct op_history_step *step = op_history_step_at(op_history, operation, i);
         const bool has_places = type == SMALL_APPEND || type == SMALL_LISTS;
         if (rng_below(rng, step->kind == SQ_STEP_APPEND ? 2 : 12) > 0 &&
             (step->kind != SQ_STEP_APPEND || has_places)) {
-            chronicle_set_results(chronicle, step, results[i], counts[i]);
+            op_history_set_results(op_history, step, results[i], counts[i]);
         }
     }
 }
 
 /* Every operation takes effect between its start and its finish. One without a response may also
  * take effect later, or never. */
-static inline void small_play(struct chronicle *chronicle, enum small_type type, struct rng *rng)
+static inline void small_play(struct op_history *op_history, enum small_type type, struct rng *rng)
 {
     struct small_store store = {0};
     const uint64_t end = 2 * (uint64_t)SMALL_OPERATIONS;
     uint64_t instants[SMALL_OPERATIONS] = {0};
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(op_history, i);
         if (rng_below(rng, type == SMALL_BANK ? 3 : 6) == 0) {
-            operation->finish = CHRONICLE_PENDING;
+            operation->finish = OP_HISTORY_PENDING;
         }
         const uint64_t last =
-            operation->finish == CHRONICLE_PENDING ? end * 3 / 2 : operation->finish;
+            operation->finish == OP_HISTORY_PENDING ? end * 3 / 2 : operation->finish;
         instants[i] =
             operation->start * 64 + 1 + rng_below(rng, (last - operation->start) * 64 - 1);
     }
-    for (uint32_t done = 0; done < chronicle->operations.count; done++) {
+    for (uint32_t done = 0; done < op_history->operations.count; done++) {
         uint32_t next = 0;
-        for (uint32_t i = 1; i < chronicle->operations.count; i++) {
+        for (uint32_t i = 1; i < op_history->operations.count; i++) {
             next = instants[i] < instants[next] ? i : next;
         }
-        struct chronicle_operation *operation = chronicle_at(chronicle, next);
+        struct op_history_operation *operation = op_history_at(op_history, next);
         const bool is_lost = instants[next] >= end * 64;
         instants[next] = UINT64_MAX;
-        if (operation->finish != CHRONICLE_PENDING) {
-            small_answer(chronicle, type, operation, &store, rng);
+        if (operation->finish != OP_HISTORY_PENDING) {
+            small_answer(op_history, type, operation, &store, rng);
         } else if (!is_lost) {
             struct small_store before = store;
-            if (!small_do(chronicle, SMALL_ANY, operation, &store)) {
+            if (!small_do(op_history, SMALL_ANY, operation, &store)) {
                 store = before;
             }
         }
@@ -435,17 +435,17 @@ static inline void small_play(struct chronicle *chronicle, enum small_type type,
 }
 
 /* Corrupts one response, or changes whether its operation succeeded. */
-static inline void small_spoil(struct chronicle *chronicle, struct rng *rng)
+static inline void small_spoil(struct op_history *op_history, struct rng *rng)
 {
-    struct chronicle_operation *operation =
-        chronicle_at(chronicle, (uint32_t)rng_below(rng, chronicle->operations.count));
-    struct chronicle_step *step =
-        chronicle_step_at(chronicle, operation, (uint32_t)rng_below(rng, operation->step_count));
+    struct op_history_operation *operation =
+        op_history_at(op_history, (uint32_t)rng_below(rng, op_history->operations.count));
+    struct op_history_step *step =
+        op_history_step_at(op_history, operation, (uint32_t)rng_below(rng, operation->step_count));
     if (operation->outcome == SQ_OUTCOME_FAIL) {
         operation->outcome = SQ_OUTCOME_OK;
-    } else if (operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN &&
+    } else if (operation->outcome == SQ_OUTCOME_OK && step->count != OP_HISTORY_UNKNOWN &&
                step->count > 0) {
-        int64_t *results = (int64_t *)chronicle->values.items + step->first;
+        int64_t *results = (int64_t *)op_history->values.items + step->first;
         const uint32_t which = (uint32_t)rng_below(rng, step->count);
         const uint64_t how = rng_below(rng, 3);
         if (how == 0) {
@@ -463,17 +463,17 @@ static inline void small_spoil(struct chronicle *chronicle, struct rng *rng)
     }
 }
 
-static inline void small_make(struct chronicle *chronicle, enum small_type type, struct rng *rng)
+static inline void small_make(struct op_history *op_history, enum small_type type, struct rng *rng)
 {
-    chronicle_clear(chronicle);
+    op_history_clear(op_history);
     for (uint32_t i = 0; i < SMALL_KEYS; i++) {
-        (void)chronicle_key(chronicle, i);
+        (void)op_history_key(op_history, i);
     }
-    small_add_operations(chronicle, type, rng, 3 + (uint32_t)rng_below(rng, SMALL_OPERATIONS - 2));
-    small_play(chronicle, type, rng);
+    small_add_operations(op_history, type, rng, 3 + (uint32_t)rng_below(rng, SMALL_OPERATIONS - 2));
+    small_play(op_history, type, rng);
     const uint64_t spoiled = rng_below(rng, 8);
     for (uint64_t i = 0; i < spoiled; i++) {
-        small_spoil(chronicle, rng);
+        small_spoil(op_history, rng);
     }
 }
 
@@ -484,35 +484,35 @@ struct small_score {
 
 /* True if the reported operations contradict each other, whatever the others did. A report that
  * names only one of several identical operations cannot be verified, and is accepted. */
-static inline bool small_is_explained(struct chronicle *chronicle, enum small_type type,
+static inline bool small_is_explained(struct op_history *op_history, enum small_type type,
                                       const struct finding *finding)
 {
     if (strstr(text_of(&finding->text), " like it before") != NULL) {
         return true;
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(op_history, i);
         bool is_named = operation->outcome == SQ_OUTCOME_FAIL;
         for (uint32_t j = 0; j < finding->operation_count; j++) {
             is_named = is_named || finding->operations[j] == i;
         }
         if (!is_named) {
             operation->outcome = SQ_OUTCOME_INFO;
-            operation->finish = CHRONICLE_PENDING;
+            operation->finish = OP_HISTORY_PENDING;
         }
     }
-    return !small_is_linearizable(chronicle, type, false);
+    return !small_is_linearizable(op_history, type, false);
 }
 
 /* True if an element checker reports a violation although a valid order exists. */
-static inline bool small_is_refuted_wrongly(const struct chronicle *chronicle, bool has_order)
+static inline bool small_is_refuted_wrongly(const struct op_history *op_history, bool has_order)
 {
     static const char *const judges[] = {"bank", "counter", "set", "log", "queue", "unique-ids"};
     bool is_refuted = false;
     for (uint32_t i = 0; i < ARRAY_COUNT(judges) && has_order; i++) {
         struct finding finding;
         finding_init(&finding);
-        elements_find(judges[i])(chronicle, &finding);
+        elements_find(judges[i])(op_history, &finding);
         is_refuted = is_refuted || finding.verdict == FINDING_VIOLATED;
         finding_release(&finding);
     }
@@ -525,28 +525,28 @@ static inline struct small_score small_compare(enum small_type type, uint32_t ro
 {
     struct small_score score = {0};
     struct rng rng = rng_stream(1, small_names[type], 0, "small histories");
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
+    struct op_history op_history;
+    op_history_init(&op_history);
     for (uint32_t round = 0; round < rounds; round++) {
-        small_make(&chronicle, type, &rng);
-        const struct linearity_options options = {.step_budget = 1000000,
-                                                  .initial = CHRONICLE_NIL,
-                                                  .is_searched = round % 2 == 0,
-                                                  .is_strict_fail =
-                                                      round % 3 == 0 && type != SMALL_ANY};
-        const bool expected = small_is_linearizable(&chronicle, type, options.is_strict_fail);
+        small_make(&op_history, type, &rng);
+        const struct linearizability_options options = {.step_budget = 1000000,
+                                                        .initial = OP_HISTORY_NIL,
+                                                        .is_searched = round % 2 == 0,
+                                                        .is_strict_fail =
+                                                            round % 3 == 0 && type != SMALL_ANY};
+        const bool expected = small_is_linearizable(&op_history, type, options.is_strict_fail);
         struct finding finding;
         finding_init(&finding);
-        linearity_judge(&chronicle, &options, &finding);
+        linearizability_judge(&op_history, &options, &finding);
         score.wrong += finding.verdict != (expected ? FINDING_NONE : FINDING_VIOLATED);
         if (finding.verdict == FINDING_VIOLATED && options.is_searched && !options.is_strict_fail) {
-            score.wrong += !small_is_explained(&chronicle, type, &finding);
+            score.wrong += !small_is_explained(&op_history, type, &finding);
         }
-        score.wrong += small_is_refuted_wrongly(&chronicle, expected);
+        score.wrong += small_is_refuted_wrongly(&op_history, expected);
         score.valid += expected;
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 

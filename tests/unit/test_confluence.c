@@ -42,8 +42,8 @@ static void close_pair(struct pair *pair)
  * condition. */
 static void complete_order(struct ordering *order, const char *who)
 {
-    for (uint32_t i = 0; i < order->chronicle.operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(&order->chronicle, i);
+    for (uint32_t i = 0; i < order->op_history.operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(&order->op_history, i);
         operation->answered_by = who[i] == '2';
         operation->invoked = (sq_time)operation->start;
         operation->completed = (sq_time)operation->finish;
@@ -96,7 +96,7 @@ TEST(confluence, each_way_to_depend_on_the_order_has_a_name)
         struct pair pair;
         open_pair(&pair);
         for (uint32_t k = 0; k < ORDERS; k++) {
-            scribe_write(&pair.orders[k].chronicle, rows[i].orders[k]);
+            scribe_write(&pair.orders[k].op_history, rows[i].orders[k]);
             complete_order(&pair.orders[k], rows[i].who);
         }
         unit_check_text(judge(&pair), rows[i].anomaly, rows[i].orders[0], __FILE__, __LINE__);
@@ -109,7 +109,7 @@ TEST(confluence, a_process_that_began_anew_may_have_less)
     struct pair pair;
     open_pair(&pair);
     for (uint32_t k = 0; k < ORDERS; k++) {
-        scribe_write(&pair.orders[k].chronicle, "1px1; >3rx1; >3rx; >9rx1");
+        scribe_write(&pair.orders[k].op_history, "1px1; >3rx1; >3rx; >9rx1");
         complete_order(&pair.orders[k], "1111");
         vec_append(&pair.orders[k].lives, &(struct ordering_life){0, 4});
     }
@@ -170,8 +170,8 @@ TEST(confluence, shows_two_orders_that_disagree)
 {
     struct pair pair;
     open_pair(&pair);
-    scribe_write(&pair.orders[0].chronicle, "1wx1; 2wx2; >3rx1; >9rx2");
-    scribe_write(&pair.orders[1].chronicle, "1wx1; 2wx2; >3rx2; >9rx2");
+    scribe_write(&pair.orders[0].op_history, "1wx1; 2wx2; >3rx1; >9rx2");
+    scribe_write(&pair.orders[1].op_history, "1wx1; 2wx2; >3rx2; >9rx2");
     for (uint32_t k = 0; k < ORDERS; k++) {
         complete_order(&pair.orders[k], "1121");
         arrive(&pair.orders[k], k == 0 ? 2 : 1, k == 0 ? 1 : 2);
@@ -187,8 +187,8 @@ TEST(confluence, rather_shows_answers_that_exclude_each_other)
 {
     struct pair pair;
     open_pair(&pair);
-    scribe_write(&pair.orders[0].chronicle, "1wx1; 2wx2; >3rx1; >3rx1; >9rx2");
-    scribe_write(&pair.orders[1].chronicle, "1wx1; 2wx2; >3rx; >3rx2; >9rx2");
+    scribe_write(&pair.orders[0].op_history, "1wx1; 2wx2; >3rx1; >3rx1; >9rx2");
+    scribe_write(&pair.orders[1].op_history, "1wx1; 2wx2; >3rx; >3rx2; >9rx2");
     complete_order(&pair.orders[0], "11111");
     complete_order(&pair.orders[1], "11111");
     CHECK_TEXT(judge(&pair), "taken-back");
@@ -269,18 +269,18 @@ static bool is_confluent(const struct acts *acts)
 static void write_act(struct ordering *order, const struct acts *acts, uint32_t act, uint32_t key,
                       uint32_t answer)
 {
-    const uint64_t start = 2 * (uint64_t)order->chronicle.operations.count;
-    struct chronicle_operation *made =
-        chronicle_add(&order->chronicle, act < ACTS ? act : 9, start);
+    const uint64_t start = 2 * (uint64_t)order->op_history.operations.count;
+    struct op_history_operation *made =
+        op_history_add(&order->op_history, act < ACTS ? act : 9, start);
     made->finish = start + 1;
     made->outcome = SQ_OUTCOME_OK;
     if (act < ACTS && !acts->is_read[act]) {
-        chronicle_add_step(&order->chronicle, acts->are_sets ? SQ_STEP_INCLUDE : SQ_STEP_ADD, key,
-                           acts->are_sets ? act + 1 : 1, 0);
+        op_history_add_step(&order->op_history, acts->are_sets ? SQ_STEP_INCLUDE : SQ_STEP_ADD, key,
+                            acts->are_sets ? act + 1 : 1, 0);
         return;
     }
-    struct chronicle_step *step = chronicle_add_step(
-        &order->chronicle, acts->are_sets ? SQ_STEP_LIST : SQ_STEP_READ, key, 0, 0);
+    struct op_history_step *step = op_history_add_step(
+        &order->op_history, acts->are_sets ? SQ_STEP_LIST : SQ_STEP_READ, key, 0, 0);
     int64_t values[ACTS] = {answer};
     uint32_t count = acts->are_sets ? 0 : answer != 0;
     for (uint32_t i = 0; i < ACTS && acts->are_sets; i++) {
@@ -288,7 +288,7 @@ static void write_act(struct ordering *order, const struct acts *acts, uint32_t 
             values[count++] = i + 1;
         }
     }
-    chronicle_set_results(&order->chronicle, step, values, count);
+    op_history_set_results(&order->op_history, step, values, count);
 }
 
 TEST(confluence, agrees_with_its_definition_on_random_orders)

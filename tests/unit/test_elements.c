@@ -19,18 +19,18 @@ struct example {
 
 static void check_example(const struct example *example)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    scribe_write(&chronicle, example->history);
-    elements_find(example->judge)(&chronicle, &finding);
+    scribe_write(&op_history, example->history);
+    elements_find(example->judge)(&op_history, &finding);
     const char *found = finding.verdict == FINDING_VIOLATED ? finding.anomaly
                         : finding.compared == 0             ? "idle"
                                                             : "";
     unit_check_text(found, example->anomaly, example->history, __FILE__, __LINE__);
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(elements, each_rule_is_broken_alone)
@@ -104,20 +104,20 @@ TEST(elements, what_is_allowed_is_not_told)
 
 static void check_words(const char *judge, const char *history, const char *words)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    scribe_write(&chronicle, history);
-    for (uint32_t i = 0; i < chronicle.operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(&chronicle, i);
+    scribe_write(&op_history, history);
+    for (uint32_t i = 0; i < op_history.operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(&op_history, i);
         operation->invoked = (sq_time)operation->start * 1000000;
         operation->completed = (sq_time)operation->finish * 1000000;
     }
-    elements_find(judge)(&chronicle, &finding);
+    elements_find(judge)(&op_history, &finding);
     CHECK_TEXT(text_of(&finding.text), words);
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(elements, the_element_is_named_in_words)

@@ -4,7 +4,7 @@
  * checker. That checker shares no code with the real one: its store is one C string. In a log each
  * record is two characters, a letter for the offset and a digit for the value. */
 #include "analysis/history/jepsen.h"
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 #include "analysis/history/offsets.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"
@@ -231,21 +231,22 @@ static void write_history(struct text *text, const struct history *history)
 
 static enum finding_verdict check(const struct text *text, enum jepsen_model model)
 {
-    const struct linearity_options options = {.step_budget = 100000, .initial = CHRONICLE_NIL};
+    const struct linearizability_options options = {.step_budget = 100000,
+                                                    .initial = OP_HISTORY_NIL};
     struct jepsen_source source = {.text = text_of(text), .size = text->length, .model = model};
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
     struct err err;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    CHECK(jepsen_read(&chronicle, &source, &err));
+    CHECK(jepsen_read(&op_history, &source, &err));
     if (model == JEPSEN_LOG) {
-        offsets_renumber(&chronicle);
+        offsets_renumber(&op_history);
     }
-    linearity_judge(&chronicle, &options, &finding);
+    linearizability_judge(&op_history, &options, &finding);
     const enum finding_verdict verdict = finding.verdict;
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return verdict;
 }
 

@@ -11,21 +11,21 @@
 
 /* 'x' broken, '-' kept, '0' nothing was compared. `nodes`: who answered each operation, 1 or 2; the
  * island is node 1, from the start of the operation `from` to the end of `until`. */
-static const char *judge(struct chronicle *chronicle, const char *nodes, uint32_t from,
+static const char *judge(struct op_history *op_history, const char *nodes, uint32_t from,
                          uint32_t until)
 {
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        struct op_history_operation *operation = op_history_at(op_history, i);
         operation->answered_by = (sq_node)(nodes[i] - '1');
         operation->invoked = (sq_time)operation->start;
         operation->completed = (sq_time)operation->finish;
     }
     const struct island island = {.nodes = {{1}},
-                                  .from = chronicle_at(chronicle, from)->invoked,
-                                  .until = chronicle_at(chronicle, until)->completed};
+                                  .from = op_history_at(op_history, from)->invoked,
+                                  .until = op_history_at(op_history, until)->completed};
     struct finding finding;
     finding_init(&finding);
-    island_judge(chronicle, &island, &finding);
+    island_judge(op_history, &island, &finding);
     const char *verdict = finding.verdict == FINDING_VIOLATED  ? "x"
                           : finding.verdict == FINDING_UNKNOWN ? "?"
                           : finding.compared == 0              ? "0"
@@ -62,23 +62,23 @@ TEST(islands, count_what_their_own_nodes_have_answered_while_they_were_cut_off)
         {"1ix1; >2tx1; >1lx", "121", 0, 2, "0"}, /* no set that only grows */
     };
     for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct chronicle chronicle;
-        chronicle_init(&chronicle);
-        scribe_write(&chronicle, rows[i].history);
-        unit_check_text(judge(&chronicle, rows[i].nodes, rows[i].from, rows[i].until),
+        struct op_history op_history;
+        op_history_init(&op_history);
+        scribe_write(&op_history, rows[i].history);
+        unit_check_text(judge(&op_history, rows[i].nodes, rows[i].from, rows[i].until),
                         rows[i].verdict, rows[i].history, __FILE__, __LINE__);
-        chronicle_release(&chronicle);
+        op_history_release(&op_history);
     }
 }
 
 TEST(islands, leave_out_answers_that_make_no_sense)
 {
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
-    scribe_write(&chronicle, "1wx1; >1rx");
-    chronicle_step_at(&chronicle, chronicle_at(&chronicle, 1), 0)->count = CHRONICLE_UNKNOWN;
-    CHECK_TEXT(judge(&chronicle, "11", 0, 1), "0");
-    chronicle_release(&chronicle);
+    struct op_history op_history;
+    op_history_init(&op_history);
+    scribe_write(&op_history, "1wx1; >1rx");
+    op_history_step_at(&op_history, op_history_at(&op_history, 1), 0)->count = OP_HISTORY_UNKNOWN;
+    CHECK_TEXT(judge(&op_history, "11", 0, 1), "0");
+    op_history_release(&op_history);
 }
 
 /* -------------------------------------------------------------------------------- side by side */
@@ -157,33 +157,34 @@ static bool is_kept(const struct acts *acts)
 TEST(islands, agree_with_their_definition_on_random_histories)
 {
     struct rng rng = rng_stream(15, "islands", 0, "histories");
-    struct chronicle chronicle;
+    struct op_history op_history;
     uint32_t broken = 0;
     uint32_t wrong = 0;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     for (uint32_t round = 0; round < ROUNDS; round++) {
         struct acts acts;
         draw(&acts, &rng);
-        chronicle_clear(&chronicle);
+        op_history_clear(&op_history);
         for (uint32_t i = 0; i < ACTS; i++) {
             const struct act *act = &acts.items[i];
-            struct chronicle_operation *made =
-                chronicle_add(&chronicle, act->client, 2 * (uint64_t)i);
+            struct op_history_operation *made =
+                op_history_add(&op_history, act->client, 2 * (uint64_t)i);
             made->finish = 2 * (uint64_t)i + 1;
             made->outcome = SQ_OUTCOME_OK;
-            struct chronicle_step *step =
-                chronicle_add_step(&chronicle, act->is_write ? SQ_STEP_WRITE : SQ_STEP_READ,
-                                   act->key, act->is_write ? act->value : 0, 0);
-            chronicle_set_results(&chronicle, step, &act->value, !act->is_write && act->value != 0);
+            struct op_history_step *step =
+                op_history_add_step(&op_history, act->is_write ? SQ_STEP_WRITE : SQ_STEP_READ,
+                                    act->key, act->is_write ? act->value : 0, 0);
+            op_history_set_results(&op_history, step, &act->value,
+                                   !act->is_write && act->value != 0);
         }
-        const bool is_broken = judge(&chronicle, acts.nodes, acts.from, acts.until)[0] == 'x';
+        const bool is_broken = judge(&op_history, acts.nodes, acts.from, acts.until)[0] == 'x';
         broken += is_broken;
         wrong += is_broken == is_kept(&acts);
     }
     CHECK_EQUAL(wrong, 0);
     CHECK(broken > ROUNDS / 20);
     CHECK(broken < ROUNDS / 2);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 /* ----------------------------------------------------------------------------------- from faults

@@ -12,27 +12,27 @@ static const char *retell(enum jepsen_model model, const char *text, struct text
 {
     static const char outcomes[] = {
         [SQ_OUTCOME_OK] = '+', [SQ_OUTCOME_FAIL] = '-', [SQ_OUTCOME_INFO] = '?'};
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct jepsen_source source = {.text = text, .size = strlen(text), .model = model};
     struct err err;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     text_clear(out);
-    const bool is_fine = jepsen_read(&chronicle, &source, &err);
-    for (uint32_t i = 0; is_fine && i < chronicle.operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(&chronicle, i);
+    const bool is_fine = jepsen_read(&op_history, &source, &err);
+    for (uint32_t i = 0; is_fine && i < op_history.operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(&op_history, i);
         text_printf(out, "%c%" PRIu64, outcomes[operation->outcome], operation->start);
-        if (operation->finish != CHRONICLE_PENDING) {
+        if (operation->finish != OP_HISTORY_PENDING) {
             text_printf(out, "-%" PRIu64, operation->finish);
         }
         text_add(out, " ");
-        chronicle_print(out, &chronicle, i);
+        op_history_print(out, &op_history, i);
         text_add(out, "\n");
     }
     if (!is_fine) {
         const struct edn_place place = edn_place_of(text, source.wrong_at);
         text_printf(out, "%" PRIu32 ":%" PRIu32 ": %s", place.line, place.column, err.text);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return text_of(out);
 }
 

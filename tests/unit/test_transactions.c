@@ -9,18 +9,18 @@
 /* The names of all that is wrong with a history, with a blank between them. */
 static void find_names(const char *history, bool has_linearizable_keys, struct text *names)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
     uint64_t counts[ANOMALY_COUNT];
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    scribe_write(&chronicle, history);
+    scribe_write(&op_history, history);
     const struct transactions_options options = {
         .promise = TRANSACTIONS_STRICT_SERIALIZABLE,
         .has_linearizable_keys = has_linearizable_keys,
         .counts = counts,
     };
-    transactions_judge(&chronicle, &options, &finding);
+    transactions_judge(&op_history, &options, &finding);
     text_clear(names);
     for (uint32_t i = 0; i < ANOMALY_COUNT; i++) {
         if (counts[i] > 0) {
@@ -30,7 +30,7 @@ static void find_names(const char *history, bool has_linearizable_keys, struct t
     }
     CHECK_EQUAL(finding.verdict, names->length > 0 ? FINDING_VIOLATED : FINDING_NONE);
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 struct example {
@@ -161,19 +161,19 @@ TEST(transactions, what_is_right_has_no_name)
 /* Ends with the verdict for each promise in turn: 'x' where it is broken. */
 static void find_broken(const char *history, char *broken)
 {
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
-    scribe_write(&chronicle, history);
+    struct op_history op_history;
+    op_history_init(&op_history);
+    scribe_write(&op_history, history);
     for (uint32_t i = 0; i < TRANSACTIONS_PROMISE_COUNT; i++) {
         struct finding finding;
         finding_init(&finding);
         const struct transactions_options options = {.promise = (enum transactions_promise)i};
-        transactions_judge(&chronicle, &options, &finding);
+        transactions_judge(&op_history, &options, &finding);
         broken[i] = finding.verdict == FINDING_VIOLATED ? 'x' : '-';
         finding_release(&finding);
     }
     broken[TRANSACTIONS_PROMISE_COUNT] = 0;
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(transactions, a_promise_is_broken_by_what_it_forbids_alone)
@@ -206,12 +206,12 @@ TEST(transactions, a_promise_is_broken_by_what_it_forbids_alone)
 
 static void judge(const char *history, enum transactions_promise promise, struct finding *finding)
 {
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
-    scribe_write(&chronicle, history);
+    struct op_history op_history;
+    op_history_init(&op_history);
+    scribe_write(&op_history, history);
     const struct transactions_options options = {.promise = promise};
-    transactions_judge(&chronicle, &options, finding);
-    chronicle_release(&chronicle);
+    transactions_judge(&op_history, &options, finding);
+    op_history_release(&op_history);
 }
 
 TEST(transactions, the_shortest_cycle_is_told_edge_by_edge)
@@ -253,47 +253,47 @@ TEST(transactions, the_worst_is_told_first_and_the_shortest_of_it)
 
 /* Appends of one transaction after the other to key 0, of which the last misses what the first one
  * did to key 1; and beside each of them another one, with which it makes a write skew. */
-static void write_ring(struct chronicle *chronicle, uint32_t count)
+static void write_ring(struct op_history *op_history, uint32_t count)
 {
     int64_t order[1000];
     const uint32_t last = 2 * count;
     for (uint32_t i = 0; i < last; i++) {
         const int64_t own = 10 + i;
-        chronicle_add(chronicle, i, i)->outcome = SQ_OUTCOME_OK;
-        chronicle_add_step(chronicle, SQ_STEP_APPEND, own, 1, 0);
-        chronicle_set_results(chronicle, chronicle_add_step(chronicle, SQ_STEP_LIST, own ^ 1, 0, 0),
-                              NULL, 0);
+        op_history_add(op_history, i, i)->outcome = SQ_OUTCOME_OK;
+        op_history_add_step(op_history, SQ_STEP_APPEND, own, 1, 0);
+        op_history_set_results(
+            op_history, op_history_add_step(op_history, SQ_STEP_LIST, own ^ 1, 0, 0), NULL, 0);
         if (i % 2 == 0) {
             order[i / 2] = i + 1;
-            chronicle_add_step(chronicle, SQ_STEP_APPEND, 0, i + 1, 0);
+            op_history_add_step(op_history, SQ_STEP_APPEND, 0, i + 1, 0);
         }
         if (i == 0) {
-            chronicle_add_step(chronicle, SQ_STEP_APPEND, 1, 1, 0);
+            op_history_add_step(op_history, SQ_STEP_APPEND, 1, 1, 0);
         } else if (i == last - 2) {
-            chronicle_set_results(chronicle, chronicle_add_step(chronicle, SQ_STEP_LIST, 1, 0, 0),
-                                  NULL, 0);
+            op_history_set_results(op_history,
+                                   op_history_add_step(op_history, SQ_STEP_LIST, 1, 0, 0), NULL, 0);
         }
     }
-    chronicle_add(chronicle, last, last)->outcome = SQ_OUTCOME_OK;
-    chronicle_set_results(chronicle, chronicle_add_step(chronicle, SQ_STEP_LIST, 0, 0, 0), order,
-                          count);
+    op_history_add(op_history, last, last)->outcome = SQ_OUTCOME_OK;
+    op_history_set_results(op_history, op_history_add_step(op_history, SQ_STEP_LIST, 0, 0, 0),
+                           order, count);
 }
 
 TEST(transactions, a_long_cycle_is_found_among_many_short_ones)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    write_ring(&chronicle, 500);
+    write_ring(&op_history, 500);
     const struct transactions_options options = {.promise = TRANSACTIONS_SNAPSHOT_ISOLATION};
-    transactions_judge(&chronicle, &options, &finding);
+    transactions_judge(&op_history, &options, &finding);
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
     CHECK_TEXT(finding.anomaly, "G-single");
     CHECK_EQUAL(finding.operation_count, FINDING_OPERATIONS_MAX);
     CHECK(strstr(text_of(&finding.text), "\nand so on through 484 more") != NULL);
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(transactions, what_cannot_be_told_apart_is_unknown_and_hides_nothing_else)
@@ -346,22 +346,22 @@ TEST(transactions, registers_that_are_right_are_never_called_wrong)
 
 TEST(transactions, what_breaks_a_promise_breaks_all_that_promise_more)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct lab lab;
     struct rng rng = rng_stream(2, "transactions", 0, "promises");
     uint32_t broken[TRANSACTIONS_PROMISE_COUNT] = {0};
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < 1000; i++) {
         bool is_broken[TRANSACTIONS_PROMISE_COUNT];
         uint64_t counts[ANOMALY_COUNT];
         lab_draw(&lab, &rng, false);
-        lab_write(&lab, &chronicle);
+        lab_write(&lab, &op_history);
         for (uint32_t j = 0; j < TRANSACTIONS_PROMISE_COUNT; j++) {
             struct finding finding;
             finding_init(&finding);
             const struct transactions_options options = {.promise = (enum transactions_promise)j,
                                                          .counts = counts};
-            transactions_judge(&chronicle, &options, &finding);
+            transactions_judge(&op_history, &options, &finding);
             is_broken[j] = finding.verdict == FINDING_VIOLATED;
             broken[j] += is_broken[j] ? 1 : 0;
             finding_release(&finding);
@@ -379,5 +379,5 @@ TEST(transactions, what_breaks_a_promise_breaks_all_that_promise_more)
     for (uint32_t i = 1; i < TRANSACTIONS_PROMISE_COUNT; i++) {
         CHECK(broken[i] > 0);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }

@@ -10,21 +10,22 @@
 
 #define ROUNDS 2000
 
-static const struct linearity_options usual = {.step_budget = 1000000, .initial = CHRONICLE_NIL};
+static const struct linearizability_options usual = {.step_budget = 1000000,
+                                                     .initial = OP_HISTORY_NIL};
 
 /* For each promise in turn, sequential last: 'x' broken, '-' kept, '0' nothing was compared. */
 static void find_broken(const char *history, char *broken)
 {
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
-    scribe_write(&chronicle, history);
-    for (uint32_t i = 0; i <= WEAKER_COUNT; i++) {
+    struct op_history op_history;
+    op_history_init(&op_history);
+    scribe_write(&op_history, history);
+    for (uint32_t i = 0; i <= WEAK_CONSISTENCY_COUNT; i++) {
         struct finding finding;
         finding_init(&finding);
-        if (i < WEAKER_COUNT) {
-            weaker_judge(&chronicle, (enum weaker_promise)i, &finding);
+        if (i < WEAK_CONSISTENCY_COUNT) {
+            weak_consistency_judge(&op_history, (enum weak_consistency_promise)i, &finding);
         } else {
-            sequential_judge(&chronicle, &usual, &finding);
+            sequential_judge(&op_history, &usual, &finding);
         }
         const char *letter = finding.verdict == FINDING_VIOLATED  ? "x"
                              : finding.verdict == FINDING_UNKNOWN ? "?"
@@ -33,7 +34,7 @@ static void find_broken(const char *history, char *broken)
         broken[i] = *letter;
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(weaker, each_pattern_breaks_its_promises_alone)
@@ -83,7 +84,7 @@ TEST(weaker, each_pattern_breaks_its_promises_alone)
         {"?1wx1; >2rx; >2rx", "00000000-"},
     };
     for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        char broken[WEAKER_COUNT + 2] = "";
+        char broken[WEAK_CONSISTENCY_COUNT + 2] = "";
         find_broken(rows[i].history, broken);
         unit_check_text(broken, rows[i].broken, rows[i].history, __FILE__, __LINE__);
     }
@@ -93,56 +94,58 @@ TEST(weaker, what_breaks_causality_has_the_names_of_the_paper)
 {
     static const struct {
         const char *history;
-        enum weaker_promise promise;
+        enum weak_consistency_promise promise;
         const char *pattern;
     } rows[] = {
-        {"1rx1; >1wy1; 2ry1; >2wx1", WEAKER_CAUSAL, "CyclicCO"},
-        {"1rx1", WEAKER_CAUSAL, "ThinAirRead"},
-        {"1wx1; >1wy1; >2ry1; >2rx", WEAKER_CAUSAL_MEMORY, "WriteCOInitRead"},
-        {"1wx1; >1wx2; >2rx2; >2rx1", WEAKER_CAUSAL_CONVERGENCE, "WriteCORead"},
-        {"1wx1; 2wx2; >3rx1; >3rx2; >4rx2; >4rx1", WEAKER_CAUSAL_CONVERGENCE, "CyclicCF"},
-        {"1wx1; 2wx2; >3rx1; >3rx2; >3rx1", WEAKER_CAUSAL_MEMORY, "CyclicHB"},
-        {"1wy1; >1wx1; >1wz1; 2wx2; >2ry; >2rz1; >2rx2", WEAKER_CAUSAL_MEMORY, "WriteHBInitRead"},
+        {"1rx1; >1wy1; 2ry1; >2wx1", WEAK_CONSISTENCY_CAUSAL, "CyclicCO"},
+        {"1rx1", WEAK_CONSISTENCY_CAUSAL, "ThinAirRead"},
+        {"1wx1; >1wy1; >2ry1; >2rx", WEAK_CONSISTENCY_CAUSAL_MEMORY, "WriteCOInitRead"},
+        {"1wx1; >1wx2; >2rx2; >2rx1", WEAK_CONSISTENCY_CAUSAL_CONVERGENCE, "WriteCORead"},
+        {"1wx1; 2wx2; >3rx1; >3rx2; >4rx2; >4rx1", WEAK_CONSISTENCY_CAUSAL_CONVERGENCE, "CyclicCF"},
+        {"1wx1; 2wx2; >3rx1; >3rx2; >3rx1", WEAK_CONSISTENCY_CAUSAL_MEMORY, "CyclicHB"},
+        {"1wy1; >1wx1; >1wz1; 2wx2; >2ry; >2rz1; >2rx2", WEAK_CONSISTENCY_CAUSAL_MEMORY,
+         "WriteHBInitRead"},
     };
     for (uint32_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct chronicle chronicle;
+        struct op_history op_history;
         struct finding finding;
-        chronicle_init(&chronicle);
+        op_history_init(&op_history);
         finding_init(&finding);
-        scribe_write(&chronicle, rows[i].history);
-        weaker_judge(&chronicle, rows[i].promise, &finding);
+        scribe_write(&op_history, rows[i].history);
+        weak_consistency_judge(&op_history, rows[i].promise, &finding);
         unit_check_text(finding.anomaly == NULL ? "" : finding.anomaly, rows[i].pattern,
                         rows[i].history, __FILE__, __LINE__);
-        CHECK_TEXT(finding.breaks, weaker_name(rows[i].promise));
+        CHECK_TEXT(finding.breaks, weak_consistency_name(rows[i].promise));
         finding_release(&finding);
-        chronicle_release(&chronicle);
+        op_history_release(&op_history);
     }
 }
 
-static void check_words(const char *history, enum weaker_promise promise, const char *words)
+static void check_words(const char *history, enum weak_consistency_promise promise,
+                        const char *words)
 {
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct finding finding;
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     finding_init(&finding);
-    scribe_write(&chronicle, history);
-    weaker_judge(&chronicle, promise, &finding);
+    scribe_write(&op_history, history);
+    weak_consistency_judge(&op_history, promise, &finding);
     CHECK_TEXT(text_of(&finding.text), words);
     finding_release(&finding);
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 TEST(weaker, a_violation_says_who_had_to_know_what)
 {
-    check_words("1wx1; >1wy1; >2ry1; >2rx", WEAKER_CAUSAL,
+    check_words("1wx1; >1wy1; >2ry1; >2rx", WEAK_CONSISTENCY_CAUSAL,
                 "#3 had to know that #0 wrote 1 to key x, but found nothing there");
-    check_words("1wx1; >1wx2; >2rx2; >2rx1", WEAKER_CAUSAL,
+    check_words("1wx1; >1wx2; >2rx2; >2rx1", WEAK_CONSISTENCY_CAUSAL,
                 "#3 had to know that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x, which "
                 "is older");
-    check_words("1wx1; 2wx2; >3rx1; >3rx2; >4rx2; >4rx1", WEAKER_CAUSAL_CONVERGENCE,
+    check_words("1wx1; 2wx2; >3rx1; >3rx2; >4rx2; >4rx1", WEAK_CONSISTENCY_CAUSAL_CONVERGENCE,
                 "#3 had to know that #0 wrote 1 to key x, but saw that #1 wrote 2 to key x\n"
                 "#5 had to know that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x");
-    check_words("1wx1; 1wx1; >2rx1", WEAKER_CAUSAL,
+    check_words("1wx1; 1wx1; >2rx1", WEAK_CONSISTENCY_CAUSAL,
                 "#1 wrote 1 to key x, which had it already: its versions look alike");
 }
 
@@ -157,15 +160,15 @@ static void check_score(struct small_score score, const char *name)
 
 TEST(weaker, agrees_with_every_order_of_small_histories)
 {
-    for (enum weaker_promise promise = 0; promise < WEAKER_COUNT; promise++) {
-        check_score(lab_compare(promise, ROUNDS), weaker_name(promise));
+    for (enum weak_consistency_promise promise = 0; promise < WEAK_CONSISTENCY_COUNT; promise++) {
+        check_score(lab_compare(promise, ROUNDS), weak_consistency_name(promise));
     }
 }
 
 TEST(weaker, of_sets_it_agrees_with_what_each_client_had_to_know)
 {
-    for (enum weaker_promise promise = 0; promise < WEAKER_COUNT; promise++) {
-        check_score(lab_compare_sets(promise, ROUNDS), weaker_name(promise));
+    for (enum weak_consistency_promise promise = 0; promise < WEAK_CONSISTENCY_COUNT; promise++) {
+        check_score(lab_compare_sets(promise, ROUNDS), weak_consistency_name(promise));
     }
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The zones algorithm on single histories. test_linearity.c compares it with exhaustive search. */
+ * The zones algorithm on single histories. test_linearizability.c compares it with exhaustive
+ * search. */
 #include "analysis/history/zones.h"
 #include "tests/unit/harness.h"
 

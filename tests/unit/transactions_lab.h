@@ -8,7 +8,7 @@
 #ifndef SQUALL_TESTS_TRANSACTIONS_LAB_H
 #define SQUALL_TESTS_TRANSACTIONS_LAB_H
 
-#include "analysis/history/chronicle.h"
+#include "analysis/history/op_history.h"
 #include "analysis/history/transactions.h"
 #include "sim/base/rng.h"
 
@@ -230,28 +230,28 @@ static inline void lab_draw(struct lab *lab, struct rng *rng, bool is_register)
     }
 }
 
-static inline void lab_write(const struct lab *lab, struct chronicle *chronicle)
+static inline void lab_write(const struct lab *lab, struct op_history *op_history)
 {
-    chronicle_clear(chronicle);
+    op_history_clear(op_history);
     for (uint32_t i = 0; i < lab->count; i++) {
         const struct lab_transaction *item = &lab->items[i];
-        struct chronicle_operation *operation = chronicle_add(chronicle, i, item->start);
+        struct op_history_operation *operation = op_history_add(op_history, i, item->start);
         operation->outcome = item->outcome;
-        operation->finish = item->outcome == SQ_OUTCOME_INFO ? CHRONICLE_PENDING : item->finish;
+        operation->finish = item->outcome == SQ_OUTCOME_INFO ? OP_HISTORY_PENDING : item->finish;
         for (uint32_t j = 0; j < item->step_count; j++) {
             const struct lab_step *step = &item->steps[j];
             const uint32_t kind = lab->is_register
                                       ? (step->is_write ? SQ_STEP_WRITE : SQ_STEP_READ)
                                       : (step->is_write ? SQ_STEP_APPEND : SQ_STEP_LIST);
-            struct chronicle_step *made =
-                chronicle_add_step(chronicle, kind, step->key, step->is_write ? step->value : 0, 0);
+            struct op_history_step *made = op_history_add_step(op_history, kind, step->key,
+                                                               step->is_write ? step->value : 0, 0);
             if (step->is_write || item->outcome != SQ_OUTCOME_OK) {
                 continue;
             }
             const uint32_t skip =
                 lab->is_register && step->seen.count > 0 ? step->seen.count - 1 : 0;
-            chronicle_set_results(chronicle, made, step->seen.values + skip,
-                                  step->seen.count - skip);
+            op_history_set_results(op_history, made, step->seen.values + skip,
+                                   step->seen.count - skip);
         }
     }
 }
@@ -410,12 +410,12 @@ struct lab_score {
 };
 
 static inline void lab_compare(struct lab_score *score, const struct lab *lab,
-                               struct chronicle *chronicle, enum transactions_promise promise)
+                               struct op_history *op_history, enum transactions_promise promise)
 {
     struct finding finding;
     finding_init(&finding);
     const struct transactions_options options = {.promise = promise};
-    transactions_judge(chronicle, &options, &finding);
+    transactions_judge(op_history, &options, &finding);
     const bool holds = lab_holds(lab, promise);
     score->histories++;
     score->valid += holds ? 1 : 0;
@@ -429,16 +429,16 @@ static inline struct lab_score lab_run(uint32_t histories, bool is_register,
                                        enum transactions_promise promise)
 {
     struct lab_score score = {0};
-    struct chronicle chronicle;
+    struct op_history op_history;
     struct lab lab;
     struct rng rng = rng_stream(1, "transactions", 0, is_register ? "registers" : "lists");
-    chronicle_init(&chronicle);
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < histories; i++) {
         lab_draw(&lab, &rng, is_register);
-        lab_write(&lab, &chronicle);
-        lab_compare(&score, &lab, &chronicle, promise);
+        lab_write(&lab, &op_history);
+        lab_compare(&score, &lab, &op_history, promise);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 

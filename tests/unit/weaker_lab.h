@@ -7,7 +7,7 @@
 #define SQUALL_TESTS_WEAKER_LAB_H
 
 #include "analysis/history/sequential.h"
-#include "analysis/history/weaker.h"
+#include "analysis/history/weak_consistency.h"
 #include "sim/base/rng.h"
 #include "tests/unit/small_histories.h"
 
@@ -91,25 +91,28 @@ static inline bool is_own_past(const struct acts *acts, uint32_t past, uint32_t 
 }
 
 /* Must the read know this write, whatever its key? */
-static inline bool must_know(const struct acts *acts, enum weaker_promise promise, uint32_t read,
-                             uint32_t write)
+static inline bool must_know(const struct acts *acts, enum weak_consistency_promise promise,
+                             uint32_t read, uint32_t write)
 {
-    bool must = promise == WEAKER_CAUSAL_CONVERGENCE && acts->comes_before[write][read];
-    must = must || ((promise == WEAKER_READ_YOUR_WRITES || promise == WEAKER_PRAM) &&
-                    is_own_past(acts, write, read));
+    bool must = promise == WEAK_CONSISTENCY_CAUSAL_CONVERGENCE && acts->comes_before[write][read];
+    must = must ||
+           ((promise == WEAK_CONSISTENCY_READ_YOUR_WRITES || promise == WEAK_CONSISTENCY_PRAM) &&
+            is_own_past(acts, write, read));
     for (uint32_t i = 0; i < acts->count; i++) {
         const uint32_t seen = acts->source[i];
         const bool is_beside = i != read && acts->items[i].operation == acts->items[read].operation;
         if (seen == LAB_ACTS) {
             continue;
         }
-        must = must || (promise == WEAKER_MONOTONIC_READS && is_own_past(acts, i, read) &&
+        must = must || (promise == WEAK_CONSISTENCY_MONOTONIC_READS && is_own_past(acts, i, read) &&
                         acts->items[i].key == acts->items[read].key && seen == write);
-        must = must || (promise == WEAKER_PRAM && (i == read || is_own_past(acts, i, read)) &&
-                        (seen == write || is_own_past(acts, write, seen)));
         must = must ||
-               (promise == WEAKER_MONOTONIC_WRITES && is_beside && is_own_past(acts, write, seen));
-        for (uint32_t j = 0; promise == WEAKER_WRITES_FOLLOW_READS && is_beside && j < seen; j++) {
+               (promise == WEAK_CONSISTENCY_PRAM && (i == read || is_own_past(acts, i, read)) &&
+                (seen == write || is_own_past(acts, write, seen)));
+        must = must || (promise == WEAK_CONSISTENCY_MONOTONIC_WRITES && is_beside &&
+                        is_own_past(acts, write, seen));
+        for (uint32_t j = 0;
+             promise == WEAK_CONSISTENCY_WRITES_FOLLOW_READS && is_beside && j < seen; j++) {
             must = must || (is_own_past(acts, j, seen) && acts->source[j] == write);
         }
     }
@@ -118,8 +121,8 @@ static inline bool must_know(const struct acts *acts, enum weaker_promise promis
 
 /* True if the read returns the last of the writes that it must know or saw. `order` has each
  * write's position. */
-static inline bool sees_last(const struct acts *acts, enum weaker_promise promise, uint32_t read,
-                             const uint32_t *order)
+static inline bool sees_last(const struct acts *acts, enum weak_consistency_promise promise,
+                             uint32_t read, const uint32_t *order)
 {
     for (uint32_t i = 0; i < acts->count; i++) {
         const uint32_t source = acts->source[read];
@@ -132,8 +135,8 @@ static inline bool sees_last(const struct acts *acts, enum weaker_promise promis
 }
 
 /* Puts the writes of `left` into every order; the first `placed` are there. */
-static inline bool has_order(const struct acts *acts, enum weaker_promise promise, uint32_t left,
-                             uint32_t *order, uint32_t placed)
+static inline bool has_order(const struct acts *acts, enum weak_consistency_promise promise,
+                             uint32_t left, uint32_t *order, uint32_t placed)
 {
     bool is_kept = left == 0;
     for (uint32_t i = 0; i < acts->count && left == 0; i++) {
@@ -193,7 +196,7 @@ static inline bool explains_pasts(const struct acts *acts, bool is_memory)
     return true;
 }
 
-static inline bool lab_keeps(struct acts *acts, enum weaker_promise promise)
+static inline bool lab_keeps(struct acts *acts, enum weak_consistency_promise promise)
 {
     uint32_t writes = 0;
     uint32_t order[LAB_ACTS] = {0};
@@ -205,38 +208,39 @@ static inline bool lab_keeps(struct acts *acts, enum weaker_promise promise)
             return false;
         }
     }
-    if (promise == WEAKER_CAUSAL || promise == WEAKER_CAUSAL_MEMORY) {
-        return explains_pasts(acts, promise == WEAKER_CAUSAL_MEMORY);
+    if (promise == WEAK_CONSISTENCY_CAUSAL || promise == WEAK_CONSISTENCY_CAUSAL_MEMORY) {
+        return explains_pasts(acts, promise == WEAK_CONSISTENCY_CAUSAL_MEMORY);
     }
     return has_order(acts, promise, writes, order, 0);
 }
 
-static inline void write_acts(const struct acts *acts, struct chronicle *chronicle)
+static inline void write_acts(const struct acts *acts, struct op_history *op_history)
 {
-    chronicle_clear(chronicle);
+    op_history_clear(op_history);
     for (uint32_t i = 0; i < acts->count; i++) {
         const struct act *act = &acts->items[i];
         if (i == 0 || acts->items[i - 1].operation != act->operation) {
-            struct chronicle_operation *made =
-                chronicle_add(chronicle, act->client, 2 * (uint64_t)i);
+            struct op_history_operation *made =
+                op_history_add(op_history, act->client, 2 * (uint64_t)i);
             made->finish = 2 * (uint64_t)i + 1;
             made->outcome = SQ_OUTCOME_OK;
         }
-        struct chronicle_step *step =
-            chronicle_add_step(chronicle, act->is_write ? SQ_STEP_WRITE : SQ_STEP_READ, act->key,
-                               act->is_write ? act->value : 0, 0);
-        chronicle_set_results(chronicle, step, &act->value, !act->is_write && act->value != 0);
+        struct op_history_step *step =
+            op_history_add_step(op_history, act->is_write ? SQ_STEP_WRITE : SQ_STEP_READ, act->key,
+                                act->is_write ? act->value : 0, 0);
+        op_history_set_results(op_history, step, &act->value, !act->is_write && act->value != 0);
     }
 }
 
 /* -------------------------------------------------------------------------------- side by side */
 
 /* Generates a history. Every second one must be a violation, which is rare for some models. */
-static inline bool lab_draw(struct acts *acts, enum weaker_promise promise, struct rng *rng,
-                            bool is_violated)
+static inline bool lab_draw(struct acts *acts, enum weak_consistency_promise promise,
+                            struct rng *rng, bool is_violated)
 {
-    const bool is_weak = promise != WEAKER_CAUSAL && promise != WEAKER_CAUSAL_CONVERGENCE &&
-                         promise != WEAKER_CAUSAL_MEMORY && promise != WEAKER_PRAM;
+    const bool is_weak =
+        promise != WEAK_CONSISTENCY_CAUSAL && promise != WEAK_CONSISTENCY_CAUSAL_CONVERGENCE &&
+        promise != WEAK_CONSISTENCY_CAUSAL_MEMORY && promise != WEAK_CONSISTENCY_PRAM;
     bool is_kept = true;
     for (uint32_t i = 0; i < 1000 && is_kept; i++) {
         draw_acts(acts, rng, 2, is_weak ? 100 : 60);
@@ -246,24 +250,25 @@ static inline bool lab_draw(struct acts *acts, enum weaker_promise promise, stru
     return is_kept;
 }
 
-static inline struct small_score lab_compare(enum weaker_promise promise, uint32_t histories)
+static inline struct small_score lab_compare(enum weak_consistency_promise promise,
+                                             uint32_t histories)
 {
     struct small_score score = {0};
-    struct rng rng = rng_stream(1, weaker_name(promise), 0, "test");
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
+    struct rng rng = rng_stream(1, weak_consistency_name(promise), 0, "test");
+    struct op_history op_history;
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < histories; i++) {
         struct acts acts;
         struct finding finding;
         finding_init(&finding);
         const bool is_kept = lab_draw(&acts, promise, &rng, i % 2 == 0);
-        write_acts(&acts, &chronicle);
-        weaker_judge(&chronicle, promise, &finding);
+        write_acts(&acts, &op_history);
+        weak_consistency_judge(&op_history, promise, &finding);
         score.valid += is_kept;
         score.wrong += is_kept != (finding.verdict == FINDING_NONE);
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 
@@ -298,7 +303,7 @@ static inline uint32_t seen_before(const struct set_act *acts, uint32_t count, u
 
 /* The adds that the model requires the read to find, if they are on its key. */
 static inline uint32_t wanted_by(const struct set_act *acts, uint32_t read,
-                                 enum weaker_promise promise)
+                                 enum weak_consistency_promise promise)
 {
     const uint32_t client = acts[read].client;
     const uint32_t own = adds_before(acts, read, client);
@@ -307,25 +312,26 @@ static inline uint32_t wanted_by(const struct set_act *acts, uint32_t read,
     uint32_t sources = 0; /* what that client had seen */
     for (uint32_t i = 0; i < read; i++) {
         const bool is_seen = (acts[read].seen >> i & 1) != 0;
-        const bool was_seen = is_seen || (promise == WEAKER_PRAM && (before >> i & 1) != 0);
+        const bool was_seen =
+            is_seen || (promise == WEAK_CONSISTENCY_PRAM && (before >> i & 1) != 0);
         earlier |= was_seen ? adds_before(acts, i, acts[i].client) : 0;
         sources |= is_seen ? seen_before(acts, i, acts[i].client) : 0;
     }
-    return promise == WEAKER_READ_YOUR_WRITES      ? own
-           : promise == WEAKER_MONOTONIC_READS     ? before
-           : promise == WEAKER_MONOTONIC_WRITES    ? earlier
-           : promise == WEAKER_WRITES_FOLLOW_READS ? sources
-           : promise == WEAKER_PRAM                ? own | before | earlier
-                                                   : acts[read].known;
+    return promise == WEAK_CONSISTENCY_READ_YOUR_WRITES      ? own
+           : promise == WEAK_CONSISTENCY_MONOTONIC_READS     ? before
+           : promise == WEAK_CONSISTENCY_MONOTONIC_WRITES    ? earlier
+           : promise == WEAK_CONSISTENCY_WRITES_FOLLOW_READS ? sources
+           : promise == WEAK_CONSISTENCY_PRAM                ? own | before | earlier
+                                                             : acts[read].known;
 }
 
 /* Generates a history of adds and possibly incomplete reads. True if it satisfies the model. */
-static inline bool draw_sets(struct chronicle *chronicle, enum weaker_promise promise,
+static inline bool draw_sets(struct op_history *op_history, enum weak_consistency_promise promise,
                              struct rng *rng)
 {
     struct set_act acts[LAB_ACTS];
     bool is_kept = true;
-    chronicle_clear(chronicle);
+    op_history_clear(op_history);
     for (uint32_t i = 0; i < LAB_ACTS; i++) {
         struct set_act *act = &acts[i];
         int64_t found[LAB_ACTS];
@@ -345,75 +351,76 @@ static inline bool draw_sets(struct chronicle *chronicle, enum weaker_promise pr
                 found[count++] = j + 1;
             }
         }
-        chronicle_add(chronicle, act->client, 2 * (uint64_t)i);
-        struct chronicle_step *step =
-            chronicle_add_step(chronicle, act->is_add ? SQ_STEP_INCLUDE : SQ_STEP_LIST, act->key,
-                               act->is_add ? i + 1 : 0, 0);
-        chronicle_set_results(chronicle, step, found, count);
-        chronicle_at(chronicle, i)->finish = 2 * (uint64_t)i + 1;
-        chronicle_at(chronicle, i)->outcome = SQ_OUTCOME_OK;
+        op_history_add(op_history, act->client, 2 * (uint64_t)i);
+        struct op_history_step *step =
+            op_history_add_step(op_history, act->is_add ? SQ_STEP_INCLUDE : SQ_STEP_LIST, act->key,
+                                act->is_add ? i + 1 : 0, 0);
+        op_history_set_results(op_history, step, found, count);
+        op_history_at(op_history, i)->finish = 2 * (uint64_t)i + 1;
+        op_history_at(op_history, i)->outcome = SQ_OUTCOME_OK;
         is_kept =
             is_kept && (act->is_add || (wanted_by(acts, i, promise) & there & ~act->seen) == 0);
     }
     return is_kept;
 }
 
-static inline struct small_score lab_compare_sets(enum weaker_promise promise, uint32_t histories)
+static inline struct small_score lab_compare_sets(enum weak_consistency_promise promise,
+                                                  uint32_t histories)
 {
     struct small_score score = {0};
-    struct rng rng = rng_stream(1, weaker_name(promise), 0, "sets");
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
+    struct rng rng = rng_stream(1, weak_consistency_name(promise), 0, "sets");
+    struct op_history op_history;
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < histories; i++) {
         struct finding finding;
-        bool is_kept = draw_sets(&chronicle, promise, &rng);
+        bool is_kept = draw_sets(&op_history, promise, &rng);
         for (uint32_t tries = 0; tries < 100 && is_kept != (i % 2 == 0); tries++) {
-            is_kept = draw_sets(&chronicle, promise, &rng);
+            is_kept = draw_sets(&op_history, promise, &rng);
         }
         finding_init(&finding);
-        weaker_judge(&chronicle, promise, &finding);
+        weak_consistency_judge(&op_history, promise, &finding);
         score.valid += is_kept;
         score.wrong += is_kept != (finding.verdict == FINDING_NONE);
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 
 /* Like small_has_order, by client order instead of time. An operation without a response blocks
  * none. */
-static inline bool has_sequential_order(const struct chronicle *chronicle, enum small_type type,
+static inline bool has_sequential_order(const struct op_history *op_history, enum small_type type,
                                         uint32_t left, const struct small_store *store)
 {
     bool is_done = true;
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
         is_done = is_done &&
-                  ((left >> i & 1) == 0 || chronicle_at(chronicle, i)->outcome != SQ_OUTCOME_OK);
+                  ((left >> i & 1) == 0 || op_history_at(op_history, i)->outcome != SQ_OUTCOME_OK);
     }
-    for (uint32_t i = 0; i < chronicle->operations.count && !is_done; i++) {
-        const struct chronicle_operation *next = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count && !is_done; i++) {
+        const struct op_history_operation *next = op_history_at(op_history, i);
         bool is_first = (left >> i & 1) != 0;
         for (uint32_t j = 0; j < i; j++) {
-            const struct chronicle_operation *other = chronicle_at(chronicle, j);
+            const struct op_history_operation *other = op_history_at(op_history, j);
             is_first = is_first && ((left >> j & 1) == 0 || other->process != next->process ||
                                     other->outcome != SQ_OUTCOME_OK);
         }
         struct small_store after = *store;
-        is_done = is_first && small_do(chronicle, type, next, &after) &&
-                  has_sequential_order(chronicle, type, left & ~(1u << i), &after);
+        is_done = is_first && small_do(op_history, type, next, &after) &&
+                  has_sequential_order(op_history, type, left & ~(1u << i), &after);
     }
     return is_done;
 }
 
 /* Assigns clients. Each sends requests sequentially, and stops after one without a response. */
-static inline void draw_clients(struct chronicle *chronicle, struct rng *rng)
+static inline void draw_clients(struct op_history *op_history, struct rng *rng)
 {
-    const uint32_t count = chronicle->operations.count;
+    const uint32_t count = op_history->operations.count;
     for (uint32_t i = 0; i < count; i++) {
-        struct chronicle_operation *operation = chronicle_at(chronicle, i);
+        struct op_history_operation *operation = op_history_at(op_history, i);
         operation->process = (uint32_t)rng_below(rng, 2);
         for (uint32_t j = 0; j < i; j++) {
-            const struct chronicle_operation *other = chronicle_at(chronicle, j);
+            const struct op_history_operation *other = op_history_at(op_history, j);
             if (other->process == operation->process && other->finish > operation->start) {
                 operation->process = 2 + i;
             }
@@ -425,30 +432,30 @@ static inline struct small_score lab_compare_sequential(enum small_type type, ui
 {
     struct small_score score = {0};
     struct rng rng = rng_stream(1, small_names[type], 0, "sequential");
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
+    struct op_history op_history;
+    op_history_init(&op_history);
     for (uint32_t i = 0; i < histories; i++) {
         const struct small_store empty = {0};
-        const struct linearity_options options = {
-            .step_budget = 1000000, .initial = CHRONICLE_NIL, .is_searched = i % 2 == 0};
+        const struct linearizability_options options = {
+            .step_budget = 1000000, .initial = OP_HISTORY_NIL, .is_searched = i % 2 == 0};
         struct finding finding;
         uint32_t left = 0;
         finding_init(&finding);
-        small_make(&chronicle, type, &rng);
+        small_make(&op_history, type, &rng);
         if (type == SMALL_QUEUE) { /* else too few are violated */
-            small_spoil(&chronicle, &rng);
+            small_spoil(&op_history, &rng);
         }
-        draw_clients(&chronicle, &rng);
-        for (uint32_t j = 0; j < chronicle.operations.count; j++) {
-            left |= (chronicle_at(&chronicle, j)->outcome == SQ_OUTCOME_FAIL ? 0u : 1u) << j;
+        draw_clients(&op_history, &rng);
+        for (uint32_t j = 0; j < op_history.operations.count; j++) {
+            left |= (op_history_at(&op_history, j)->outcome == SQ_OUTCOME_FAIL ? 0u : 1u) << j;
         }
-        sequential_judge(&chronicle, &options, &finding);
-        const bool is_kept = has_sequential_order(&chronicle, type, left, &empty);
+        sequential_judge(&op_history, &options, &finding);
+        const bool is_kept = has_sequential_order(&op_history, type, left, &empty);
         score.valid += is_kept;
         score.wrong += is_kept != (finding.verdict == FINDING_NONE);
         finding_release(&finding);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
     return score;
 }
 

@@ -6,15 +6,16 @@
  *
  * It applies to keys that are only read and added to. It orders the candidates and excludes
  * none. */
-#ifndef SQUALL_ANALYSIS_DEBTS_H
-#define SQUALL_ANALYSIS_DEBTS_H
+#ifndef SQUALL_ANALYSIS_SEARCH_HEURISTIC_H
+#define SQUALL_ANALYSIS_SEARCH_HEURISTIC_H
 
-#include "analysis/history/plays.h"
+#include "analysis/history/search_ops.h"
 
 /* True if the operation only adds to such keys. */
-bool debts_are_known(const struct plays *plays, const struct play *option);
+bool search_heuristic_are_known(const struct search_ops *plays, const struct search_op *option);
 /* How much closer the operation brings the balances to those observed by a read that began by
  * `limit`, or required by a withdrawal. Above 0 is closer; 0 is no change. */
-int64_t debts_paid(const struct plays *plays, const struct play *option, uint64_t limit);
+int64_t search_heuristic_paid(const struct search_ops *plays, const struct search_op *option,
+                              uint64_t limit);
 
 #endif

@@ -2,9 +2,9 @@
  *
  * The final-state checker. One pass records the additions to each key. A second records the takes
  * and compares the final reads with both. Each element is then checked for having been seen. */
-#include "analysis/history/settled.h"
+#include "analysis/history/eventual.h"
 
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 
@@ -39,7 +39,7 @@ struct place {
 };
 
 struct settled {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     struct finding *finding;
     struct place *places; /* by key */
     struct vec items;     /* struct item */
@@ -72,15 +72,15 @@ static struct text *violate(const struct settled *settled, const char *anomaly, 
 
 static uint64_t id_of(const struct settled *settled, uint32_t operation)
 {
-    return chronicle_at(settled->chronicle, operation)->id;
+    return op_history_at(settled->op_history, operation)->id;
 }
 
 static void add_name(struct text *text, const struct settled *settled, int64_t value, uint32_t key)
 {
-    chronicle_print_value(text, settled->chronicle, value);
+    op_history_print_value(text, settled->op_history, value);
     text_add(text, " in key ");
-    chronicle_print_value(text, settled->chronicle,
-                          *(const int64_t *)vec_at(&settled->chronicle->keys, key));
+    op_history_print_value(text, settled->op_history,
+                           *(const int64_t *)vec_at(&settled->op_history->keys, key));
 }
 
 /* NULL: nobody has added it. */
@@ -101,9 +101,9 @@ static struct item *find(const struct settled *settled, uint32_t key, int64_t va
 /* --------------------------------------------------------------------------------- before the end
  */
 
-static void add(struct settled *settled, uint32_t operation, const struct chronicle_step *step)
+static void add(struct settled *settled, uint32_t operation, const struct op_history_step *step)
 {
-    const bool is_certain = chronicle_at(settled->chronicle, operation)->outcome == SQ_OUTCOME_OK;
+    const bool is_certain = op_history_at(settled->op_history, operation)->outcome == SQ_OUTCOME_OK;
     struct place *place = &settled->places[step->key];
     uint64_t hash;
     struct item *item = find(settled, step->key, step->value, &hash);
@@ -120,10 +120,10 @@ static void add(struct settled *settled, uint32_t operation, const struct chroni
     place->adder = is_certain && place->adder == NOBODY ? operation : place->adder;
 }
 
-static void sum_up(struct settled *settled, uint32_t operation, const struct chronicle_step *step)
+static void sum_up(struct settled *settled, uint32_t operation, const struct op_history_step *step)
 {
     struct place *place = &settled->places[step->key];
-    if (chronicle_at(settled->chronicle, operation)->outcome == SQ_OUTCOME_OK) {
+    if (op_history_at(settled->op_history, operation)->outcome == SQ_OUTCOME_OK) {
         place->sum += step->value;
         place->adder = place->adder == NOBODY ? operation : place->adder;
     } else {
@@ -132,18 +132,18 @@ static void sum_up(struct settled *settled, uint32_t operation, const struct chr
 }
 
 /* Something is taken, before the end or in it. */
-static void take(struct settled *settled, uint32_t operation, const struct chronicle_step *step,
+static void take(struct settled *settled, uint32_t operation, const struct op_history_step *step,
                  bool is_end)
 {
-    const struct chronicle *chronicle = settled->chronicle;
-    const enum sq_outcome outcome = chronicle_at(chronicle, operation)->outcome;
+    const struct op_history *op_history = settled->op_history;
+    const enum sq_outcome outcome = op_history_at(op_history, operation)->outcome;
     struct place *place = &settled->places[step->key];
-    if (outcome != SQ_OUTCOME_OK || step->count == CHRONICLE_UNKNOWN) {
+    if (outcome != SQ_OUTCOME_OK || step->count == OP_HISTORY_UNKNOWN) {
         place->taken += outcome != SQ_OUTCOME_FAIL;
         return;
     }
     for (uint32_t i = 0; i < step->count; i++) {
-        const int64_t value = chronicle_results(chronicle, step)[i];
+        const int64_t value = op_history_results(op_history, step)[i];
         uint64_t hash;
         struct item *item = find(settled, step->key, value, &hash);
         struct text *text = NULL;
@@ -174,18 +174,18 @@ static void take(struct settled *settled, uint32_t operation, const struct chron
 /* ----------------------------------------------------------------------------------------- the end
  */
 
-static bool is_whole_list(const struct chronicle_step *step)
+static bool is_whole_list(const struct op_history_step *step)
 {
     return step->kind == SQ_STEP_LIST && step->value <= 0 && step->other == 0 &&
-           step->count != CHRONICLE_UNKNOWN;
+           step->count != OP_HISTORY_UNKNOWN;
 }
 
 static void see_list(struct settled *settled, uint32_t operation, uint32_t index)
 {
-    const struct chronicle *chronicle = settled->chronicle;
-    const struct chronicle_step *step = vec_at(&chronicle->steps, index);
+    const struct op_history *op_history = settled->op_history;
+    const struct op_history_step *step = vec_at(&op_history->steps, index);
     for (uint32_t i = 0; i < step->count; i++) {
-        const int64_t value = chronicle_results(chronicle, step)[i];
+        const int64_t value = op_history_results(op_history, step)[i];
         uint64_t hash;
         struct item *item = find(settled, step->key, value, &hash);
         const bool is_again = item != NULL && item->sight == index + 1 && item->adders == 1;
@@ -210,13 +210,13 @@ static void see_list(struct settled *settled, uint32_t operation, uint32_t index
     settled->places[step->key].looks++;
 }
 
-static void see_sum(struct settled *settled, uint32_t operation, const struct chronicle_step *step)
+static void see_sum(struct settled *settled, uint32_t operation, const struct op_history_step *step)
 {
     const struct place *place = &settled->places[step->key];
     const int64_t value =
-        step->count == 0 || *chronicle_results(settled->chronicle, step) == CHRONICLE_NIL
+        step->count == 0 || *op_history_results(settled->op_history, step) == OP_HISTORY_NIL
             ? 0
-            : *chronicle_results(settled->chronicle, step);
+            : *op_history_results(settled->op_history, step);
     settled->finding->compared++;
     if (value >= place->sum + place->less && value <= place->sum + place->more) {
         return;
@@ -234,12 +234,12 @@ static void see_sum(struct settled *settled, uint32_t operation, const struct ch
 }
 
 static void see_value(struct settled *settled, uint32_t operation,
-                      const struct chronicle_step *step)
+                      const struct op_history_step *step)
 {
     const struct place *place = &settled->places[step->key];
     const int64_t value =
-        step->count == 0 ? CHRONICLE_NIL : *chronicle_results(settled->chronicle, step);
-    const bool is_nothing = value == CHRONICLE_NIL;
+        step->count == 0 ? OP_HISTORY_NIL : *op_history_results(settled->op_history, step);
+    const bool is_nothing = value == OP_HISTORY_NIL;
     uint64_t hash;
     settled->finding->compared++;
     if (is_nothing ? place->adder == NOBODY : find(settled, step->key, value, &hash) != NULL) {
@@ -257,10 +257,10 @@ static void see_value(struct settled *settled, uint32_t operation,
 
 static void look(struct settled *settled, uint32_t operation, uint32_t index)
 {
-    const struct chronicle_step *step = vec_at(&settled->chronicle->steps, index);
+    const struct op_history_step *step = vec_at(&settled->op_history->steps, index);
     const uint32_t kinds = settled->places[step->key].kinds;
-    if (chronicle_at(settled->chronicle, operation)->outcome != SQ_OUTCOME_OK ||
-        step->count == CHRONICLE_UNKNOWN) {
+    if (op_history_at(settled->op_history, operation)->outcome != SQ_OUTCOME_OK ||
+        step->count == OP_HISTORY_UNKNOWN) {
         return;
     }
     if (is_whole_list(step)) {
@@ -272,11 +272,11 @@ static void look(struct settled *settled, uint32_t operation, uint32_t index)
     }
 }
 
-static bool has_value(const struct chronicle *chronicle, const struct chronicle_step *step,
+static bool has_value(const struct op_history *op_history, const struct op_history_step *step,
                       int64_t value)
 {
     uint32_t at = 0;
-    while (at < step->count && chronicle_results(chronicle, step)[at] != value) {
+    while (at < step->count && op_history_results(op_history, step)[at] != value) {
         at++;
     }
     return at < step->count;
@@ -285,13 +285,13 @@ static bool has_value(const struct chronicle *chronicle, const struct chronicle_
 /* Who read the list in the end, and the element was not there. */
 static uint32_t who_missed(const struct settled *settled, const struct item *item)
 {
-    const struct chronicle *chronicle = settled->chronicle;
-    for (uint32_t i = settled->end; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *at = chronicle_at(chronicle, i);
+    const struct op_history *op_history = settled->op_history;
+    for (uint32_t i = settled->end; i < op_history->operations.count; i++) {
+        const struct op_history_operation *at = op_history_at(op_history, i);
         for (uint32_t j = 0; j < at->step_count && at->outcome == SQ_OUTCOME_OK; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, at, j);
+            const struct op_history_step *step = op_history_step_at(op_history, at, j);
             if (step->key == item->key && is_whole_list(step) &&
-                !has_value(chronicle, step, item->value)) {
+                !has_value(op_history, step, item->value)) {
                 return i;
             }
         }
@@ -344,13 +344,13 @@ static bool is_judged(uint32_t kinds)
 /* What was added comes first: who takes it may have begun to before that. */
 static void go_through(struct settled *settled, uint32_t end, bool is_adding)
 {
-    const struct chronicle *chronicle = settled->chronicle;
+    const struct op_history *op_history = settled->op_history;
     const uint32_t adding =
         bit(SQ_STEP_WRITE) | bit(SQ_STEP_COMPARE) | bit(SQ_STEP_APPEND) | bit(SQ_STEP_INCLUDE);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *at = chronicle_at(chronicle, i);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *at = op_history_at(op_history, i);
         for (uint32_t j = 0; j < at->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, at, j);
+            const struct op_history_step *step = op_history_step_at(op_history, at, j);
             const bool may_be = at->outcome != SQ_OUTCOME_FAIL;
             if (!is_judged(settled->places[step->key].kinds)) {
                 continue;
@@ -368,21 +368,21 @@ static void go_through(struct settled *settled, uint32_t end, bool is_adding)
     }
 }
 
-void settled_judge(const struct chronicle *chronicle, uint32_t end, struct finding *finding)
+void eventual_judge(const struct op_history *op_history, uint32_t end, struct finding *finding)
 {
-    struct settled settled = {.chronicle = chronicle, .finding = finding, .end = end};
-    settled.places = calloc((size_t)chronicle->keys.count + 1, sizeof(*settled.places));
+    struct settled settled = {.op_history = op_history, .finding = finding, .end = end};
+    settled.places = calloc((size_t)op_history->keys.count + 1, sizeof(*settled.places));
     if (settled.places == NULL) {
-        machine_refused("out of memory (history of %u keys)", chronicle->keys.count);
+        machine_refused("out of memory (history of %u keys)", op_history->keys.count);
     }
     vec_init(&settled.items, sizeof(struct item), ITEMS_MAX);
     map_init(&settled.item_of);
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         settled.places[i].adder = NOBODY;
         settled.places[i].last = NOBODY;
     }
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        const struct chronicle_step *step = vec_at(&chronicle->steps, i);
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        const struct op_history_step *step = vec_at(&op_history->steps, i);
         settled.places[step->key].kinds |= UINT32_C(1) << step->kind;
     }
     go_through(&settled, end, true);

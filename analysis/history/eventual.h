@@ -12,14 +12,14 @@
  * Two clients may take the same element on two sides. Such stores allow this by design, and it is
  * counted. An operation of unknown outcome took effect at most once. A key whose steps cannot be
  * checked against each other is skipped. */
-#ifndef SQUALL_ANALYSIS_SETTLED_H
-#define SQUALL_ANALYSIS_SETTLED_H
+#ifndef SQUALL_ANALYSIS_EVENTUAL_H
+#define SQUALL_ANALYSIS_EVENTUAL_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 /* Operations from index `end` on read the final state, either whole or by taking elements until
  * none is left. `finding` must be initialised and empty. */
-void settled_judge(const struct chronicle *chronicle, uint32_t end, struct finding *finding);
+void eventual_judge(const struct op_history *op_history, uint32_t end, struct finding *finding);
 
 #endif

@@ -10,7 +10,7 @@
  * appended when the list had five. An element in a set of nine but in no set of seven was the
  * eighth or ninth. Unobserved elements come after all observed ones. Without this, the search would
  * detect a wrong order only at the read, too late to find the mistake. */
-#include "analysis/history/machine.h"
+#include "analysis/history/sequential_spec.h"
 
 #include "sim/base/hash.h"
 
@@ -36,7 +36,7 @@ struct element {
 };
 
 struct change {
-    struct machine_cell cell; /* before */
+    struct sequential_spec_cell cell; /* before */
     uint64_t print;
     uint32_t key;
     uint32_t element; /* that came or went; NOTHING: none */
@@ -52,9 +52,9 @@ static void *zeros(uint32_t count, size_t size)
     return memory;
 }
 
-static const struct chronicle_step *step_at(const struct machine *machine, uint32_t step)
+static const struct op_history_step *step_at(const struct sequential_spec *machine, uint32_t step)
 {
-    return vec_at(&machine->chronicle->steps, step);
+    return vec_at(&machine->op_history->steps, step);
 }
 
 /* -------------------------------------------------------------------------------------- numbers */
@@ -78,7 +78,7 @@ static uint64_t print_of(int64_t value)
 }
 
 /* BASE to the power of `exponent`. */
-static uint64_t power_of(struct machine *machine, uint32_t exponent)
+static uint64_t power_of(struct sequential_spec *machine, uint32_t exponent)
 {
     while (machine->powers.count <= exponent) {
         const uint32_t count = machine->powers.count;
@@ -89,31 +89,33 @@ static uint64_t power_of(struct machine *machine, uint32_t exponent)
     return *(uint64_t *)vec_at(&machine->powers, exponent);
 }
 
-static uint64_t mark_of(uint32_t key, const struct machine_cell *cell)
+static uint64_t mark_of(uint32_t key, const struct sequential_spec_cell *cell)
 {
     const uint64_t list = hash_mix(cell->list, cell->end - cell->first);
-    return hash_mix(hash_mix((uint64_t)machine_plain(cell->value), list), key);
+    return hash_mix(hash_mix((uint64_t)sequential_spec_plain(cell->value), list), key);
 }
 
 /* ----------------------------------------------------------------------------------------- keys */
 
-bool machine_is_look(const struct chronicle *chronicle, const struct chronicle_operation *operation)
+bool sequential_spec_is_look(const struct op_history *op_history,
+                             const struct op_history_operation *operation)
 {
     bool is_look = true;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        is_look = is_look && machine_only_looks(chronicle_step_at(chronicle, operation, i)->kind);
+        is_look = is_look &&
+                  sequential_spec_only_looks(op_history_step_at(op_history, operation, i)->kind);
     }
     return is_look;
 }
 
-uint64_t machine_family(const struct chronicle *chronicle, uint32_t key, int64_t *number)
+uint64_t sequential_spec_family(const struct op_history *op_history, uint32_t key, int64_t *number)
 {
-    const int64_t value = *(int64_t *)vec_at(&chronicle->keys, key);
+    const int64_t value = *(int64_t *)vec_at(&op_history->keys, key);
     *number = value;
-    if (value < CHRONICLE_TEXTS) {
+    if (value < OP_HISTORY_TEXTS) {
         return 0;
     }
-    const char *name = *(char **)vec_at(&chronicle->names, (uint32_t)(value - CHRONICLE_TEXTS));
+    const char *name = *(char **)vec_at(&op_history->names, (uint32_t)(value - OP_HISTORY_TEXTS));
     const char *slash = strrchr(name, '/');
     if (slash == NULL) {
         return 1;
@@ -138,12 +140,12 @@ static int compare_keys(const void *left, const void *right)
     return a->number < b->number ? -1 : a->number > b->number;
 }
 
-static void rank_keys(struct machine *machine)
+static void rank_keys(struct sequential_spec *machine)
 {
-    const uint32_t count = machine->chronicle->keys.count;
+    const uint32_t count = machine->op_history->keys.count;
     struct ranked_key *keys = zeros(count, sizeof(*keys));
     for (uint32_t i = 0; i < count; i++) {
-        keys[i].family = machine_family(machine->chronicle, i, &keys[i].number);
+        keys[i].family = sequential_spec_family(machine->op_history, i, &keys[i].number);
         keys[i].key = i;
     }
     sort_stable(keys, count, sizeof(*keys), compare_keys);
@@ -156,19 +158,19 @@ static void rank_keys(struct machine *machine)
     free(keys);
 }
 
-static bool is_set(const struct machine *machine, uint32_t key)
+static bool is_set(const struct sequential_spec *machine, uint32_t key)
 {
     return machine->habits[key] == (1 << SQ_STEP_INCLUDE | 1 << SQ_STEP_LIST);
 }
 
 /* A string key without appends is an ordinary register. */
-static bool is_string(const struct machine *machine, uint32_t key)
+static bool is_string(const struct sequential_spec *machine, uint32_t key)
 {
-    return machine->chronicle->has_strings && (machine->habits[key] >> SQ_STEP_ADD & 1) != 0;
+    return machine->op_history->has_strings && (machine->habits[key] >> SQ_STEP_ADD & 1) != 0;
 }
 
 /* Do elements stay where they came in? */
-static bool is_lasting(const struct machine *machine, uint32_t key)
+static bool is_lasting(const struct sequential_spec *machine, uint32_t key)
 {
     return (machine->habits[key] >> SQ_STEP_TAKE & 1) == 0;
 }
@@ -176,7 +178,7 @@ static bool is_lasting(const struct machine *machine, uint32_t key)
 /* ------------------------------------------------------------------------------------- elements */
 
 /* NOTHING: no step brings it. `hash`: where it is, or would be. */
-static uint32_t find_element(const struct machine *machine, uint32_t key, int64_t value,
+static uint32_t find_element(const struct sequential_spec *machine, uint32_t key, int64_t value,
                              uint64_t *hash)
 {
     *hash = hash_mix((uint64_t)value, key);
@@ -191,7 +193,7 @@ static uint32_t find_element(const struct machine *machine, uint32_t key, int64_
     return NOTHING;
 }
 
-static uint32_t make_element(struct machine *machine, const struct chronicle_step *step)
+static uint32_t make_element(struct sequential_spec *machine, const struct op_history_step *step)
 {
     uint64_t hash;
     uint32_t index = find_element(machine, step->key, step->value, &hash);
@@ -204,20 +206,20 @@ static uint32_t make_element(struct machine *machine, const struct chronicle_ste
     return index;
 }
 
-static struct element *element_of(const struct machine *machine, uint32_t step)
+static struct element *element_of(const struct sequential_spec *machine, uint32_t step)
 {
     return vec_at(&machine->elements, machine->element_of[step]);
 }
 
 /* Is it told from all others by its place alone? An element that came twice has several. */
-static bool has_place(const struct machine *machine, const struct element *element)
+static bool has_place(const struct sequential_spec *machine, const struct element *element)
 {
     return machine->has_learned && is_lasting(machine, element->key) &&
            (element->step_count == 1 || is_set(machine, element->key));
 }
 
 /* Can the element have come when the list had `length`? */
-static bool is_its_turn(const struct machine *machine, const struct element *element,
+static bool is_its_turn(const struct sequential_spec *machine, const struct element *element,
                         uint32_t length)
 {
     if (!has_place(machine, element)) {
@@ -229,12 +231,12 @@ static bool is_its_turn(const struct machine *machine, const struct element *ele
 
 static int compare_counts(const void *left, const void *right)
 {
-    const struct chronicle_step *a = *(const struct chronicle_step *const *)left;
-    const struct chronicle_step *b = *(const struct chronicle_step *const *)right;
+    const struct op_history_step *a = *(const struct op_history_step *const *)left;
+    const struct op_history_step *b = *(const struct op_history_step *const *)right;
     return a->count < b->count ? -1 : a->count > b->count;
 }
 
-static void learn_from(struct machine *machine, const struct chronicle_step *step)
+static void learn_from(struct sequential_spec *machine, const struct op_history_step *step)
 {
     uint32_t *seen = &machine->seen[step->key];
     const bool has_order = !is_set(machine, step->key);
@@ -242,7 +244,7 @@ static void learn_from(struct machine *machine, const struct chronicle_step *ste
     if (!is_lasting(machine, step->key) || from + step->count <= *seen || from > ITEMS_MAX) {
         return;
     }
-    const int64_t *results = chronicle_results(machine->chronicle, step);
+    const int64_t *results = op_history_results(machine->op_history, step);
     for (uint32_t i = has_order && *seen > from ? *seen - (uint32_t)from : 0; i < step->count;
          i++) {
         uint64_t hash;
@@ -257,40 +259,41 @@ static void learn_from(struct machine *machine, const struct chronicle_step *ste
     *seen = from <= *seen ? (uint32_t)from + step->count : *seen;
 }
 
-void machine_learn(struct machine *machine, struct vec *steps)
+void sequential_spec_learn(struct sequential_spec *machine, struct vec *steps)
 {
     machine->has_learned = true;
     vec_sort(steps, compare_counts);
     for (uint32_t i = 0; i < steps->count; i++) {
-        learn_from(machine, *(const struct chronicle_step **)vec_at(steps, i));
+        learn_from(machine, *(const struct op_history_step **)vec_at(steps, i));
     }
 }
 
-void machine_learn_place(struct machine *machine, const struct chronicle_step *step, bool is_taken)
+void sequential_spec_learn_place(struct sequential_spec *machine,
+                                 const struct op_history_step *step, bool is_taken)
 {
-    const int64_t place = chronicle_results(machine->chronicle, step)[0];
-    struct machine_ends *ends = &machine->ends[step->key];
+    const int64_t place = op_history_results(machine->op_history, step)[0];
+    struct sequential_spec_ends *ends = &machine->ends[step->key];
     if (place >= machine->seen[step->key]) {
         ends->count += is_taken ? 1 : 0;
         ends->last = place > ends->last ? place : ends->last;
     }
 }
 
-void machine_forget(struct machine *machine, uint32_t step)
+void sequential_spec_forget(struct sequential_spec *machine, uint32_t step)
 {
-    const struct chronicle_step *forgotten = step_at(machine, step);
+    const struct op_history_step *forgotten = step_at(machine, step);
     machine->has_learned = false;
     machine->seen[forgotten->key] = 0;
-    machine->ends[forgotten->key] = (struct machine_ends){.last = -1};
+    machine->ends[forgotten->key] = (struct sequential_spec_ends){.last = -1};
     if (forgotten->kind == SQ_STEP_APPEND || forgotten->kind == SQ_STEP_INCLUDE) {
         element_of(machine, step)->is_seen = false;
         element_of(machine, step)->is_wanted = false;
     }
 }
 
-void machine_want(struct machine *machine, const struct chronicle_step *step)
+void sequential_spec_want(struct sequential_spec *machine, const struct op_history_step *step)
 {
-    const int64_t *results = chronicle_results(machine->chronicle, step);
+    const int64_t *results = op_history_results(machine->op_history, step);
     for (uint32_t i = 0; i < step->count; i++) {
         uint64_t hash;
         const uint32_t index = find_element(machine, step->key, results[i], &hash);
@@ -300,11 +303,11 @@ void machine_want(struct machine *machine, const struct chronicle_step *step)
     }
 }
 
-bool machine_is_unseen(const struct machine *machine, uint32_t step)
+bool sequential_spec_is_unseen(const struct sequential_spec *machine, uint32_t step)
 {
-    const struct chronicle_step *one = step_at(machine, step);
+    const struct op_history_step *one = step_at(machine, step);
     const uint32_t whole = 1 << SQ_STEP_APPEND | 1 << SQ_STEP_INCLUDE | 1 << SQ_STEP_LIST;
-    const struct machine_ends *ends = &machine->ends[one->key];
+    const struct sequential_spec_ends *ends = &machine->ends[one->key];
     const bool has_gap =
         ends->last >= 0 && ends->last + 1 != (int64_t)machine->seen[one->key] + ends->count;
     if (!machine->has_learned || (machine->habits[one->key] & ~whole) != 0 || has_gap) {
@@ -315,9 +318,10 @@ bool machine_is_unseen(const struct machine *machine, uint32_t step)
     return element == NULL || (!element->is_seen && !element->is_wanted);
 }
 
-uint64_t machine_class(const struct machine *machine, uint32_t step, bool is_answered)
+uint64_t sequential_spec_class(const struct sequential_spec *machine, uint32_t step,
+                               bool is_answered)
 {
-    const struct chronicle_step *one = step_at(machine, step);
+    const struct op_history_step *one = step_at(machine, step);
     uint64_t value = (uint64_t)one->value;
     if (one->kind == SQ_STEP_APPEND || one->kind == SQ_STEP_INCLUDE) {
         const struct element *element = element_of(machine, step);
@@ -327,8 +331,8 @@ uint64_t machine_class(const struct machine *machine, uint32_t step, bool is_ans
     }
     uint64_t hash = hash_mix(hash_mix(value, (uint64_t)one->other), one->key);
     hash = hash_mix(hash, one->kind);
-    if (is_answered && one->count != CHRONICLE_UNKNOWN) {
-        const int64_t *results = chronicle_results(machine->chronicle, one);
+    if (is_answered && one->count != OP_HISTORY_UNKNOWN) {
+        const int64_t *results = op_history_results(machine->op_history, one);
         hash = hash_mix(hash, hash_bytes(results, one->count * sizeof(*results)) + 1);
     }
     return hash;
@@ -338,16 +342,16 @@ uint64_t machine_class(const struct machine *machine, uint32_t step, bool is_ans
  */
 
 /* Counts what is done with each key, and gives each list room for all that may come. */
-static void read_steps(struct machine *machine, const struct vec *operations)
+static void read_steps(struct sequential_spec *machine, const struct vec *operations)
 {
-    const struct chronicle *chronicle = machine->chronicle;
+    const struct op_history *op_history = machine->op_history;
     bool has_scans = false;
     for (uint32_t i = 0; i < operations->count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(chronicle, *(uint32_t *)vec_at(operations, i));
+        const struct op_history_operation *operation =
+            op_history_at(op_history, *(uint32_t *)vec_at(operations, i));
         for (uint32_t j = 0; j < operation->step_count; j++) {
             const uint32_t index = operation->first_step + j;
-            const struct chronicle_step *step = step_at(machine, index);
+            const struct op_history_step *step = step_at(machine, index);
             machine->habits[step->key] |= UINT32_C(1) << step->kind;
             has_scans = has_scans || step->kind == SQ_STEP_SCAN;
             if (step->kind == SQ_STEP_LIST && (step->value != 0 || step->other != 0)) {
@@ -363,43 +367,43 @@ static void read_steps(struct machine *machine, const struct vec *operations)
     }
 }
 
-void machine_init(struct machine *machine, const struct chronicle *chronicle,
-                  const struct vec *operations, int64_t initial)
+void sequential_spec_init(struct sequential_spec *machine, const struct op_history *op_history,
+                          const struct vec *operations, int64_t initial)
 {
-    const uint32_t key_count = chronicle->keys.count;
-    *machine = (struct machine){
-        .chronicle = chronicle,
-        .cells = zeros(key_count, sizeof(struct machine_cell)),
+    const uint32_t key_count = op_history->keys.count;
+    *machine = (struct sequential_spec){
+        .op_history = op_history,
+        .cells = zeros(key_count, sizeof(struct sequential_spec_cell)),
         .habits = zeros(key_count, sizeof(uint32_t)),
         .seen = zeros(key_count, sizeof(uint32_t)),
-        .ends = zeros(key_count, sizeof(struct machine_ends)),
-        .element_of = zeros(chronicle->steps.count, sizeof(uint32_t)),
+        .ends = zeros(key_count, sizeof(struct sequential_spec_ends)),
+        .element_of = zeros(op_history->steps.count, sizeof(uint32_t)),
     };
     vec_init(&machine->elements, sizeof(struct element), ITEMS_MAX);
     vec_init(&machine->powers, sizeof(uint64_t), ITEMS_MAX);
     vec_init(&machine->changes, sizeof(struct change), ITEMS_MAX);
     map_init(&machine->element_at);
     read_steps(machine, operations);
-    prefixes_init(&machine->prefixes, chronicle);
+    prefixes_init(&machine->prefixes, op_history);
     uint32_t total = 0;
     for (uint32_t i = 0; i < key_count; i++) {
-        struct machine_cell *cell = &machine->cells[i];
+        struct sequential_spec_cell *cell = &machine->cells[i];
         const uint32_t room = cell->end;
-        *cell = (struct machine_cell){.value = initial, .first = total, .end = total};
+        *cell = (struct sequential_spec_cell){.value = initial, .first = total, .end = total};
         total += room;
         if (is_string(machine, i)) {
-            const struct chronicle_step put = {.key = i, .value = initial};
+            const struct op_history_step put = {.key = i, .value = initial};
             cell->value = prefixes_append(&machine->prefixes, &put, PREFIXES_EMPTY);
         }
     }
-    for (uint32_t i = 0; i < chronicle->initials.count; i++) {
-        const struct chronicle_initial *known = vec_at(&chronicle->initials, i);
+    for (uint32_t i = 0; i < op_history->initials.count; i++) {
+        const struct op_history_initial *known = vec_at(&op_history->initials, i);
         machine->cells[known->key].value = known->value;
     }
     machine->items = zeros(total, sizeof(*machine->items));
 }
 
-void machine_release(struct machine *machine)
+void sequential_spec_release(struct sequential_spec *machine)
 {
     free(machine->cells);
     free(machine->habits);
@@ -418,10 +422,10 @@ void machine_release(struct machine *machine)
 
 /* ---------------------------------------------------------------------------------------- steps */
 
-static struct machine_cell *begin_change(struct machine *machine, uint32_t key, uint32_t element,
-                                         int32_t copies)
+static struct sequential_spec_cell *begin_change(struct sequential_spec *machine, uint32_t key,
+                                                 uint32_t element, int32_t copies)
 {
-    struct machine_cell *cell = &machine->cells[key];
+    struct sequential_spec_cell *cell = &machine->cells[key];
     const struct change change = {
         .cell = *cell, .print = machine->print, .key = key, .element = element, .copies = copies};
     vec_append(&machine->changes, &change);
@@ -432,12 +436,12 @@ static struct machine_cell *begin_change(struct machine *machine, uint32_t key, 
     return cell;
 }
 
-static void end_change(struct machine *machine, uint32_t key)
+static void end_change(struct sequential_spec *machine, uint32_t key)
 {
     machine->print += mark_of(key, &machine->cells[key]);
 }
 
-void machine_undo(struct machine *machine, uint32_t count)
+void sequential_spec_undo(struct sequential_spec *machine, uint32_t count)
 {
     while (machine->changes.count > count) {
         const struct change *last = vec_pop(&machine->changes);
@@ -450,23 +454,24 @@ void machine_undo(struct machine *machine, uint32_t count)
     }
 }
 
-uint32_t machine_replaced(const struct machine *machine, uint32_t index, int64_t *value)
+uint32_t sequential_spec_replaced(const struct sequential_spec *machine, uint32_t index,
+                                  int64_t *value)
 {
     const struct change *change = vec_at(&machine->changes, index);
     *value = change->cell.value;
     return change->key;
 }
 
-static bool set_value(struct machine *machine, uint32_t key, int64_t value)
+static bool set_value(struct sequential_spec *machine, uint32_t key, int64_t value)
 {
     begin_change(machine, key, NOTHING, 0)->value = value;
     end_change(machine, key);
     return true;
 }
 
-static bool add(struct machine *machine, const struct chronicle_step *step)
+static bool add(struct sequential_spec *machine, const struct op_history_step *step)
 {
-    const int64_t value = machine_plain(machine->cells[step->key].value);
+    const int64_t value = sequential_spec_plain(machine->cells[step->key].value);
     const int64_t sum = (int64_t)((uint64_t)value + (uint64_t)step->value);
     if (step->other == 1 && sum < 0) {
         return false;
@@ -474,10 +479,10 @@ static bool add(struct machine *machine, const struct chronicle_step *step)
     return set_value(machine, step->key, sum);
 }
 
-static bool append(struct machine *machine, uint32_t index, bool is_told)
+static bool append(struct sequential_spec *machine, uint32_t index, bool is_told)
 {
-    const struct chronicle_step *step = step_at(machine, index);
-    const struct machine_cell *cell = &machine->cells[step->key];
+    const struct op_history_step *step = step_at(machine, index);
+    const struct sequential_spec_cell *cell = &machine->cells[step->key];
     const struct element *element = element_of(machine, index);
     const uint32_t length = cell->end - cell->first;
     if (step->kind == SQ_STEP_INCLUDE && element->copies > 0) {
@@ -486,10 +491,11 @@ static bool append(struct machine *machine, uint32_t index, bool is_told)
     const bool has_answer = is_told && step->kind == SQ_STEP_APPEND && step->count > 0;
     if (!is_its_turn(machine, element, length) ||
         (has_answer && is_lasting(machine, step->key) &&
-         chronicle_results(machine->chronicle, step)[0] != (int64_t)length)) {
+         op_history_results(machine->op_history, step)[0] != (int64_t)length)) {
         return false;
     }
-    struct machine_cell *changed = begin_change(machine, step->key, machine->element_of[index], 1);
+    struct sequential_spec_cell *changed =
+        begin_change(machine, step->key, machine->element_of[index], 1);
     const uint64_t list = is_set(machine, step->key) ? changed->list : times(changed->list, BASE);
     changed->list = plus(list, print_of(step->value));
     machine->items[changed->end++] = step->value;
@@ -497,11 +503,11 @@ static bool append(struct machine *machine, uint32_t index, bool is_told)
     return true;
 }
 
-static bool take(struct machine *machine, const struct chronicle_step *step, bool is_told)
+static bool take(struct sequential_spec *machine, const struct op_history_step *step, bool is_told)
 {
-    const struct machine_cell *cell = &machine->cells[step->key];
-    const int64_t *results = is_told ? chronicle_results(machine->chronicle, step) : NULL;
-    const bool was_empty = is_told && (step->count == 0 || results[0] == CHRONICLE_NIL);
+    const struct sequential_spec_cell *cell = &machine->cells[step->key];
+    const int64_t *results = is_told ? op_history_results(machine->op_history, step) : NULL;
+    const bool was_empty = is_told && (step->count == 0 || results[0] == OP_HISTORY_NIL);
     if (cell->first == cell->end) {
         return !is_told || was_empty;
     }
@@ -511,7 +517,7 @@ static bool take(struct machine *machine, const struct chronicle_step *step, boo
     }
     uint64_t hash;
     const uint32_t element = find_element(machine, step->key, value, &hash);
-    struct machine_cell *changed = begin_change(machine, step->key, element, -1);
+    struct sequential_spec_cell *changed = begin_change(machine, step->key, element, -1);
     changed->first++;
     const uint64_t gone = times(print_of(value), power_of(machine, changed->end - changed->first));
     changed->list = plus(changed->list, PRIME - gone);
@@ -519,11 +525,11 @@ static bool take(struct machine *machine, const struct chronicle_step *step, boo
     return true;
 }
 
-static bool list_fits(const struct machine *machine, const struct chronicle_step *step)
+static bool list_fits(const struct sequential_spec *machine, const struct op_history_step *step)
 {
-    const struct machine_cell *cell = &machine->cells[step->key];
+    const struct sequential_spec_cell *cell = &machine->cells[step->key];
     const uint32_t length = cell->end - cell->first;
-    const int64_t *results = chronicle_results(machine->chronicle, step);
+    const int64_t *results = op_history_results(machine->op_history, step);
     if (is_set(machine, step->key)) {
         uint64_t sum = 0;
         for (uint32_t i = 0; i < step->count && step->count == length; i++) {
@@ -539,21 +545,21 @@ static bool list_fits(const struct machine *machine, const struct chronicle_step
                                        step->count * sizeof(*results)) == 0);
 }
 
-static bool scan_fits(const struct machine *machine, const struct chronicle_step *step)
+static bool scan_fits(const struct sequential_spec *machine, const struct op_history_step *step)
 {
-    const struct chronicle *chronicle = machine->chronicle;
-    const int64_t *results = chronicle_results(chronicle, step);
+    const struct op_history *op_history = machine->op_history;
+    const int64_t *results = op_history_results(op_history, step);
     int64_t number;
-    const uint64_t family = machine_family(chronicle, step->key, &number);
+    const uint64_t family = sequential_spec_family(op_history, step->key, &number);
     uint32_t found = 0;
     for (uint32_t at = machine->rank_of[step->key];
-         at < chronicle->keys.count && found / 2 < (uint64_t)step->value; at++) {
+         at < op_history->keys.count && found / 2 < (uint64_t)step->value; at++) {
         const uint32_t key = machine->ranked[at];
         const int64_t value = machine->cells[key].value;
-        if (machine_family(chronicle, key, &number) != family) {
+        if (sequential_spec_family(op_history, key, &number) != family) {
             break;
         }
-        if (value == CHRONICLE_NIL) {
+        if (value == OP_HISTORY_NIL) {
             continue;
         }
         if (found + 2 > step->count || results[found] != number || results[found + 1] != value) {
@@ -564,9 +570,9 @@ static bool scan_fits(const struct machine *machine, const struct chronicle_step
     return found == step->count;
 }
 
-static bool do_string(struct machine *machine, uint32_t index, bool is_told)
+static bool do_string(struct sequential_spec *machine, uint32_t index, bool is_told)
 {
-    const struct chronicle_step *step = step_at(machine, index);
+    const struct op_history_step *step = step_at(machine, index);
     const int64_t state = machine->cells[step->key].value;
     if (step->kind == SQ_STEP_READ) {
         return !is_told || state == prefixes_of_step(&machine->prefixes, index);
@@ -577,24 +583,24 @@ static bool do_string(struct machine *machine, uint32_t index, bool is_told)
                          : prefixes_append(&machine->prefixes, step, state));
 }
 
-bool machine_do(struct machine *machine, uint32_t index, bool is_answered)
+bool sequential_spec_do(struct sequential_spec *machine, uint32_t index, bool is_answered)
 {
-    const struct chronicle_step *step = step_at(machine, index);
-    const int64_t value = machine_plain(machine->cells[step->key].value);
-    const bool is_told = is_answered && step->count != CHRONICLE_UNKNOWN;
+    const struct op_history_step *step = step_at(machine, index);
+    const int64_t value = sequential_spec_plain(machine->cells[step->key].value);
+    const bool is_told = is_answered && step->count != OP_HISTORY_UNKNOWN;
     if (is_string(machine, step->key)) {
         return do_string(machine, index, is_told);
     }
     switch ((enum sq_step_kind)step->kind) {
     case SQ_STEP_READ:
-        return !is_told ||
-               value == (step->count == 0
-                             ? 0
-                             : machine_plain(chronicle_results(machine->chronicle, step)[0]));
+        return !is_told || value == (step->count == 0 ? 0
+                                                      : sequential_spec_plain(op_history_results(
+                                                            machine->op_history, step)[0]));
     case SQ_STEP_WRITE:
         return set_value(machine, step->key, step->value);
     case SQ_STEP_COMPARE:
-        return value == machine_plain(step->other) && set_value(machine, step->key, step->value);
+        return value == sequential_spec_plain(step->other) &&
+               set_value(machine, step->key, step->value);
     case SQ_STEP_ADD:
         return add(machine, step);
     case SQ_STEP_APPEND:
@@ -616,9 +622,9 @@ bool machine_do(struct machine *machine, uint32_t index, bool is_answered)
 
 #define SHOWN_MAX 4 /* of a list: its end, where orders differ */
 
-void machine_print(struct text *text, const struct machine *machine, uint32_t key)
+void sequential_spec_print(struct text *text, const struct sequential_spec *machine, uint32_t key)
 {
-    const struct machine_cell *cell = &machine->cells[key];
+    const struct sequential_spec_cell *cell = &machine->cells[key];
     const uint32_t lists =
         1 << SQ_STEP_APPEND | 1 << SQ_STEP_INCLUDE | 1 << SQ_STEP_LIST | 1 << SQ_STEP_TAKE;
     if (is_string(machine, key)) {
@@ -626,13 +632,13 @@ void machine_print(struct text *text, const struct machine *machine, uint32_t ke
         return;
     }
     if ((machine->habits[key] & lists) == 0) {
-        chronicle_print_value(text, machine->chronicle, cell->value);
+        op_history_print_value(text, machine->op_history, cell->value);
         return;
     }
     const uint32_t length = cell->end - cell->first;
     text_add(text, length > SHOWN_MAX ? "[... " : "[");
     for (uint32_t i = length > SHOWN_MAX ? length - SHOWN_MAX : 0; i < length; i++) {
-        chronicle_print_value(text, machine->chronicle, machine->items[cell->first + i]);
+        op_history_print_value(text, machine->op_history, machine->items[cell->first + i]);
         text_add(text, i + 1 < length ? " " : "");
     }
     text_add(text, "]");

@@ -3,7 +3,7 @@
  * Sorts each key's versions by the start of their writers, and records for each suffix the version
  * whose write ended first. The writes that began after a given time are a suffix, found by binary
  * search. */
-#include "analysis/history/later.h"
+#include "analysis/history/version_order.h"
 
 #define NONE VERSIONS_NONE
 
@@ -15,10 +15,10 @@ struct row {
     uint32_t count;
 };
 
-static const struct chronicle_operation *writer_of(const struct versions *versions,
-                                                   uint32_t version)
+static const struct op_history_operation *writer_of(const struct versions *versions,
+                                                    uint32_t version)
 {
-    return chronicle_at(versions->chronicle, versions->items[version].writer);
+    return op_history_at(versions->op_history, versions->items[version].writer);
 }
 
 static bool is_timed(const struct versions *versions, uint32_t index)
@@ -53,9 +53,9 @@ static void find_soonest(const struct row *row, uint32_t *soonest)
     }
 }
 
-uint32_t *later_versions(const struct versions *versions)
+uint32_t *version_order_find(const struct versions *versions)
 {
-    const uint32_t keys = versions->chronicle->keys.count;
+    const uint32_t keys = versions->op_history->keys.count;
     uint32_t *starts = arena_alloc_array(versions->arena, (size_t)keys + 2, sizeof(uint32_t));
     uint32_t count = 0;
     for (uint32_t i = 0; i < versions->count; i++) {

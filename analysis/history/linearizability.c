@@ -9,7 +9,7 @@
  * operation may take effect at any time, or never, with any response. Weakening never makes a
  * history worse, so bisection finds the fewest operations that must stay unweakened, as in
  * QuickXplain (Junker 2004). The search is rerun for each half. */
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 
 #include "analysis/history/elements.h"
 #include "analysis/history/queue.h"
@@ -26,7 +26,7 @@
 
 /* What is judged together. */
 struct object {
-    const uint32_t *operations; /* indices in the chronicle, in order of start */
+    const uint32_t *operations; /* indices in the op_history, in order of start */
     uint32_t count;
     uint32_t kinds; /* of steps, bits 1 << enum sq_step_kind */
     bool is_single; /* every operation has one step */
@@ -34,14 +34,14 @@ struct object {
 };
 
 struct judgement {
-    const struct chronicle *chronicle;
-    const struct linearity_options *options;
+    const struct op_history *op_history;
+    const struct linearizability_options *options;
     struct finding *finding;
-    struct machine machine;
+    struct sequential_spec machine;
     uint32_t *parents;     /* of keys: the way to the one that stands for the object */
     struct vec operations; /* uint32_t: those that count, object after object */
     struct object violated;
-    uint64_t evident; /* when it was evident that it is; CHRONICLE_PENDING: nothing is violated */
+    uint64_t evident; /* when it was evident that it is; OP_HISTORY_PENDING: nothing is violated */
     uint32_t unknown_count;
     uint32_t unknown_key;
 };
@@ -49,19 +49,19 @@ struct judgement {
 /* ----------------------------------------------------------------------------------- what counts
  */
 
-static bool was_answered(const struct chronicle_step *step)
+static bool was_answered(const struct op_history_step *step)
 {
-    const bool is_read = machine_only_looks(step->kind) || step->kind == SQ_STEP_TAKE;
-    return step->count != CHRONICLE_UNKNOWN && (is_read || step->count > 0);
+    const bool is_read = sequential_spec_only_looks(step->kind) || step->kind == SQ_STEP_TAKE;
+    return step->count != OP_HISTORY_UNKNOWN && (is_read || step->count > 0);
 }
 
 /* Has the operation failed for what it found, and is that all that it depends on? */
-static bool is_refusal(const struct chronicle *chronicle,
-                       const struct chronicle_operation *operation)
+static bool is_refusal(const struct op_history *op_history,
+                       const struct op_history_operation *operation)
 {
     bool can_fail = false;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, i);
         const bool is_bounded = step->kind == SQ_STEP_ADD && step->other == 1;
         can_fail = can_fail || is_bounded || step->kind == SQ_STEP_COMPARE;
         if (step->kind != SQ_STEP_READ && step->kind != SQ_STEP_WRITE &&
@@ -73,21 +73,22 @@ static bool is_refusal(const struct chronicle *chronicle,
 }
 
 /* Does the operation say or change anything? Counts what it puts to the test. */
-static bool is_relevant(struct judgement *judgement, const struct chronicle_operation *operation)
+static bool is_relevant(struct judgement *judgement, const struct op_history_operation *operation)
 {
     if (operation->outcome == SQ_OUTCOME_FAIL) {
-        const struct linearity_options *options = judgement->options;
+        const struct linearizability_options *options = judgement->options;
         return (operation->is_refused && options->order == SEARCH_BY_TIME) ||
-               (options->is_strict_fail && is_refusal(judgement->chronicle, operation));
+               (options->is_strict_fail && is_refusal(judgement->op_history, operation));
     }
     const bool is_ok = operation->outcome == SQ_OUTCOME_OK;
     bool is_relevant = false;
     bool is_compared = false;
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        const struct chronicle_step *step = chronicle_step_at(judgement->chronicle, operation, i);
+        const struct op_history_step *step =
+            op_history_step_at(judgement->op_history, operation, i);
         is_compared =
             is_compared || (is_ok && (was_answered(step) || step->kind == SQ_STEP_COMPARE));
-        is_relevant = is_relevant || !machine_only_looks(step->kind);
+        is_relevant = is_relevant || !sequential_spec_only_looks(step->kind);
     }
     judgement->finding->compared += is_compared;
     return is_relevant || is_compared;
@@ -115,8 +116,8 @@ static void join(struct judgement *judgement, uint32_t left, uint32_t right)
 /* A scan sees all keys of its family from its own on. */
 static void join_scanned(struct judgement *judgement)
 {
-    const struct machine *machine = &judgement->machine;
-    const uint32_t key_count = judgement->chronicle->keys.count;
+    const struct sequential_spec *machine = &judgement->machine;
+    const uint32_t key_count = judgement->op_history->keys.count;
     if (machine->ranked == NULL) {
         return;
     }
@@ -125,8 +126,9 @@ static void join_scanned(struct judgement *judgement)
     for (uint32_t rank = 0; rank < key_count; rank++) {
         const uint32_t key = machine->ranked[rank];
         const uint32_t before = machine->ranked[rank > 0 ? rank - 1 : 0];
-        is_scanned = is_scanned && machine_family(judgement->chronicle, key, &number) ==
-                                       machine_family(judgement->chronicle, before, &number);
+        is_scanned =
+            is_scanned && sequential_spec_family(judgement->op_history, key, &number) ==
+                              sequential_spec_family(judgement->op_history, before, &number);
         if (is_scanned) {
             join(judgement, key, before);
         }
@@ -136,42 +138,42 @@ static void join_scanned(struct judgement *judgement)
 
 static void join_keys(struct judgement *judgement)
 {
-    const struct chronicle *chronicle = judgement->chronicle;
-    judgement->parents = calloc((size_t)chronicle->keys.count + 1, sizeof(uint32_t));
+    const struct op_history *op_history = judgement->op_history;
+    judgement->parents = calloc((size_t)op_history->keys.count + 1, sizeof(uint32_t));
     if (judgement->parents == NULL) {
-        machine_refused("out of memory (history of %u keys)", chronicle->keys.count);
+        machine_refused("out of memory (history of %u keys)", op_history->keys.count);
     }
     const bool is_one = judgement->options->order == SEARCH_BY_CLIENT;
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         judgement->parents[i] = is_one ? 0 : i;
     }
     for (uint32_t i = 0; i < judgement->operations.count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(chronicle, *(uint32_t *)vec_at(&judgement->operations, i));
+        const struct op_history_operation *operation =
+            op_history_at(op_history, *(uint32_t *)vec_at(&judgement->operations, i));
         for (uint32_t j = 1; j < operation->step_count; j++) {
-            join(judgement, chronicle_step_at(chronicle, operation, 0)->key,
-                 chronicle_step_at(chronicle, operation, j)->key);
+            join(judgement, op_history_step_at(op_history, operation, 0)->key,
+                 op_history_step_at(op_history, operation, j)->key);
         }
     }
     join_scanned(judgement);
 }
 
-static uint32_t first_key(const struct chronicle *chronicle, const struct object *object)
+static uint32_t first_key(const struct op_history *op_history, const struct object *object)
 {
-    return chronicle_step_at(chronicle, chronicle_at(chronicle, object->operations[0]), 0)->key;
+    return op_history_step_at(op_history, op_history_at(op_history, object->operations[0]), 0)->key;
 }
 
 static uint32_t object_of(const struct judgement *judgement, uint32_t index)
 {
-    const struct chronicle_operation *operation = chronicle_at(judgement->chronicle, index);
-    return root_of(judgement, chronicle_step_at(judgement->chronicle, operation, 0)->key);
+    const struct op_history_operation *operation = op_history_at(judgement->op_history, index);
+    return root_of(judgement, op_history_step_at(judgement->op_history, operation, 0)->key);
 }
 
 /* Sorts the operations by object, each in order of start; `starts`: where each object begins, and
  * one more at the end. */
 static void group(struct judgement *judgement, struct vec *starts)
 {
-    const uint32_t key_count = judgement->chronicle->keys.count;
+    const uint32_t key_count = judgement->op_history->keys.count;
     struct vec sorted;
     vec_init(&sorted, sizeof(uint32_t), OPERATIONS_MAX);
     for (uint32_t i = 0; i < key_count + 2; i++) {
@@ -196,16 +198,17 @@ static void group(struct judgement *judgement, struct vec *starts)
 
 static struct object make_object(const struct judgement *judgement, uint32_t first, uint32_t end)
 {
-    const struct chronicle *chronicle = judgement->chronicle;
+    const struct op_history *op_history = judgement->op_history;
     struct object object = {.operations = (const uint32_t *)judgement->operations.items + first,
                             .count = end - first,
                             .is_single = true};
-    const uint32_t key = first_key(chronicle, &object);
+    const uint32_t key = first_key(op_history, &object);
     for (uint32_t i = 0; i < object.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, object.operations[i]);
+        const struct op_history_operation *operation =
+            op_history_at(op_history, object.operations[i]);
         object.is_single = object.is_single && operation->step_count == 1;
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(chronicle, operation, j);
+            const struct op_history_step *step = op_history_step_at(op_history, operation, j);
             object.is_joined = object.is_joined || step->key != key;
             object.kinds |= UINT32_C(1) << step->kind;
         }
@@ -217,20 +220,21 @@ static struct object make_object(const struct judgement *judgement, uint32_t fir
 
 static uint64_t zone_value(const struct judgement *judgement, int64_t value)
 {
-    return (uint64_t)machine_plain(value) - (uint64_t)machine_plain(judgement->options->initial);
+    return (uint64_t)sequential_spec_plain(value) -
+           (uint64_t)sequential_spec_plain(judgement->options->initial);
 }
 
 static void collect_register(const struct judgement *judgement, const struct object *object,
                              struct vec *operations)
 {
-    const struct chronicle *chronicle = judgement->chronicle;
+    const struct op_history *op_history = judgement->op_history;
     for (uint32_t i = 0; i < object->count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(chronicle, object->operations[i]);
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, 0);
+        const struct op_history_operation *operation =
+            op_history_at(op_history, object->operations[i]);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, 0);
         const bool is_write = step->kind == SQ_STEP_WRITE;
         const int64_t read =
-            is_write || step->count == 0 ? 0 : chronicle_results(chronicle, step)[0];
+            is_write || step->count == 0 ? 0 : op_history_results(op_history, step)[0];
         vec_append(operations, &(struct zones_operation){
                                    .id = object->operations[i],
                                    .value = zone_value(judgement, is_write ? step->value : read),
@@ -257,15 +261,15 @@ static bool judge_register(const struct judgement *judgement, const struct objec
 
 static void add_zone_operation(struct text *text, const void *context, uint64_t id)
 {
-    chronicle_print(text, ((const struct judgement *)context)->chronicle, (uint32_t)id);
+    op_history_print(text, ((const struct judgement *)context)->op_history, (uint32_t)id);
 }
 
 static void add_zone_value(struct text *text, const void *context, uint64_t value)
 {
     const struct judgement *judgement = context;
     const int64_t original =
-        (int64_t)(value + (uint64_t)machine_plain(judgement->options->initial));
-    chronicle_print_value(text, judgement->chronicle, original == 0 ? CHRONICLE_NIL : original);
+        (int64_t)(value + (uint64_t)sequential_spec_plain(judgement->options->initial));
+    op_history_print_value(text, judgement->op_history, original == 0 ? OP_HISTORY_NIL : original);
 }
 
 static void explain_register(const struct judgement *judgement, const struct zones_report *report,
@@ -293,7 +297,7 @@ static bool judge_by_rules(const struct judgement *judgement, const struct objec
     const uint32_t queues = 1 << SQ_STEP_APPEND | 1 << SQ_STEP_TAKE;
     const bool has_takes = (object->kinds >> SQ_STEP_TAKE & 1) != 0;
     if (judgement->options->is_searched || judgement->options->order != SEARCH_BY_TIME ||
-        !object->is_single || object->is_joined || judgement->chronicle->initials.count > 0) {
+        !object->is_single || object->is_joined || judgement->op_history->initials.count > 0) {
         return false;
     }
     if ((object->kinds & ~registers) == 0) {
@@ -308,10 +312,10 @@ static bool judge_by_rules(const struct judgement *judgement, const struct objec
         return false;
     }
     const struct queue_report report =
-        queue_judge(judgement->chronicle, object->operations, object->count);
+        queue_judge(judgement->op_history, object->operations, object->count);
     if (report.reason != QUEUE_KEPT && report.reason != QUEUE_UNKNOWN) {
         finding->verdict = FINDING_VIOLATED;
-        queue_describe(&finding->text, judgement->chronicle, &report);
+        queue_describe(&finding->text, judgement->op_history, &report);
         for (uint32_t i = 0; i < report.count; i++) {
             finding_add(finding, report.operations[i]);
         }
@@ -377,7 +381,7 @@ static bool find_contradiction(struct judgement *judgement, const struct object 
     return verdict != FINDING_UNKNOWN;
 }
 
-static void describe_order(struct text *text, const struct chronicle *chronicle,
+static void describe_order(struct text *text, const struct op_history *op_history,
                            const struct search_answer *answer)
 {
     text_printf(text, " fits into no order: %" PRIu32 " other%s can be ordered", answer->placed,
@@ -387,7 +391,7 @@ static void describe_order(struct text *text, const struct chronicle *chronicle,
                     i > 0                ? ", "
                     : answer->placed > 1 ? ", the last "
                                          : ", ",
-                    chronicle_at(chronicle, answer->last[i])->id);
+                    op_history_at(op_history, answer->last[i])->id);
     }
     for (uint32_t i = 0; i < answer->found_count; i++) {
         text_printf(text, "%s%s", i > 0 ? " or " : ", which leaves ", text_of(&answer->found[i]));
@@ -395,16 +399,16 @@ static void describe_order(struct text *text, const struct chronicle *chronicle,
     text_add(text, answer->has_more ? " or others" : "");
 }
 
-static bool is_alike(const struct chronicle *chronicle, uint32_t left, uint32_t right)
+static bool is_alike(const struct op_history *op_history, uint32_t left, uint32_t right)
 {
-    const struct chronicle_operation *a = chronicle_at(chronicle, left);
-    const struct chronicle_operation *b = chronicle_at(chronicle, right);
+    const struct op_history_operation *a = op_history_at(op_history, left);
+    const struct op_history_operation *b = op_history_at(op_history, right);
     struct text texts[2];
     text_init(&texts[0]);
     text_init(&texts[1]);
     for (uint32_t i = 0; i < a->step_count && a->step_count == b->step_count; i++) {
-        chronicle_print_step(&texts[0], chronicle, chronicle_step_at(chronicle, a, i));
-        chronicle_print_step(&texts[1], chronicle, chronicle_step_at(chronicle, b, i));
+        op_history_print_step(&texts[0], op_history, op_history_step_at(op_history, a, i));
+        op_history_print_step(&texts[1], op_history, op_history_step_at(op_history, b, i));
     }
     const bool is_alike =
         a->step_count == b->step_count && strcmp(text_of(&texts[0]), text_of(&texts[1])) == 0;
@@ -425,13 +429,13 @@ static void describe_needed(struct judgement *judgement, const struct object *ob
         for (uint32_t j = 0; j < object->count && is_last; j++) {
             const bool is_same =
                 j != i && is_needed[j] &&
-                is_alike(judgement->chronicle, object->operations[i], object->operations[j]);
+                is_alike(judgement->op_history, object->operations[i], object->operations[j]);
             is_last = !is_same || j < i;
             alike += is_same;
         }
         if (is_last) {
             text_printf(text, "%s\n  ", joint);
-            chronicle_print(text, judgement->chronicle, object->operations[i]);
+            op_history_print(text, judgement->op_history, object->operations[i]);
             finding_add(judgement->finding, object->operations[i]);
             joint = "";
         }
@@ -449,7 +453,7 @@ static bool find_stuck(struct judgement *judgement, const struct object *object,
     struct search_question question = {.operations = object->operations,
                                        .count = object->count,
                                        .order = judgement->options->order,
-                                       .end = CHRONICLE_PENDING,
+                                       .end = OP_HISTORY_PENDING,
                                        .step_budget = judgement->options->step_budget / 2,
                                        .is_told = true};
     search_init(answer);
@@ -470,12 +474,12 @@ static bool find_stuck(struct judgement *judgement, const struct object *object,
 
 static void explain_search(struct judgement *judgement, const struct object *object)
 {
-    const struct chronicle *chronicle = judgement->chronicle;
+    const struct op_history *op_history = judgement->op_history;
     struct finding *finding = judgement->finding;
     struct search_answer answer;
     const bool is_told = find_stuck(judgement, object, &answer);
-    chronicle_print(&finding->text, chronicle, answer.stuck);
-    describe_order(&finding->text, chronicle, &answer);
+    op_history_print(&finding->text, op_history, answer.stuck);
+    describe_order(&finding->text, op_history, &answer);
     finding_add(finding, answer.stuck);
     bool *is_needed = calloc(object->count, sizeof(*is_needed));
     ASSERT(is_needed != NULL);
@@ -484,7 +488,7 @@ static void explain_search(struct judgement *judgement, const struct object *obj
     }
     const bool has_end = is_told && judgement->options->order == SEARCH_BY_TIME;
     const uint64_t end =
-        has_end ? chronicle_at(chronicle, answer.stuck)->finish : CHRONICLE_PENDING;
+        has_end ? op_history_at(op_history, answer.stuck)->finish : OP_HISTORY_PENDING;
     if (find_contradiction(judgement, object, end, is_needed)) {
         for (uint32_t i = 0; i < object->count; i++) {
             is_needed[i] = is_needed[i] && object->operations[i] != answer.stuck;
@@ -521,14 +525,14 @@ static void explain(struct judgement *judgement)
  */
 
 /* When all operations of a finding had finished, or begun where they never finished. */
-static uint64_t time_of(const struct chronicle *chronicle, const struct finding *finding)
+static uint64_t time_of(const struct op_history *op_history, const struct finding *finding)
 {
     uint64_t time = 0;
     for (uint32_t i = 0; i < finding->operation_count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(chronicle, finding->operations[i]);
+        const struct op_history_operation *operation =
+            op_history_at(op_history, finding->operations[i]);
         const uint64_t own =
-            operation->finish == CHRONICLE_PENDING ? operation->start : operation->finish;
+            operation->finish == OP_HISTORY_PENDING ? operation->start : operation->finish;
         time = own > time ? own : time;
     }
     return time;
@@ -542,28 +546,28 @@ static uint64_t search_object(struct judgement *judgement, const struct object *
     const struct search_question question = {.operations = object->operations,
                                              .count = object->count,
                                              .order = judgement->options->order,
-                                             .end = CHRONICLE_PENDING,
+                                             .end = OP_HISTORY_PENDING,
                                              .step_budget = judgement->options->step_budget};
     search_run(&judgement->machine, &question, &answer);
     judgement->finding->spent += answer.steps;
     if (answer.verdict == FINDING_UNKNOWN && judgement->unknown_count++ == 0) {
-        judgement->unknown_key = first_key(judgement->chronicle, object);
+        judgement->unknown_key = first_key(judgement->op_history, object);
     }
     search_release(&answer);
     return answer.verdict == FINDING_VIOLATED
-               ? chronicle_at(judgement->chronicle, answer.stuck)->finish
-               : CHRONICLE_PENDING;
+               ? op_history_at(judgement->op_history, answer.stuck)->finish
+               : OP_HISTORY_PENDING;
 }
 
 static void judge_object(struct judgement *judgement, const struct object *object)
 {
-    uint64_t evident = CHRONICLE_PENDING;
+    uint64_t evident = OP_HISTORY_PENDING;
     struct finding finding;
     finding_init(&finding);
     if (!judge_by_rules(judgement, object, &finding)) {
         evident = search_object(judgement, object);
     } else if (finding.verdict == FINDING_VIOLATED) {
-        evident = time_of(judgement->chronicle, &finding);
+        evident = time_of(judgement->op_history, &finding);
     }
     finding_release(&finding);
     if (evident < judgement->evident) {
@@ -577,7 +581,7 @@ static bool judge_ids(const struct judgement *judgement)
 {
     struct finding *finding = judgement->finding;
     const uint64_t compared = finding->compared;
-    elements_judge_ids(judgement->chronicle, finding);
+    elements_judge_ids(judgement->op_history, finding);
     finding->compared = compared; /* they have been counted */
     finding->anomaly = NULL;
     finding->breaks = finding->verdict == FINDING_VIOLATED ? name_of(judgement, false) : NULL;
@@ -590,12 +594,12 @@ static bool is_refuted(const struct judgement *judgement)
     static const char *const judges[] = {"bank", "counter", "set", "log", "queue"};
     struct finding *finding = judgement->finding;
     const bool has_start =
-        judgement->options->initial == CHRONICLE_NIL && !judgement->chronicle->has_strings;
+        judgement->options->initial == OP_HISTORY_NIL && !judgement->op_history->has_strings;
     const bool has_time = judgement->options->order == SEARCH_BY_TIME;
     for (uint32_t i = 0; has_start && has_time && i < ARRAY_COUNT(judges); i++) {
         struct finding other;
         finding_init(&other);
-        elements_find(judges[i])(judgement->chronicle, &other);
+        elements_find(judges[i])(judgement->op_history, &other);
         if (other.verdict == FINDING_VIOLATED) {
             other.breaks = name_of(judgement, false);
             other.compared = finding->compared;
@@ -615,9 +619,9 @@ static void tell_unknown(const struct judgement *judgement)
     judgement->finding->verdict = FINDING_UNKNOWN;
     if (judgement->options->order == SEARCH_BY_TIME) {
         text_add(text, "key ");
-        chronicle_print_value(
-            text, judgement->chronicle,
-            *(int64_t *)vec_at(&judgement->chronicle->keys, judgement->unknown_key));
+        op_history_print_value(
+            text, judgement->op_history,
+            *(int64_t *)vec_at(&judgement->op_history->keys, judgement->unknown_key));
         if (judgement->unknown_count > 1) {
             text_printf(text, " and %" PRIu32 " others", judgement->unknown_count - 1);
         }
@@ -632,41 +636,42 @@ static void judge_objects(struct judgement *judgement)
     vec_init(&starts, sizeof(uint32_t), OPERATIONS_MAX);
     group(judgement, &starts);
     const uint32_t *at = starts.items;
-    for (uint32_t i = 0; i < judgement->chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < judgement->op_history->keys.count; i++) {
         if (at[i] < at[i + 1]) {
             const struct object object = make_object(judgement, at[i], at[i + 1]);
             judge_object(judgement, &object);
         }
     }
     vec_release(&starts);
-    if (judgement->evident != CHRONICLE_PENDING) {
+    if (judgement->evident != OP_HISTORY_PENDING) {
         explain(judgement);
     } else if (judgement->unknown_count > 0 && !is_refuted(judgement)) {
         tell_unknown(judgement);
     }
 }
 
-void linearity_judge(const struct chronicle *chronicle, const struct linearity_options *options,
-                     struct finding *finding)
+void linearizability_judge(const struct op_history *op_history,
+                           const struct linearizability_options *options, struct finding *finding)
 {
-    ASSERT(chronicle != NULL);
+    ASSERT(op_history != NULL);
     ASSERT(options != NULL);
     ASSERT(finding != NULL);
-    struct judgement judgement = {.chronicle = chronicle,
+    struct judgement judgement = {.op_history = op_history,
                                   .options = options,
                                   .finding = finding,
-                                  .evident = CHRONICLE_PENDING};
+                                  .evident = OP_HISTORY_PENDING};
     vec_init(&judgement.operations, sizeof(uint32_t), OPERATIONS_MAX);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        if (is_relevant(&judgement, chronicle_at(chronicle, i))) {
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        if (is_relevant(&judgement, op_history_at(op_history, i))) {
             vec_append(&judgement.operations, &i);
         }
     }
     if (judge_ids(&judgement)) {
-        machine_init(&judgement.machine, chronicle, &judgement.operations, options->initial);
+        sequential_spec_init(&judgement.machine, op_history, &judgement.operations,
+                             options->initial);
         join_keys(&judgement);
         judge_objects(&judgement);
-        machine_release(&judgement.machine);
+        sequential_spec_release(&judgement.machine);
         free(judgement.parents);
     }
     vec_release(&judgement.operations);

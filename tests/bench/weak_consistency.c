@@ -18,11 +18,11 @@
 #define REPETITIONS 3
 
 /* The newest value of a key among the first `seen` operations. */
-static int64_t value_at(const struct chronicle *chronicle, uint32_t key, uint32_t seen)
+static int64_t value_at(const struct op_history *op_history, uint32_t key, uint32_t seen)
 {
     for (uint32_t i = seen; i > 0; i--) {
-        const struct chronicle_step *step =
-            chronicle_step_at(chronicle, chronicle_at(chronicle, i - 1), 0);
+        const struct op_history_step *step =
+            op_history_step_at(op_history, op_history_at(op_history, i - 1), 0);
         if (step->key == key && step->kind == SQ_STEP_WRITE) {
             return step->value;
         }
@@ -32,48 +32,49 @@ static int64_t value_at(const struct chronicle *chronicle, uint32_t key, uint32_
 
 /* One order of all writes; each client sees it up to a place that never goes back, and is not
  * before what it wrote itself. */
-static void fill(struct chronicle *chronicle)
+static void fill(struct op_history *op_history)
 {
     struct rng rng = rng_keyed(1, 2, 0, 3);
     uint32_t seen[CLIENTS] = {0};
     for (uint32_t i = 0; i < KEYS; i++) {
-        (void)chronicle_key(chronicle, i);
+        (void)op_history_key(op_history, i);
     }
     for (uint32_t i = 0; i < OPERATIONS; i++) {
         const uint32_t client = (uint32_t)rng_below(&rng, CLIENTS);
         const uint32_t key = (uint32_t)rng_below(&rng, KEYS);
         const uint32_t lag = (uint32_t)rng_below(&rng, LAG_MAX);
-        struct chronicle_operation *operation = chronicle_add(chronicle, client, 2 * (uint64_t)i);
+        struct op_history_operation *operation =
+            op_history_add(op_history, client, 2 * (uint64_t)i);
         operation->finish = 2 * (uint64_t)i + 1;
         operation->outcome = SQ_OUTCOME_OK;
         seen[client] = i > seen[client] + lag ? i - lag : seen[client];
         if (rng_below(&rng, 2) == 0) {
-            chronicle_add_step(chronicle, SQ_STEP_WRITE, key, (int64_t)i + 1, 0);
+            op_history_add_step(op_history, SQ_STEP_WRITE, key, (int64_t)i + 1, 0);
             seen[client] = i + 1;
             continue;
         }
-        const int64_t value = value_at(chronicle, key, seen[client]);
-        struct chronicle_step *step = chronicle_add_step(chronicle, SQ_STEP_READ, key, 0, 0);
-        chronicle_set_results(chronicle, step, &value, value != 0);
+        const int64_t value = value_at(op_history, key, seen[client]);
+        struct op_history_step *step = op_history_add_step(op_history, SQ_STEP_READ, key, 0, 0);
+        op_history_set_results(op_history, step, &value, value != 0);
     }
 }
 
 struct question {
-    const struct chronicle *chronicle;
-    enum weaker_promise promise; /* WEAKER_COUNT: sequential */
+    const struct op_history *op_history;
+    enum weak_consistency_promise promise; /* WEAK_CONSISTENCY_COUNT: sequential */
 };
 
 static void work_judge(void *context, uint64_t operations)
 {
     const struct question *question = context;
-    const struct linearity_options options = {.step_budget = LINEARITY_STEPS,
-                                              .initial = CHRONICLE_NIL};
+    const struct linearizability_options options = {.step_budget = LINEARIZABILITY_STEPS,
+                                                    .initial = OP_HISTORY_NIL};
     struct finding finding;
     finding_init(&finding);
-    if (question->promise == WEAKER_COUNT) {
-        sequential_judge(question->chronicle, &options, &finding);
+    if (question->promise == WEAK_CONSISTENCY_COUNT) {
+        sequential_judge(question->op_history, &options, &finding);
     } else {
-        weaker_judge(question->chronicle, question->promise, &finding);
+        weak_consistency_judge(question->op_history, question->promise, &finding);
     }
     if (finding.verdict != FINDING_NONE) {
         (void)fprintf(stderr, "bench: wrong verdict on %llu operations: %s\n",
@@ -86,17 +87,19 @@ static void work_judge(void *context, uint64_t operations)
 void bench_weaker(const struct bench *bench)
 {
     (void)bench;
-    struct chronicle chronicle;
-    chronicle_init(&chronicle);
-    fill(&chronicle);
-    for (enum weaker_promise promise = 0; promise <= WEAKER_COUNT; promise++) {
-        struct question question = {.chronicle = &chronicle, .promise = promise};
-        struct bench_row row = {
-            .name = promise == WEAKER_COUNT ? "sequential" : weaker_name(promise), .what = "op"};
+    struct op_history op_history;
+    op_history_init(&op_history);
+    fill(&op_history);
+    for (enum weak_consistency_promise promise = 0; promise <= WEAK_CONSISTENCY_COUNT; promise++) {
+        struct question question = {.op_history = &op_history, .promise = promise};
+        struct bench_row row = {.name = promise == WEAK_CONSISTENCY_COUNT
+                                            ? "sequential"
+                                            : weak_consistency_name(promise),
+                                .what = "op"};
         row.ns = bench_least(REPETITIONS, OPERATIONS, &question, work_judge);
         bench_print(&row);
     }
-    chronicle_release(&chronicle);
+    op_history_release(&op_history);
 }
 
 static void print_score(const char *name, struct small_score score)
@@ -116,8 +119,8 @@ void bench_weaker_judged(const struct bench *bench)
     for (uint32_t i = 0; i < ARRAY_COUNT(elements); i++) {
         print_score(elements[i], lab_compare_elements(elements[i], JUDGED));
     }
-    for (enum weaker_promise promise = 0; promise < WEAKER_COUNT; promise++) {
-        print_score(weaker_name(promise), lab_compare(promise, JUDGED));
+    for (enum weak_consistency_promise promise = 0; promise < WEAK_CONSISTENCY_COUNT; promise++) {
+        print_score(weak_consistency_name(promise), lab_compare(promise, JUDGED));
     }
     for (enum small_type type = 0; type < SMALL_TYPES; type++) {
         (void)printf("sequential: ");

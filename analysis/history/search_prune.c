@@ -3,7 +3,7 @@
  * Tracks the remaining readers and possible writers of each value that is read or expected. If all
  * operations finish in their order, a second rule applies: no reader of a value that is written
  * only once may begin after the next write must have taken effect. */
-#include "analysis/history/needs.h"
+#include "analysis/history/search_prune.h"
 
 #include "sim/base/hash.h"
 
@@ -35,7 +35,7 @@ struct chain {
 };
 
 /* Are reads, writes, comparisons and scans all that is done with the key? */
-static bool is_plain(const struct needs *needs, uint32_t key)
+static bool is_plain(const struct search_prune *needs, uint32_t key)
 {
     const uint32_t plain =
         1 << SQ_STEP_READ | 1 << SQ_STEP_WRITE | 1 << SQ_STEP_COMPARE | 1 << SQ_STEP_SCAN;
@@ -43,35 +43,36 @@ static bool is_plain(const struct needs *needs, uint32_t key)
 }
 
 /* NULL: nobody needs it. */
-static struct need *need_of(const struct needs *needs, uint32_t key, int64_t value)
+static struct need *need_of(const struct search_prune *needs, uint32_t key, int64_t value)
 {
     const uint64_t *known =
-        map_find(&needs->item_of, hash_mix((uint64_t)machine_plain(value), key));
+        map_find(&needs->item_of, hash_mix((uint64_t)sequential_spec_plain(value), key));
     return known == NULL ? NULL : vec_at(&needs->items, (uint32_t)*known);
 }
 
-static void add_need(struct needs *needs, uint32_t key, int64_t value)
+static void add_need(struct search_prune *needs, uint32_t key, int64_t value)
 {
     if (need_of(needs, key, value) == NULL) {
-        map_put(&needs->item_of, hash_mix((uint64_t)machine_plain(value), key), needs->items.count);
+        map_put(&needs->item_of, hash_mix((uint64_t)sequential_spec_plain(value), key),
+                needs->items.count);
         vec_push(&needs->items);
     }
 }
 
 /* The index-th value that must be there for the step, and its key; false: there are no more. */
-static bool need_at(const struct needs *needs, const struct play *play,
-                    const struct chronicle_step *step, uint32_t index, struct wish *wish)
+static bool need_at(const struct search_prune *needs, const struct search_op *play,
+                    const struct op_history_step *step, uint32_t index, struct wish *wish)
 {
-    const struct chronicle *chronicle = needs->plays->machine->chronicle;
+    const struct op_history *op_history = needs->plays->machine->op_history;
     *wish = (struct wish){step->key, step->other};
     if (step->kind == SQ_STEP_COMPARE) {
         return index == 0;
     }
-    if (!play->is_answered || step->count == CHRONICLE_UNKNOWN ||
+    if (!play->is_answered || step->count == OP_HISTORY_UNKNOWN ||
         (step->kind != SQ_STEP_READ && step->kind != SQ_STEP_SCAN)) {
         return false;
     }
-    const int64_t *results = chronicle_results(chronicle, step);
+    const int64_t *results = op_history_results(op_history, step);
     if (step->kind == SQ_STEP_READ) {
         wish->value = step->count > 0 ? results[0] : 0;
         return index == 0;
@@ -79,19 +80,19 @@ static bool need_at(const struct needs *needs, const struct play *play,
     if (2 * (uint64_t)index + 1 >= step->count) {
         return false;
     }
-    const uint64_t *key = map_find(&chronicle->key_of, (uint64_t)results[2 * (size_t)index]);
+    const uint64_t *key = map_find(&op_history->key_of, (uint64_t)results[2 * (size_t)index]);
     *wish = (struct wish){key == NULL ? step->key : (uint32_t)*key, results[2 * (size_t)index + 1]};
     return true;
 }
 
-void needs_collect(struct needs *needs)
+void search_prune_collect(struct search_prune *needs)
 {
     for (uint32_t i = 0; i < needs->plays->count; i++) {
-        const struct play *play = play_at(needs->plays, i);
-        const struct chronicle_operation *operation = play_operation(needs->plays, play);
+        const struct search_op *play = search_op_at(needs->plays, i);
+        const struct op_history_operation *operation = search_op_operation(needs->plays, play);
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step =
-                chronicle_step_at(needs->plays->machine->chronicle, operation, j);
+            const struct op_history_step *step =
+                op_history_step_at(needs->plays->machine->op_history, operation, j);
             struct wish wish;
             for (uint32_t k = 0; need_at(needs, play, step, k, &wish); k++) {
                 if (is_plain(needs, wish.key)) {
@@ -102,19 +103,19 @@ void needs_collect(struct needs *needs)
     }
 }
 
-bool needs_nothing_of(const struct needs *needs, const struct chronicle_step *step)
+bool search_prune_nothing_of(const struct search_prune *needs, const struct op_history_step *step)
 {
-    return is_plain(needs, step->key) &&
-           (machine_only_looks(step->kind) || need_of(needs, step->key, step->value) == NULL);
+    return is_plain(needs, step->key) && (sequential_spec_only_looks(step->kind) ||
+                                          need_of(needs, step->key, step->value) == NULL);
 }
 
 /* The operation is still to be placed, or is so no more (`by` -1). */
-static void count_needs(struct needs *needs, const struct play *play, int by)
+static void count_needs(struct search_prune *needs, const struct search_op *play, int by)
 {
-    const struct chronicle_operation *operation = play_operation(needs->plays, play);
+    const struct op_history_operation *operation = search_op_operation(needs->plays, play);
     for (uint32_t i = 0; i < operation->step_count && needs->items.count > 0; i++) {
-        const struct chronicle_step *step =
-            chronicle_step_at(needs->plays->machine->chronicle, operation, i);
+        const struct op_history_step *step =
+            op_history_step_at(needs->plays->machine->op_history, operation, i);
         struct wish wish;
         struct need *need = NULL;
         for (uint32_t j = 0; play->kind != PLAY_OPTION && need_at(needs, play, step, j, &wish);
@@ -145,15 +146,16 @@ static int compare_writers(const void *left, const void *right)
 }
 
 /* Who writes what, in order. After needs are known and counted. */
-static void collect_writers(struct needs *needs)
+static void collect_writers(struct search_prune *needs)
 {
-    const struct machine *machine = needs->plays->machine;
+    const struct sequential_spec *machine = needs->plays->machine;
     for (uint32_t i = 0; i < needs->plays->count && needs->items.count > 0; i++) {
-        const struct play *play = play_at(needs->plays, i);
-        const struct chronicle_operation *operation = play_operation(needs->plays, play);
+        const struct search_op *play = search_op_at(needs->plays, i);
+        const struct op_history_operation *operation = search_op_operation(needs->plays, play);
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(machine->chronicle, operation, j);
-            if (play->kind == PLAY_CHANGE && !machine_only_looks(step->kind)) {
+            const struct op_history_step *step =
+                op_history_step_at(machine->op_history, operation, j);
+            if (play->kind == PLAY_CHANGE && !sequential_spec_only_looks(step->kind)) {
                 vec_append(&needs->writers, &(struct writer){step->key, i, play->finish});
             }
         }
@@ -177,20 +179,21 @@ static void collect_writers(struct needs *needs)
     }
 }
 
-static struct chain *chain_of(const struct needs *needs, uint32_t key)
+static struct chain *chain_of(const struct search_prune *needs, uint32_t key)
 {
     const uint64_t *known = map_find(&needs->chain_of, key);
     return known == NULL ? NULL : vec_at(&needs->chains, (uint32_t)*known);
 }
 
 /* The operation is no longer placed: its keys have one more to be written by. */
-static void reopen_chains(struct needs *needs, const struct play *play)
+static void reopen_chains(struct search_prune *needs, const struct search_op *play)
 {
-    const struct chronicle_operation *operation = play_operation(needs->plays, play);
+    const struct op_history_operation *operation = search_op_operation(needs->plays, play);
     for (uint32_t i = 0; i < operation->step_count && play->kind == PLAY_CHANGE; i++) {
-        const struct chronicle_step *step =
-            chronicle_step_at(needs->plays->machine->chronicle, operation, i);
-        struct chain *chain = machine_only_looks(step->kind) ? NULL : chain_of(needs, step->key);
+        const struct op_history_step *step =
+            op_history_step_at(needs->plays->machine->op_history, operation, i);
+        struct chain *chain =
+            sequential_spec_only_looks(step->kind) ? NULL : chain_of(needs, step->key);
         while (chain != NULL && chain->next > chain->first &&
                ((struct writer *)vec_at(&needs->writers, chain->next - 1))->finish >=
                    play->finish) {
@@ -201,7 +204,7 @@ static void reopen_chains(struct needs *needs, const struct play *play)
 
 /* Is this value there too early: must another one be written after it, and yet before the last of
  * its readers begins? */
-static bool is_early(const struct needs *needs, uint32_t key, const struct need *need)
+static bool is_early(const struct search_prune *needs, uint32_t key, const struct need *need)
 {
     struct chain *chain = chain_of(needs, key);
     if (need->readers == 0 || need->origins != 1 || chain == NULL) {
@@ -209,18 +212,18 @@ static bool is_early(const struct needs *needs, uint32_t key, const struct need 
     }
     const struct writer *writers = needs->writers.items;
     while (chain->next < chain->end &&
-           play_at(needs->plays, writers[chain->next].play)->is_placed) {
+           search_op_at(needs->plays, writers[chain->next].play)->is_placed) {
         chain->next++;
     }
     return chain->next < chain->end && writers[chain->next].finish < need->last_start;
 }
 
-bool needs_are_in_vain(const struct needs *needs, uint32_t changes)
+bool search_prune_are_in_vain(const struct search_prune *needs, uint32_t changes)
 {
-    const struct machine *machine = needs->plays->machine;
+    const struct sequential_spec *machine = needs->plays->machine;
     for (uint32_t i = changes; i < machine->changes.count && needs->items.count > 0; i++) {
         int64_t value;
-        const uint32_t key = machine_replaced(machine, i, &value);
+        const uint32_t key = sequential_spec_replaced(machine, i, &value);
         const struct need *old = need_of(needs, key, value);
         const struct need *new = need_of(needs, key, machine->cells[key].value);
         if ((new != old &&old != NULL && old->readers > 0 && old->writers == 0) ||
@@ -231,38 +234,38 @@ bool needs_are_in_vain(const struct needs *needs, uint32_t changes)
     return false;
 }
 
-void needs_begin(struct needs *needs, bool has_time)
+void search_prune_begin(struct search_prune *needs, bool has_time)
 {
     for (uint32_t i = 0; i < needs->plays->count; i++) {
-        count_needs(needs, play_at(needs->plays, i), 1);
+        count_needs(needs, search_op_at(needs->plays, i), 1);
     }
     if (has_time) {
         collect_writers(needs);
     }
 }
 
-void needs_on_place(struct needs *needs, const struct play *play)
+void search_prune_on_place(struct search_prune *needs, const struct search_op *play)
 {
     count_needs(needs, play, -1);
 }
 
-void needs_on_take_back(struct needs *needs, const struct play *play)
+void search_prune_on_take_back(struct search_prune *needs, const struct search_op *play)
 {
     count_needs(needs, play, 1);
     reopen_chains(needs, play);
 }
 
-void needs_init(struct needs *needs, const struct plays *plays)
+void search_prune_init(struct search_prune *needs, const struct search_ops *plays)
 {
     needs->plays = plays;
-    vec_init(&needs->items, sizeof(struct need), PLAYS_MAX);
+    vec_init(&needs->items, sizeof(struct need), SEARCH_OPS_MAX);
     map_init(&needs->item_of);
-    vec_init(&needs->writers, sizeof(struct writer), PLAYS_MAX);
-    vec_init(&needs->chains, sizeof(struct chain), PLAYS_MAX);
+    vec_init(&needs->writers, sizeof(struct writer), SEARCH_OPS_MAX);
+    vec_init(&needs->chains, sizeof(struct chain), SEARCH_OPS_MAX);
     map_init(&needs->chain_of);
 }
 
-void needs_release(struct needs *needs)
+void search_prune_release(struct search_prune *needs)
 {
     vec_release(&needs->items);
     map_release(&needs->item_of);

@@ -2,7 +2,7 @@
  *
  * The final-state checker for merging stores: a handwritten history per rule that violates only
  * that rule. */
-#include "analysis/history/settled.h"
+#include "analysis/history/eventual.h"
 
 #include "tests/unit/harness.h"
 #include "tests/unit/scribe.h"
@@ -16,22 +16,22 @@ struct example {
 static void check_examples(const struct example *examples, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        struct chronicle chronicle;
+        struct op_history op_history;
         struct finding finding;
-        chronicle_init(&chronicle);
+        op_history_init(&op_history);
         finding_init(&finding);
-        scribe_write(&chronicle, examples[i].history);
-        settled_judge(&chronicle, chronicle.operations.count - examples[i].looks, &finding);
+        scribe_write(&op_history, examples[i].history);
+        eventual_judge(&op_history, op_history.operations.count - examples[i].looks, &finding);
         const char *found = finding.verdict == FINDING_VIOLATED ? finding.anomaly
                             : finding.compared == 0             ? "idle"
                                                                 : "";
         unit_check_text(found, examples[i].anomaly, examples[i].history, __FILE__, __LINE__);
         finding_release(&finding);
-        chronicle_release(&chronicle);
+        op_history_release(&op_history);
     }
 }
 
-TEST(settled, each_rule_is_broken_alone)
+TEST(eventual, each_rule_is_broken_alone)
 {
     static const struct example examples[] = {
         {"ix1; ix2; >lx1", 1, "lost"},
@@ -55,7 +55,7 @@ TEST(settled, each_rule_is_broken_alone)
     check_examples(examples, sizeof(examples) / sizeof(examples[0]));
 }
 
-TEST(settled, what_was_seen_on_the_way_does_not_matter)
+TEST(eventual, what_was_seen_on_the_way_does_not_matter)
 {
     static const struct example examples[] = {
         /* Old reads, elements taken on two sides, and what nobody knows the outcome of. */

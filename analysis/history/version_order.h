@@ -2,8 +2,8 @@
  *
  * The real-time order of a register's versions: a version is older than another if its write ended
  * before the other write began. */
-#ifndef SQUALL_ANALYSIS_LATER_H
-#define SQUALL_ANALYSIS_LATER_H
+#ifndef SQUALL_ANALYSIS_VERSION_ORDER_H
+#define SQUALL_ANALYSIS_VERSION_ORDER_H
 
 #include "analysis/history/versions.h"
 
@@ -12,6 +12,6 @@
 /* For each register version, the version whose write ended first among those that began after its
  * own ended. NONE: there is none, or the key is not a register. Returns NULL if there are no
  * registers. The array lives in the arena of the versions. */
-uint32_t *later_versions(const struct versions *versions);
+uint32_t *version_order_find(const struct versions *versions);
 
 #endif

@@ -2,13 +2,13 @@
  *
  * The linearizability checker on every workload: compared with an exhaustive checker, and on
  * histories that violate one rule each. */
-#include "analysis/history/linearity.h"
+#include "analysis/history/linearizability.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/small_histories.h"
 
 #define ROUNDS 2000U /* of each type; 100,000 in `bench judged-linear` */
 
-TEST(linearity, agrees_with_every_order_of_small_histories)
+TEST(linearizability, agrees_with_every_order_of_small_histories)
 {
     for (enum small_type type = 0; type < SMALL_TYPES; type++) {
         const struct small_score score = small_compare(type, ROUNDS);
@@ -22,7 +22,7 @@ TEST(linearity, agrees_with_every_order_of_small_histories)
  */
 
 #define LATE    0 /* a finish: nobody heard of it */
-#define UNKNOWN {0}, CHRONICLE_UNKNOWN
+#define UNKNOWN {0}, OP_HISTORY_UNKNOWN
 
 /* One operation of one step, on key 7 unless it has another one. */
 struct row {
@@ -36,18 +36,18 @@ struct row {
     int64_t key;
 };
 
-static void fill(struct chronicle *chronicle, const struct row *rows, uint32_t count)
+static void fill(struct op_history *op_history, const struct row *rows, uint32_t count)
 {
-    chronicle_init(chronicle);
+    op_history_init(op_history);
     for (uint32_t i = 0; i < count; i++) {
         const struct row *row = &rows[i];
-        struct chronicle_operation *operation = chronicle_add(chronicle, i, row->start);
+        struct op_history_operation *operation = op_history_add(op_history, i, row->start);
         operation->outcome = row->finish == LATE ? SQ_OUTCOME_INFO : SQ_OUTCOME_OK;
-        operation->finish = row->finish == LATE ? CHRONICLE_PENDING : row->finish;
-        struct chronicle_step *step = chronicle_add_step(
-            chronicle, row->kind, row->key == 0 ? 7 : row->key, row->value, row->other);
-        if (row->finish != LATE && row->count != CHRONICLE_UNKNOWN) {
-            chronicle_set_results(chronicle, step, row->results, row->count);
+        operation->finish = row->finish == LATE ? OP_HISTORY_PENDING : row->finish;
+        struct op_history_step *step = op_history_add_step(
+            op_history, row->kind, row->key == 0 ? 7 : row->key, row->value, row->other);
+        if (row->finish != LATE && row->count != OP_HISTORY_UNKNOWN) {
+            op_history_set_results(op_history, step, row->results, row->count);
         }
     }
 }
@@ -55,12 +55,13 @@ static void fill(struct chronicle *chronicle, const struct row *rows, uint32_t c
 /* Judges the history and keeps what was found, to be released. */
 static void judge(const struct row *rows, uint32_t count, struct finding *finding)
 {
-    const struct linearity_options options = {.step_budget = 100000, .initial = CHRONICLE_NIL};
-    struct chronicle chronicle;
-    fill(&chronicle, rows, count);
+    const struct linearizability_options options = {.step_budget = 100000,
+                                                    .initial = OP_HISTORY_NIL};
+    struct op_history op_history;
+    fill(&op_history, rows, count);
     finding_init(finding);
-    linearity_judge(&chronicle, &options, finding);
-    chronicle_release(&chronicle);
+    linearizability_judge(&op_history, &options, finding);
+    op_history_release(&op_history);
 }
 
 /* The history is fine as it is, and is not once the last answer is `wrong`. */
@@ -83,7 +84,7 @@ static void check_last(struct row *rows, uint32_t count, const int64_t *wrong, u
     check_last((rows), ARRAY_COUNT(rows), (const int64_t[]){__VA_ARGS__},                          \
                ARRAY_COUNT(((const int64_t[]){__VA_ARGS__})), __LINE__)
 
-TEST(linearity, a_value_is_what_was_written_compared_and_added_last)
+TEST(linearizability, a_value_is_what_was_written_compared_and_added_last)
 {
     struct row written[] = {{0, 1, SQ_STEP_WRITE, 5, 0, UNKNOWN, 0},
                             {2, 3, SQ_STEP_WRITE, 5, 0, UNKNOWN, 0},
@@ -99,11 +100,11 @@ TEST(linearity, a_value_is_what_was_written_compared_and_added_last)
     CHECK_LAST(added, 5);
 }
 
-TEST(linearity, what_could_not_be_done_was_not)
+TEST(linearizability, what_could_not_be_done_was_not)
 {
     struct finding finding;
-    const struct row locked[] = {{0, 1, SQ_STEP_COMPARE, 1, CHRONICLE_NIL, UNKNOWN, 0},
-                                 {2, 3, SQ_STEP_COMPARE, 1, CHRONICLE_NIL, UNKNOWN, 0}};
+    const struct row locked[] = {{0, 1, SQ_STEP_COMPARE, 1, OP_HISTORY_NIL, UNKNOWN, 0},
+                                 {2, 3, SQ_STEP_COMPARE, 1, OP_HISTORY_NIL, UNKNOWN, 0}};
     judge(locked, 2, &finding);
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
     CHECK_TEXT(text_of(&finding.text),
@@ -118,7 +119,7 @@ TEST(linearity, what_could_not_be_done_was_not)
     finding_release(&finding);
 }
 
-TEST(linearity, lists_keep_their_order_and_sets_have_none)
+TEST(linearizability, lists_keep_their_order_and_sets_have_none)
 {
     struct row list[] = {{0, 1, SQ_STEP_APPEND, 5, 0, {0}, 1, 0},
                          {2, 3, SQ_STEP_APPEND, 6, 0, UNKNOWN, 0},
@@ -142,7 +143,7 @@ TEST(linearity, lists_keep_their_order_and_sets_have_none)
     CHECK_LAST(lost, 6);
 }
 
-TEST(linearity, a_scan_sees_all_keys_at_once)
+TEST(linearizability, a_scan_sees_all_keys_at_once)
 {
     struct row scan[] = {{0, 1, SQ_STEP_WRITE, 5, 0, UNKNOWN, 10},
                          {2, 3, SQ_STEP_WRITE, 6, 0, UNKNOWN, 9},
@@ -150,13 +151,13 @@ TEST(linearity, a_scan_sees_all_keys_at_once)
     CHECK_LAST(scan, 10, 5);
 }
 
-TEST(linearity, nobody_gets_the_number_of_another_one)
+TEST(linearizability, nobody_gets_the_number_of_another_one)
 {
     struct row ids[] = {{0, 3, SQ_STEP_ID, 0, 0, {5}, 1, 0}, {1, 2, SQ_STEP_ID, 0, 0, {6}, 1, 8}};
     CHECK_LAST(ids, 5);
 }
 
-TEST(linearity, a_queue_gives_what_came_first_once)
+TEST(linearizability, a_queue_gives_what_came_first_once)
 {
     struct row order[] = {{0, 1, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0},
                           {2, 3, SQ_STEP_APPEND, 6, 0, UNKNOWN, 0},
@@ -182,7 +183,7 @@ TEST(linearity, a_queue_gives_what_came_first_once)
     finding_release(&finding);
 }
 
-TEST(linearity, a_queue_is_empty_only_while_nothing_is_there)
+TEST(linearizability, a_queue_is_empty_only_while_nothing_is_there)
 {
     /* 5 is there until 6 is, so the second take must find one of them. */
     struct row rows[] = {{0, 1, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0},
@@ -204,7 +205,7 @@ TEST(linearity, a_queue_is_empty_only_while_nothing_is_there)
     finding_release(&finding);
 }
 
-TEST(linearity, a_take_that_nobody_heard_of_may_have_taken_one)
+TEST(linearizability, a_take_that_nobody_heard_of_may_have_taken_one)
 {
     const struct row rows[] = {
         {0, 1, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0},  {2, 3, SQ_STEP_APPEND, 6, 0, UNKNOWN, 0},
@@ -219,7 +220,7 @@ TEST(linearity, a_take_that_nobody_heard_of_may_have_taken_one)
     finding_release(&finding);
 }
 
-TEST(linearity, a_queue_is_decided_without_a_search)
+TEST(linearizability, a_queue_is_decided_without_a_search)
 {
     const struct row before[] = {{0, 1, SQ_STEP_TAKE, 0, 0, {5}, 1, 0},
                                  {2, 3, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0}};
@@ -246,7 +247,7 @@ TEST(linearity, a_queue_is_decided_without_a_search)
     finding_release(&finding);
 }
 
-TEST(linearity, a_violation_names_the_few_that_contradict_each_other)
+TEST(linearizability, a_violation_names_the_few_that_contradict_each_other)
 {
     struct row rows[20];
     for (uint32_t i = 0; i < 20; i++) {
@@ -268,7 +269,7 @@ TEST(linearity, a_violation_names_the_few_that_contradict_each_other)
     finding_release(&finding);
 }
 
-TEST(linearity, a_budget_that_is_used_up_decides_nothing)
+TEST(linearizability, a_budget_that_is_used_up_decides_nothing)
 {
     struct row rows[21];
     for (uint32_t i = 0; i < 20; i++) {
@@ -283,7 +284,7 @@ TEST(linearity, a_budget_that_is_used_up_decides_nothing)
     finding_release(&finding);
 }
 
-TEST(linearity, a_history_without_answers_is_not_put_to_the_test)
+TEST(linearizability, a_history_without_answers_is_not_put_to_the_test)
 {
     const struct row rows[] = {{0, 1, SQ_STEP_WRITE, 5, 0, UNKNOWN, 0},
                                {2, LATE, SQ_STEP_READ, 0, 0, UNKNOWN, 0}};

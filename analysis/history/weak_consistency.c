@@ -8,10 +8,10 @@
  * Causal memory has one order per client. An edge there may extend what a read must know, so edges
  * are added up to a fixed point (the saturation of Bouajjani et al., section 6). A client with at
  * most one read adds none. */
-#include "analysis/history/weaker.h"
+#include "analysis/history/weak_consistency.h"
 
-#include "analysis/history/apart.h"
 #include "analysis/history/causality.h"
+#include "analysis/history/element_registers.h"
 #include "sim/base/base.h"
 
 #include <string.h>
@@ -23,23 +23,23 @@
 static const struct {
     const char *name;
     const char *cycle;
-} rows[WEAKER_COUNT] = {
+} rows[WEAK_CONSISTENCY_COUNT] = {
 #define ROW(symbol, name, cycle) {name, cycle},
-    WEAKER_MAP(ROW)
+    WEAK_CONSISTENCY_MAP(ROW)
 #undef ROW
 };
 
-const char *weaker_name(enum weaker_promise promise)
+const char *weak_consistency_name(enum weak_consistency_promise promise)
 {
-    ASSERT(promise < WEAKER_COUNT);
+    ASSERT(promise < WEAK_CONSISTENCY_COUNT);
     return rows[promise].name;
 }
 
-bool weaker_find(const char *name, enum weaker_promise *promise)
+bool weak_consistency_find(const char *name, enum weak_consistency_promise *promise)
 {
-    for (uint32_t i = 0; i < WEAKER_COUNT; i++) {
+    for (uint32_t i = 0; i < WEAK_CONSISTENCY_COUNT; i++) {
         if (strcmp(rows[i].name, name) == 0) {
-            *promise = (enum weaker_promise)i;
+            *promise = (enum weak_consistency_promise)i;
             return true;
         }
     }
@@ -49,7 +49,7 @@ bool weaker_find(const char *name, enum weaker_promise *promise)
 struct judgement {
     struct causality causality;
     struct finding *finding;
-    enum weaker_promise promise;
+    enum weak_consistency_promise promise;
     bool is_held; /* the read had something to know */
     bool is_new;  /* causal memory: there is a new edge */
 };
@@ -84,7 +84,7 @@ static const char *pattern_of(const struct judgement *judgement, bool has_source
     if (rows[judgement->promise].cycle == NULL) {
         return NULL;
     }
-    if (judgement->promise == WEAKER_CAUSAL_MEMORY) {
+    if (judgement->promise == WEAK_CONSISTENCY_CAUSAL_MEMORY) {
         return has_source ? "CyclicHB" : "WriteHBInitRead";
     }
     return has_source ? "WriteCORead" : "WriteCOInitRead";
@@ -103,7 +103,8 @@ static void hold(struct judgement *judgement, uint32_t reader, uint32_t write)
         violate(judgement, pattern_of(judgement, source != NONE));
         tell_miss(judgement, reader, write);
         text_add(&judgement->finding->text, source != NONE ? ", which is older" : "");
-    } else if (judgement->promise != WEAKER_CAUSAL && !causality_knows(causality, source, write)) {
+    } else if (judgement->promise != WEAK_CONSISTENCY_CAUSAL &&
+               !causality_knows(causality, source, write)) {
         causality_link(causality, &(struct causality_edge){write, source, reader, NONE});
         judgement->is_new = true;
     }
@@ -147,7 +148,7 @@ static void follow_session(struct judgement *judgement, const struct causality_s
             know(causality, known, i);
             continue;
         }
-        if (judgement->promise == WEAKER_PRAM && node->source != NONE) {
+        if (judgement->promise == WEAK_CONSISTENCY_PRAM && node->source != NONE) {
             know(causality, known, node->source);
         }
         judgement->is_held = false;
@@ -173,7 +174,7 @@ static void hold_beside(struct judgement *judgement, uint32_t reader, uint32_t w
 {
     const struct causality *causality = &judgement->causality;
     const uint32_t key = causality->nodes[reader].key;
-    if (judgement->promise == WEAKER_MONOTONIC_WRITES) {
+    if (judgement->promise == WEAK_CONSISTENCY_MONOTONIC_WRITES) {
         const uint32_t earlier = causality_before(causality, &causality->writes, key, write);
         if (earlier != NONE) {
             hold(judgement, reader, earlier);
@@ -217,10 +218,10 @@ static void hold_reads(struct judgement *judgement)
         if (causality->nodes[i].is_write) {
             continue;
         }
-        if (judgement->promise == WEAKER_MONOTONIC_READS) {
+        if (judgement->promise == WEAK_CONSISTENCY_MONOTONIC_READS) {
             hold_seen(judgement, i);
-        } else if (judgement->promise == WEAKER_MONOTONIC_WRITES ||
-                   judgement->promise == WEAKER_WRITES_FOLLOW_READS) {
+        } else if (judgement->promise == WEAK_CONSISTENCY_MONOTONIC_WRITES ||
+                   judgement->promise == WEAK_CONSISTENCY_WRITES_FOLLOW_READS) {
             hold_all_beside(judgement, i);
         } else {
             hold_known(judgement, i, causality_row(causality, i));
@@ -316,7 +317,7 @@ static bool has_phantoms(struct judgement *judgement)
 static void judge(struct judgement *judgement)
 {
     struct causality *causality = &judgement->causality;
-    const enum weaker_promise promise = judgement->promise;
+    const enum weak_consistency_promise promise = judgement->promise;
     if (has_phantoms(judgement)) {
         return;
     }
@@ -328,11 +329,11 @@ static void judge(struct judgement *judgement)
         doubt(judgement, "too many operations of too many clients");
         return;
     }
-    if (promise == WEAKER_READ_YOUR_WRITES || promise == WEAKER_PRAM) {
+    if (promise == WEAK_CONSISTENCY_READ_YOUR_WRITES || promise == WEAK_CONSISTENCY_PRAM) {
         hold_sessions(judgement);
-    } else if (promise == WEAKER_CAUSAL_MEMORY) {
+    } else if (promise == WEAK_CONSISTENCY_CAUSAL_MEMORY) {
         judgement->promise =
-            WEAKER_CAUSAL; /* which it implies, and which every single read needs */
+            WEAK_CONSISTENCY_CAUSAL; /* which it implies, and which every single read needs */
         hold_reads(judgement);
         judgement->promise = promise;
         if (!is_violated(judgement)) {
@@ -346,11 +347,11 @@ static void judge(struct judgement *judgement)
     }
 }
 
-static void judge_registers(const struct chronicle *chronicle, enum weaker_promise promise,
-                            struct finding *finding)
+static void judge_registers(const struct op_history *op_history,
+                            enum weak_consistency_promise promise, struct finding *finding)
 {
     struct judgement judgement = {.finding = finding, .promise = promise};
-    causality_init(&judgement.causality, chronicle);
+    causality_init(&judgement.causality, op_history);
     judge(&judgement);
     if (finding->verdict == FINDING_NONE && judgement.causality.versions.unclear.length > 0) {
         doubt(&judgement, text_of(&judgement.causality.versions.unclear));
@@ -359,17 +360,17 @@ static void judge_registers(const struct chronicle *chronicle, enum weaker_promi
     causality_release(&judgement.causality);
 }
 
-void weaker_judge(const struct chronicle *chronicle, enum weaker_promise promise,
-                  struct finding *finding)
+void weak_consistency_judge(const struct op_history *op_history,
+                            enum weak_consistency_promise promise, struct finding *finding)
 {
-    ASSERT(promise < WEAKER_COUNT);
-    if (!apart_is_needed(chronicle)) {
-        judge_registers(chronicle, promise, finding);
+    ASSERT(promise < WEAK_CONSISTENCY_COUNT);
+    if (!element_registers_is_needed(op_history)) {
+        judge_registers(op_history, promise, finding);
         return;
     }
-    struct chronicle apart;
-    chronicle_init(&apart);
-    apart_make(chronicle, &apart);
+    struct op_history apart;
+    op_history_init(&apart);
+    element_registers_make(op_history, &apart);
     judge_registers(&apart, promise, finding);
-    chronicle_release(&apart);
+    op_history_release(&apart);
 }

@@ -3,8 +3,8 @@
  * Benchmarks the linearizability checker: on long histories of each type against Porcupine's
  * algorithm (Wing & Gong's search by key, with Lowe's memoization of whole sets and states), and on
  * many small ones against an exhaustive checker. */
-#include "analysis/history/linearity.h"
-#include "analysis/history/machine.h"
+#include "analysis/history/linearizability.h"
+#include "analysis/history/sequential_spec.h"
 #include "sim/base/hash.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/histories.h"
@@ -38,7 +38,7 @@ struct frame {
 };
 
 struct plain {
-    struct machine *machine;
+    struct sequential_spec *machine;
     struct entry *entries; /* the first one is the head */
     struct frame *stack;
     uint32_t depth;
@@ -61,8 +61,8 @@ static void link_entries(struct plain *plain, const uint32_t *operations, uint32
     struct entry *sorted = calloc(2 * (size_t)count + 1, sizeof(*sorted));
     uint32_t *return_of = calloc((size_t)count + 1, sizeof(*return_of));
     for (uint32_t i = 0; i < count; i++) {
-        const struct chronicle_operation *operation =
-            chronicle_at(plain->machine->chronicle, operations[i]);
+        const struct op_history_operation *operation =
+            op_history_at(plain->machine->op_history, operations[i]);
         sorted[2 * (size_t)i] = (struct entry){.time = operation->start, .operation = i};
         sorted[2 * (size_t)i + 1] =
             (struct entry){.time = operation->finish, .operation = i, .match = END};
@@ -125,19 +125,19 @@ static bool was_reached(struct plain *plain)
 static bool try_entry(struct plain *plain, const uint32_t *operations, uint32_t at)
 {
     const struct entry *entry = &plain->entries[at];
-    const struct chronicle_operation *operation =
-        chronicle_at(plain->machine->chronicle, operations[entry->operation]);
+    const struct op_history_operation *operation =
+        op_history_at(plain->machine->op_history, operations[entry->operation]);
     const uint32_t changes = plain->machine->changes.count;
     const uint64_t bit = UINT64_C(1) << entry->operation % 64;
     bool is_done = true;
     for (uint32_t i = 0; i < operation->step_count && is_done; i++) {
-        is_done = machine_do(plain->machine, operation->first_step + i,
-                             operation->outcome == SQ_OUTCOME_OK);
+        is_done = sequential_spec_do(plain->machine, operation->first_step + i,
+                                     operation->outcome == SQ_OUTCOME_OK);
     }
     plain->placed[entry->operation / 64] |= bit;
     if (!is_done || was_reached(plain)) {
         plain->placed[entry->operation / 64] &= ~bit;
-        machine_undo(plain->machine, changes);
+        sequential_spec_undo(plain->machine, changes);
         return false;
     }
     plain->stack[plain->depth++] = (struct frame){at, changes};
@@ -156,7 +156,7 @@ static enum finding_verdict search_plainly(struct plain *plain, const uint32_t *
             at = try_entry(plain, operations, at) ? plain->entries[0].next : entry->next;
             continue;
         }
-        if (entry->time == CHRONICLE_PENDING) {
+        if (entry->time == OP_HISTORY_PENDING) {
             return FINDING_NONE; /* only what need not have happened is left */
         }
         if (plain->depth == 0) {
@@ -167,13 +167,13 @@ static enum finding_verdict search_plainly(struct plain *plain, const uint32_t *
         unlift(plain, taken->match);
         unlift(plain, last.entry);
         plain->placed[taken->operation / 64] &= ~(UINT64_C(1) << taken->operation % 64);
-        machine_undo(plain->machine, last.changes);
+        sequential_spec_undo(plain->machine, last.changes);
         at = taken->next;
     }
     return at == END ? FINDING_NONE : FINDING_UNKNOWN;
 }
 
-static enum finding_verdict judge_key(struct machine *machine, const struct vec *operations,
+static enum finding_verdict judge_key(struct sequential_spec *machine, const struct vec *operations,
                                       uint64_t *steps)
 {
     const uint32_t count = operations->count;
@@ -187,7 +187,7 @@ static enum finding_verdict judge_key(struct machine *machine, const struct vec 
     vec_init(&plain.sets, sizeof(uint64_t), UINT32_MAX);
     link_entries(&plain, operations->items, count);
     const enum finding_verdict verdict = search_plainly(&plain, operations->items);
-    machine_undo(machine, 0);
+    sequential_spec_undo(machine, 0);
     map_release(&plain.reached);
     vec_release(&plain.sets);
     free(plain.entries);
@@ -198,34 +198,34 @@ static enum finding_verdict judge_key(struct machine *machine, const struct vec 
 }
 
 /* Of operations on one key each. */
-static enum finding_verdict judge_plainly(const struct chronicle *chronicle)
+static enum finding_verdict judge_plainly(const struct op_history *op_history)
 {
     struct vec all;
-    struct vec *by_key = calloc(chronicle->keys.count, sizeof(*by_key));
-    struct machine machine;
+    struct vec *by_key = calloc(op_history->keys.count, sizeof(*by_key));
+    struct sequential_spec machine;
     vec_init(&all, sizeof(uint32_t), UINT32_C(1) << 28);
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         vec_init(&by_key[i], sizeof(uint32_t), UINT32_C(1) << 28);
     }
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
-        const struct chronicle_step *step = chronicle_step_at(chronicle, operation, 0);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
+        const struct op_history_step *step = op_history_step_at(op_history, operation, 0);
         if (operation->outcome == SQ_OUTCOME_OK ||
-            (operation->outcome == SQ_OUTCOME_INFO && !machine_only_looks(step->kind))) {
+            (operation->outcome == SQ_OUTCOME_INFO && !sequential_spec_only_looks(step->kind))) {
             vec_append(&all, &i);
             vec_append(&by_key[step->key], &i);
         }
     }
-    machine_init(&machine, chronicle, &all, CHRONICLE_NIL);
+    sequential_spec_init(&machine, op_history, &all, OP_HISTORY_NIL);
     enum finding_verdict verdict = FINDING_NONE;
     uint64_t steps = 0;
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         if (verdict == FINDING_NONE) {
             verdict = judge_key(&machine, &by_key[i], &steps);
         }
         vec_release(&by_key[i]);
     }
-    machine_release(&machine);
+    sequential_spec_release(&machine);
     vec_release(&all);
     free(by_key);
     return verdict;
@@ -235,18 +235,18 @@ static enum finding_verdict judge_plainly(const struct chronicle *chronicle)
  */
 
 struct question {
-    const struct chronicle *chronicle;
+    const struct op_history *op_history;
     enum finding_verdict verdict;
 };
 
 static void work_judge(void *context, uint64_t operations)
 {
     struct question *question = context;
-    const struct linearity_options options = {.step_budget = LINEARITY_STEPS,
-                                              .initial = CHRONICLE_NIL};
+    const struct linearizability_options options = {.step_budget = LINEARIZABILITY_STEPS,
+                                                    .initial = OP_HISTORY_NIL};
     struct finding finding;
     finding_init(&finding);
-    linearity_judge(question->chronicle, &options, &finding);
+    linearizability_judge(question->op_history, &options, &finding);
     question->verdict = finding.verdict;
     finding_release(&finding);
     (void)operations;
@@ -255,7 +255,7 @@ static void work_judge(void *context, uint64_t operations)
 static void work_plainly(void *context, uint64_t operations)
 {
     struct question *question = context;
-    question->verdict = judge_plainly(question->chronicle);
+    question->verdict = judge_plainly(question->op_history);
     (void)operations;
 }
 
@@ -282,10 +282,10 @@ static size_t peak_bytes(void)
 }
 
 /* Judges the history, and has it judged plainly where every operation has one key. */
-static void measure(const struct chronicle *chronicle, const char *name,
+static void measure(const struct op_history *op_history, const char *name,
                     enum finding_verdict expected, bool is_joined)
 {
-    struct question question = {.chronicle = chronicle};
+    struct question question = {.op_history = op_history};
     struct bench_row row = {.name = name, .what = "op"};
     (void)malloc_trim(0);
     const size_t before = bench_resident_bytes();
@@ -317,16 +317,16 @@ void bench_linearity(const struct bench *bench)
                                             .uses = 200,
                                             .lost_ppm = 10000,
                                             .seed = 1};
-        struct chronicle chronicle;
-        chronicle_init(&chronicle);
-        histories_make(&chronicle, &plan);
+        struct op_history op_history;
+        op_history_init(&op_history);
+        histories_make(&op_history, &plan);
         char name[32];
         (void)snprintf(name, sizeof(name), "linear-%s", histories_names[type]);
-        measure(&chronicle, name, FINDING_NONE, is_joined);
-        histories_spoil(&chronicle);
+        measure(&op_history, name, FINDING_NONE, is_joined);
+        histories_spoil(&op_history);
         (void)snprintf(name, sizeof(name), " with a wrong answer");
-        measure(&chronicle, name, FINDING_VIOLATED, is_joined);
-        chronicle_release(&chronicle);
+        measure(&op_history, name, FINDING_VIOLATED, is_joined);
+        op_history_release(&op_history);
     }
 }
 

@@ -3,7 +3,7 @@
  * Splits lists and sets into one register per element. A key's elements are ordered by their first
  * addition. Each read is compared with the elements added before it ended. One pass over them finds
  * the missing elements and each client's last element that is present. */
-#include "analysis/history/apart.h"
+#include "analysis/history/element_registers.h"
 
 #include "sim/base/arena.h"
 #include "sim/base/hash.h"
@@ -31,8 +31,8 @@ struct whole {
 };
 
 struct taking {
-    const struct chronicle *from;
-    struct chronicle *to;
+    const struct op_history *from;
+    struct op_history *to;
     struct arena arena;
     struct whole *wholes; /* by key */
     struct vec items;     /* struct item; each has the key of its index behind the others */
@@ -40,11 +40,11 @@ struct taking {
     struct map seen; /* hash of a client and an item -> anything */
 };
 
-static uint32_t *find_kinds(const struct chronicle *chronicle, struct arena *arena)
+static uint32_t *find_kinds(const struct op_history *op_history, struct arena *arena)
 {
-    uint32_t *kinds = arena_alloc_array(arena, chronicle->keys.count, sizeof(*kinds));
-    for (uint32_t i = 0; i < chronicle->steps.count; i++) {
-        const struct chronicle_step *step = vec_at(&chronicle->steps, i);
+    uint32_t *kinds = arena_alloc_array(arena, op_history->keys.count, sizeof(*kinds));
+    for (uint32_t i = 0; i < op_history->steps.count; i++) {
+        const struct op_history_step *step = vec_at(&op_history->steps, i);
         kinds[step->key] |= UINT32_C(1) << step->kind;
     }
     return kinds;
@@ -56,13 +56,13 @@ static bool is_whole(uint32_t kinds)
     return (kinds & adding) != 0 && (kinds & ~(adding | 1 << SQ_STEP_LIST)) == 0;
 }
 
-bool apart_is_needed(const struct chronicle *chronicle)
+bool element_registers_is_needed(const struct op_history *op_history)
 {
     struct arena arena;
     arena_init(&arena);
-    const uint32_t *kinds = find_kinds(chronicle, &arena);
+    const uint32_t *kinds = find_kinds(op_history, &arena);
     bool is_needed = false;
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         is_needed = is_needed || is_whole(kinds[i]);
     }
     arena_release(&arena);
@@ -105,29 +105,30 @@ static uint32_t find_item(struct taking *taking, uint32_t key, int64_t value)
 /* Calls for each step on a list, first to learn who added what, then to learn what was found. */
 static void find_items(struct taking *taking, bool has_adders)
 {
-    const struct chronicle *from = taking->from;
+    const struct op_history *from = taking->from;
     for (uint32_t i = 0; i < from->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(from, i);
+        const struct op_history_operation *operation = op_history_at(from, i);
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            const struct chronicle_step *step = chronicle_step_at(from, operation, j);
+            const struct op_history_step *step = op_history_step_at(from, operation, j);
             if (!is_whole(taking->wholes[step->key].kinds)) {
                 continue;
             }
             if (step->kind != SQ_STEP_LIST && !has_adders) {
                 struct item *item = item_at(taking, find_item(taking, step->key, step->value));
-                const bool had_failed = item->adder == NONE ||
-                                        chronicle_at(from, item->adder)->outcome == SQ_OUTCOME_FAIL;
+                const bool had_failed =
+                    item->adder == NONE ||
+                    op_history_at(from, item->adder)->outcome == SQ_OUTCOME_FAIL;
                 const bool has_failed = operation->outcome == SQ_OUTCOME_FAIL;
                 item->is_shared = item->is_shared || (!had_failed && !has_failed);
                 item->adder = item->adder == NONE || (had_failed && !has_failed) ? i : item->adder;
                 item->is_certain = item->is_certain || operation->outcome == SQ_OUTCOME_OK;
                 if (step->kind == SQ_STEP_APPEND && step->count == 1) {
-                    item->offset = chronicle_results(from, step)[0];
+                    item->offset = op_history_results(from, step)[0];
                 }
             } else if (step->kind == SQ_STEP_LIST && has_adders &&
-                       operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN) {
+                       operation->outcome == SQ_OUTCOME_OK && step->count != OP_HISTORY_UNKNOWN) {
                 for (uint32_t k = 0; k < step->count; k++) {
-                    const int64_t value = chronicle_results(from, step)[k];
+                    const int64_t value = op_history_results(from, step)[k];
                     item_at(taking, find_item(taking, step->key, value))->is_certain = true;
                 }
             }
@@ -140,21 +141,21 @@ static void find_items(struct taking *taking, bool has_adders)
 /* A step of the newest operation, on a key by its index. Elements are never 0. */
 static void add_step(const struct taking *taking, uint32_t kind, uint32_t key, int64_t value)
 {
-    struct chronicle *to = taking->to;
+    struct op_history *to = taking->to;
     const bool is_read = kind == SQ_STEP_READ;
-    struct chronicle_step *step = vec_push(&to->steps);
-    *step = (struct chronicle_step){
-        .kind = kind, .key = key, .value = is_read ? 0 : value, .count = CHRONICLE_UNKNOWN};
-    chronicle_at(to, to->operations.count - 1)->step_count++;
+    struct op_history_step *step = vec_push(&to->steps);
+    *step = (struct op_history_step){
+        .kind = kind, .key = key, .value = is_read ? 0 : value, .count = OP_HISTORY_UNKNOWN};
+    op_history_at(to, to->operations.count - 1)->step_count++;
     if (is_read) {
-        chronicle_set_results(to, step, &value, value != 0);
+        op_history_set_results(to, step, &value, value != 0);
     }
 }
 
 static void tell_item(const struct taking *taking, uint32_t kind, uint32_t index, bool is_there)
 {
     const struct item *item = item_at(taking, index);
-    const int64_t value = item->value == 0 ? chronicle_text(taking->to, "0") : item->value;
+    const int64_t value = item->value == 0 ? op_history_text(taking->to, "0") : item->value;
     if (!item->is_shared) {
         add_step(taking, kind, taking->from->keys.count + index, is_there ? value : 0);
     }
@@ -168,7 +169,7 @@ static void tell_latest(struct taking *taking, const struct whole *whole, uint32
     for (uint32_t i = whole->first; i != NONE; i = item_at(taking, i)->next) {
         const struct item *item = item_at(taking, i);
         if (item->sight == sight && item->adder != NONE) {
-            map_put(&latest, chronicle_at(taking->from, item->adder)->process, i);
+            map_put(&latest, op_history_at(taking->from, item->adder)->process, i);
         }
     }
     for (uint32_t i = whole->first; i != NONE; i = item_at(taking, i)->next) {
@@ -176,7 +177,7 @@ static void tell_latest(struct taking *taking, const struct whole *whole, uint32
         const uint64_t *last =
             item->adder == NONE
                 ? NULL
-                : map_find(&latest, chronicle_at(taking->from, item->adder)->process);
+                : map_find(&latest, op_history_at(taking->from, item->adder)->process);
         if (last != NULL && *last == i) {
             tell_item(taking, SQ_STEP_READ, i, true);
         }
@@ -184,32 +185,32 @@ static void tell_latest(struct taking *taking, const struct whole *whole, uint32
     map_release(&latest);
 }
 
-static bool reads_all(const struct chronicle_step *step)
+static bool reads_all(const struct op_history_step *step)
 {
     return step->value <= 0 && step->other <= 0;
 }
 
 /* Was the item there for certain, as far as time goes, and is not in the list? A poll may return
  * fewer records than there are, so only an empty one shows that the log ends before its offset. */
-static bool misses(const struct taking *taking, const struct chronicle_operation *operation,
-                   const struct chronicle_step *step, uint32_t index, uint32_t sight)
+static bool misses(const struct taking *taking, const struct op_history_operation *operation,
+                   const struct op_history_step *step, uint32_t index, uint32_t sight)
 {
     const struct item *item = item_at(taking, index);
     const bool is_in_range =
         reads_all(step) || (step->count == 0 && item->offset >= 0 && item->offset >= step->value);
     return is_in_range && item->sight != sight && item->is_certain && item->adder != NONE &&
-           chronicle_at(taking->from, item->adder)->start < operation->finish;
+           op_history_at(taking->from, item->adder)->start < operation->finish;
 }
 
-static void tell_list(struct taking *taking, const struct chronicle_operation *operation,
-                      const struct chronicle_step *step)
+static void tell_list(struct taking *taking, const struct op_history_operation *operation,
+                      const struct op_history_step *step)
 {
-    const struct chronicle *from = taking->from;
+    const struct op_history *from = taking->from;
     const struct whole *whole = &taking->wholes[step->key];
     const bool may_miss = reads_all(step) || step->count == 0;
-    const uint32_t sight = (uint32_t)(step - (const struct chronicle_step *)from->steps.items) + 1;
+    const uint32_t sight = (uint32_t)(step - (const struct op_history_step *)from->steps.items) + 1;
     for (uint32_t i = 0; i < step->count; i++) {
-        const uint32_t index = find_item(taking, step->key, chronicle_results(from, step)[i]);
+        const uint32_t index = find_item(taking, step->key, op_history_results(from, step)[i]);
         const uint64_t name = hash_mix(index, operation->process);
         item_at(taking, index)->sight = sight;
         if (map_find(&taking->seen, name) == NULL) {
@@ -232,23 +233,23 @@ static void tell_list(struct taking *taking, const struct chronicle_operation *o
     }
 }
 
-static void tell_step(struct taking *taking, const struct chronicle_operation *operation,
-                      const struct chronicle_step *step)
+static void tell_step(struct taking *taking, const struct op_history_operation *operation,
+                      const struct op_history_step *step)
 {
     if (!is_whole(taking->wholes[step->key].kinds)) {
-        struct chronicle_step *same = vec_push(&taking->to->steps);
+        struct op_history_step *same = vec_push(&taking->to->steps);
         *same = *step;
-        chronicle_at(taking->to, taking->to->operations.count - 1)->step_count++;
-        if (step->count != CHRONICLE_UNKNOWN) {
-            chronicle_set_results(taking->to, same, chronicle_results(taking->from, step),
-                                  step->count);
+        op_history_at(taking->to, taking->to->operations.count - 1)->step_count++;
+        if (step->count != OP_HISTORY_UNKNOWN) {
+            op_history_set_results(taking->to, same, op_history_results(taking->from, step),
+                                   step->count);
         }
     } else if (step->kind != SQ_STEP_LIST) {
         const uint32_t item = find_item(taking, step->key, step->value);
-        if (chronicle_at(taking->from, item_at(taking, item)->adder) == operation) {
+        if (op_history_at(taking->from, item_at(taking, item)->adder) == operation) {
             tell_item(taking, SQ_STEP_WRITE, item, true);
         }
-    } else if (operation->outcome == SQ_OUTCOME_OK && step->count != CHRONICLE_UNKNOWN) {
+    } else if (operation->outcome == SQ_OUTCOME_OK && step->count != OP_HISTORY_UNKNOWN) {
         tell_list(taking, operation, step);
     }
 }
@@ -256,7 +257,7 @@ static void tell_step(struct taking *taking, const struct chronicle_operation *o
 static void copy_names(const struct taking *taking)
 {
     for (uint32_t i = 0; i < taking->from->names.count; i++) {
-        (void)chronicle_text(taking->to, *(char **)vec_at(&taking->from->names, i));
+        (void)op_history_text(taking->to, *(char **)vec_at(&taking->from->names, i));
     }
     for (uint32_t i = 0; i < taking->from->keys.count; i++) {
         vec_append(&taking->to->keys, vec_at(&taking->from->keys, i));
@@ -266,30 +267,31 @@ static void copy_names(const struct taking *taking)
     }
 }
 
-void apart_make(const struct chronicle *chronicle, struct chronicle *apart)
+void element_registers_make(const struct op_history *op_history, struct op_history *apart)
 {
-    struct taking taking = {.from = chronicle, .to = apart};
+    struct taking taking = {.from = op_history, .to = apart};
     arena_init(&taking.arena);
     vec_init(&taking.items, sizeof(struct item), ITEMS_MAX);
     map_init(&taking.item_of);
     map_init(&taking.seen);
-    const uint32_t *kinds = find_kinds(chronicle, &taking.arena);
-    taking.wholes = arena_alloc_array(&taking.arena, chronicle->keys.count, sizeof(*taking.wholes));
-    for (uint32_t i = 0; i < chronicle->keys.count; i++) {
+    const uint32_t *kinds = find_kinds(op_history, &taking.arena);
+    taking.wholes =
+        arena_alloc_array(&taking.arena, op_history->keys.count, sizeof(*taking.wholes));
+    for (uint32_t i = 0; i < op_history->keys.count; i++) {
         taking.wholes[i] = (struct whole){.kinds = kinds[i], .first = NONE, .last = NONE};
     }
     find_items(&taking, false);
     find_items(&taking, true);
     apart->has_elements = true;
     copy_names(&taking);
-    for (uint32_t i = 0; i < chronicle->operations.count; i++) {
-        const struct chronicle_operation *operation = chronicle_at(chronicle, i);
-        struct chronicle_operation *same = vec_push(&apart->operations);
+    for (uint32_t i = 0; i < op_history->operations.count; i++) {
+        const struct op_history_operation *operation = op_history_at(op_history, i);
+        struct op_history_operation *same = vec_push(&apart->operations);
         *same = *operation;
         same->first_step = apart->steps.count;
         same->step_count = 0;
         for (uint32_t j = 0; j < operation->step_count; j++) {
-            tell_step(&taking, operation, chronicle_step_at(chronicle, operation, j));
+            tell_step(&taking, operation, op_history_step_at(op_history, operation, j));
         }
     }
     vec_release(&taking.items);

@@ -2,8 +2,8 @@
  *
  * Checkers for consistency models weaker than linearizability. They determine the writes that a
  * read must know, and whether it returned an older value. They support registers, with each value
- * written once per key, and lists and sets, by element presence (apart.h) and not by order. Each
- * step of a transaction counts separately.
+ * written once per key, and lists and sets, by element presence (element_registers.h) and not by
+ * order. Each step of a transaction counts separately.
  *
  * Causal consistency has three variants (Bouajjani, Enea, Guerraoui & Hamza, "On verifying causal
  * consistency", POPL 2017), checked by their bad patterns in polynomial time:
@@ -27,15 +27,15 @@
  * An operation sees the state of one replica, so the two guarantees about writes are tested by
  * operations that read several keys. A stronger model implies the weaker ones: sequential >
  * causal-convergence > pram, causal > the others. */
-#ifndef SQUALL_ANALYSIS_WEAKER_H
-#define SQUALL_ANALYSIS_WEAKER_H
+#ifndef SQUALL_ANALYSIS_WEAK_CONSISTENCY_H
+#define SQUALL_ANALYSIS_WEAK_CONSISTENCY_H
 
-#include "analysis/history/chronicle.h"
 #include "analysis/history/finding.h"
+#include "analysis/history/op_history.h"
 
 #include <stdbool.h>
 
-#define WEAKER_MAP(X)                                                                              \
+#define WEAK_CONSISTENCY_MAP(X)                                                                    \
     X(CAUSAL, "causal", "WriteCORead")                                                             \
     X(CAUSAL_CONVERGENCE, "causal-convergence", "CyclicCF")                                        \
     X(CAUSAL_MEMORY, "causal-memory", "CyclicHB")                                                  \
@@ -46,21 +46,21 @@
     X(PRAM, "pram", NULL)
 
 /* Symbol, name, and the name of a cycle that violates the model. */
-enum weaker_promise {
-#define WEAKER_ENUM(symbol, name, cycle) WEAKER_##symbol,
-    WEAKER_MAP(WEAKER_ENUM)
-#undef WEAKER_ENUM
-        WEAKER_COUNT
+enum weak_consistency_promise {
+#define WEAK_CONSISTENCY_ENUM(symbol, name, cycle) WEAK_CONSISTENCY_##symbol,
+    WEAK_CONSISTENCY_MAP(WEAK_CONSISTENCY_ENUM)
+#undef WEAK_CONSISTENCY_ENUM
+        WEAK_CONSISTENCY_COUNT
 };
 
-const char *weaker_name(enum weaker_promise promise);
+const char *weak_consistency_name(enum weak_consistency_promise promise);
 /* Returns false if no consistency model has this name. */
-bool weaker_find(const char *name, enum weaker_promise *promise);
+bool weak_consistency_find(const char *name, enum weak_consistency_promise *promise);
 
 /* `finding` must be initialised and empty. `compared` counts the reads that had to know a write.
  * The verdict is unknown if a key has a duplicate value, or the history is too large for its vector
  * clocks (causality.h) or for the orders of causal-memory. */
-void weaker_judge(const struct chronicle *chronicle, enum weaker_promise promise,
-                  struct finding *finding);
+void weak_consistency_judge(const struct op_history *op_history,
+                            enum weak_consistency_promise promise, struct finding *finding);
 
 #endif
