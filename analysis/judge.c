@@ -24,8 +24,8 @@
 #include "analysis/check/probes.h"
 #include "analysis/fault_effects.h"
 #include "analysis/history/record.h"
-#include "analysis/measure/comeback.h"
 #include "analysis/measure/freshness.h"
+#include "analysis/measure/goodput_recovery.h"
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
@@ -708,16 +708,17 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
 static void judge_recovery(struct judge *judge, const struct spec_check *asked,
                            const struct judge_end *end, struct result_check *row)
 {
-    const struct comeback_question question = comeback_asked(asked);
-    const struct comeback comeback = comeback_judge(&judge->measures.run.metrics, &question);
-    const bool has_recovered = comeback.state == COMEBACK_REACHED;
-    if (comeback.state == COMEBACK_NO_FAULT) {
+    const struct goodput_recovery_question question = goodput_recovery_asked(asked);
+    const struct goodput_recovery comeback =
+        goodput_recovery_judge(&judge->measures.run.metrics, &question);
+    const bool has_recovered = comeback.state == GOODPUT_RECOVERY_REACHED;
+    if (comeback.state == GOODPUT_RECOVERY_NO_FAULT) {
         return;
     }
     struct text why;
     text_init(&why);
-    comeback_explain(&comeback, &question, judge->run.spec, &why);
-    if (comeback_is_open(&comeback)) {
+    goodput_recovery_explain(&comeback, &question, judge->run.spec, &why);
+    if (goodput_recovery_is_open(&comeback)) {
         row->is_unknown = true;
         result_copy_text(row->why, sizeof(row->why), text_of(&why));
     } else {
@@ -829,10 +830,11 @@ static void decide(const struct judge *judge, const struct judge_end *end,
 /* All but the series. */
 static void judge_rest(struct judge *judge, const struct judge_end *end, struct run_result *result)
 {
-    const struct comeback_question question = comeback_usual(judge->run.spec);
-    const struct comeback comeback = comeback_judge(&judge->measures.run.metrics, &question);
+    const struct goodput_recovery_question question = goodput_recovery_usual(judge->run.spec);
+    const struct goodput_recovery comeback =
+        goodput_recovery_judge(&judge->measures.run.metrics, &question);
     result->baseline_per_1000s = comeback.baseline_per_1000s;
-    result->recovery_ns = comeback_recovery_ns(&comeback);
+    result->recovery_ns = goodput_recovery_recovery_ns(&comeback);
     finish_checks(judge, end, result);
     for (uint32_t i = 0; i < judge->violations.count; i++) {
         vec_append(&result->violations, vec_at(&judge->violations, i));

@@ -354,7 +354,7 @@ struct run_result {
     /* goodput before the first fault; -1 when there was no full window to tell */
     int64_t baseline_per_1000s;
     /* from the end of the last fault until goodput was back for good; -1 = never; -2 = no fault
-     * struck; -3 = not known (comeback.h) */
+     * struck; -3 = not known (goodput_recovery.h) */
     int64_t recovery_ns;
     int64_t cpu_ns;        /* real processor time of the run: not deterministic */
     struct vec violations; /* struct result_violation, in order of discovery, one for each check */

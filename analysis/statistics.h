@@ -107,7 +107,7 @@ struct paired paired_difference(const double *left, const double *right, uint64_
                                 double confidence);
 
 /* Sign test, one-sided: the chance that of more + less fair coins at least `more` show heads. For 5
- * of 5 that is 1/32 to the last bit. What differs in more ways than one: flips.h. */
+ * of 5 that is 1/32 to the last bit. What differs in more ways than one: permutation_test.h. */
 double sign_test(uint64_t more, uint64_t less);
 
 /* Percentile bootstrap (Efron and Tibshirani, An Introduction to the Bootstrap, 13.3) of any

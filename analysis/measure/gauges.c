@@ -7,7 +7,7 @@
  * silent costs nothing. Sums are integers and saturate. */
 #include "analysis/measure/gauges.h"
 
-#include "analysis/measure/crowd.h"
+#include "analysis/measure/gauge_summary.h"
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
@@ -68,7 +68,7 @@ void gauges_begin(struct gauges *gauges, int64_t window_ns, int64_t limit_ns, ui
     while (limit_ns / gauges->window_ns >= RESULT_WINDOWS_MAX) {
         gauges->window_ns *= 2;
     }
-    while (nodes > CROWD_NODES && limit_ns / gauges->window_ns > CELLS_MANY / nodes) {
+    while (nodes > GAUGE_SUMMARY_NODES && limit_ns / gauges->window_ns > CELLS_MANY / nodes) {
         gauges->window_ns *= 2;
     }
     gauges->dropped = 0;
@@ -325,7 +325,7 @@ static int compare_times(const void *left, const void *right)
 static void export_crowd(const struct gauges *gauges, const struct gauge_series *like,
                          uint32_t *rows, struct run_result *result)
 {
-    struct crowd crowd = {
+    struct gauge_summary crowd = {
         .gauge = {.is_counter = like->is_counter, .window_ns = gauges->window_ns}};
     uint32_t *members = calloc(gauges->series.count, sizeof(*members)); /* 0: is none */
     ASSERT(members != NULL);
@@ -347,7 +347,7 @@ static void export_crowd(const struct gauges *gauges, const struct gauge_series 
         }
     }
     vec_sort(&crowd.windows, compare_times);
-    crowd_export(&crowd, result);
+    gauge_summary_export(&crowd, result);
     vec_release(&crowd.windows);
     free(members);
 }
@@ -361,9 +361,9 @@ void gauges_export(const struct gauges *gauges, const struct sq_node_info *nodes
     for (uint32_t i = 0; i < gauges->series.count; i++) {
         const struct gauge_series *series = vec_at(&gauges->series, i);
         const uint32_t room = RESULT_GAUGES_MAX - result->gauges.count;
-        const bool is_crowd = rows[i] != ROW_NONE && gauges->series.count > CROWD_NODES &&
-                              count_nodes(gauges, series) > CROWD_NODES;
-        if (is_crowd && room >= CROWD_ROWS) {
+        const bool is_crowd = rows[i] != ROW_NONE && gauges->series.count > GAUGE_SUMMARY_NODES &&
+                              count_nodes(gauges, series) > GAUGE_SUMMARY_NODES;
+        if (is_crowd && room >= GAUGE_SUMMARY_ROWS) {
             export_crowd(gauges, series, rows, result);
         }
         if (rows[i] == ROW_NONE || is_crowd || room == 0) {

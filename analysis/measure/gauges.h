@@ -57,7 +57,7 @@ struct gauges_question {
 bool gauges_value(const struct gauges *gauges, const struct gauges_question *question,
                   double *value);
 /* After gauges_finish: all series and windows into an empty part of `result`, in order of first
- * sight and time; what hundreds of nodes show comes as crowds (crowd.h), behind them. */
+ * sight and time; what hundreds of nodes show comes as crowds (gauge_summary.h), behind them. */
 void gauges_export(const struct gauges *gauges, const struct sq_node_info *nodes,
                    struct run_result *result);
 

@@ -4,7 +4,7 @@
  * run but from the region's own operations. A fault that does not affect a region counts as an
  * immediate recovery. With several regions, each has a gauge `client.answered.PLACE`: 1 for an
  * operation that succeeded in time, else 0. Its mean over any period is the success rate. */
-#include "analysis/measure/comeback.h"
+#include "analysis/measure/goodput_recovery.h"
 #include "analysis/measure/measure.h"
 #include "sim/base/base.h"
 
@@ -161,12 +161,12 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
 {
     struct regions *regions = measure->state;
     const struct run_spec *spec = measure->run->spec;
-    const struct comeback_question question = comeback_usual(spec);
+    const struct goodput_recovery_question question = goodput_recovery_usual(spec);
     struct run_result *own = &regions->result;
     for (struct place *place = regions->used; place != NULL; place = place->next) {
         result_clear(own);
         metrics_finish(&place->metrics, now, own);
-        const struct comeback comeback = comeback_judge(&place->metrics, &question);
+        const struct goodput_recovery comeback = goodput_recovery_judge(&place->metrics, &question);
         struct result_region *region = vec_push(&result->regions);
         result_copy_text(region->name, sizeof(region->name), spec->regions[place->region - 1].name);
         region->offered = own->offered;
@@ -175,7 +175,7 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
         region->cut_off = own->cut_off;
         region->up_ns = own->up_ns;
         region->measured_ns = own->measured_ns;
-        region->recovery_ns = comeback_recovery_ns(&comeback);
+        region->recovery_ns = goodput_recovery_recovery_ns(&comeback);
         region->latency = own->latency;
     }
 }

@@ -10,13 +10,13 @@
  * the seeds, for all checks together. Only if it is significant are single checks named, by tests
  * at the same level (closed testing: Marcus, Peritz and Gabriel, Biometrika 63, 1976). The
  * remaining 1.875% covers all measured quantities in all cells, and checks that are violated less
- * often (flips.h).
+ * often (permutation_test.h).
  *
  * Cells share a seed's randomness, so seeds are counted, and not runs. */
 #include "analysis/outcome/pairs.h"
 
-#include "analysis/flips.h"
 #include "analysis/measure/threshold.h"
+#include "analysis/permutation_test.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -53,8 +53,8 @@ struct changes {
     uint64_t more; /* seeds that violate more checks than before, and those that violate fewer */
     uint64_t fewer;
     double chance_more;           /* of so many or more of them, if the builds are alike */
-    struct flips_answer *answers; /* of all that is compared */
-    struct flips_answer *named;   /* of the checks: are they violated more often? */
+    struct permutation_test_answer *answers; /* of all that is compared */
+    struct permutation_test_answer *named;   /* of the checks: are they violated more often? */
     double critical;              /* score that is rare enough */
     struct change *list;          /* of all that is compared */
 };
@@ -87,14 +87,14 @@ static int64_t *whole_differences(const struct pairs *pairs, uint32_t count)
 }
 
 static double test_first(const struct pairs *pairs, uint32_t count, bool is_one_sided,
-                         struct flips_answer *answers)
+                         struct permutation_test_answer *answers)
 {
     int64_t *whole = whole_differences(pairs, count);
-    const struct flips flips = {.differences = whole,
-                                .item_count = pairs->seeds.count,
-                                .quantity_count = count,
-                                .is_one_sided = is_one_sided};
-    const double critical = flips_test(&flips, RISK_MEASURED, answers);
+    const struct permutation_test flips = {.differences = whole,
+                                           .item_count = pairs->seeds.count,
+                                           .quantity_count = count,
+                                           .is_one_sided = is_one_sided};
+    const double critical = permutation_test_run(&flips, RISK_MEASURED, answers);
     free(whole);
     return critical;
 }
@@ -203,7 +203,7 @@ static bool is_too_few(const struct changes *changes, const struct compared *com
 static struct change change_of(const struct changes *changes, uint32_t place)
 {
     const struct compared *compared = vec_at(&changes->pairs.compared, place);
-    const struct flips_answer *answer = &changes->answers[place];
+    const struct permutation_test_answer *answer = &changes->answers[place];
     struct change change = {.chance = answer->together, .value = NAN, .interval = {NAN, NAN}};
     if (compared->quantity == NULL && changes->chance_more <= RISK_CHECKS &&
         changes->named[place].together <= RISK_CHECKS) {

@@ -110,7 +110,7 @@ void judge_expectations(struct judging *judging);
 /* Must the cell violate something? */
 bool expects_violations(const struct asked_cell *cell);
 bool expects_violation(const struct run_spec *spec, const char *check);
-/* limits.c: thresholds. */
+/* threshold_claims.c: thresholds. */
 void judge_limits(struct judging *judging);
 /* parts.c: where the downtime of decomposed cells comes from, and whether it was validated. */
 void judge_decompositions(struct judging *judging);

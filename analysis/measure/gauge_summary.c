@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
-#include "analysis/measure/crowd.h"
+#include "analysis/measure/gauge_summary.h"
 
 #include "sim/base/base.h"
 #include "sim/base/time.h"
@@ -8,7 +8,8 @@
 #include <stdlib.h>
 
 /* Its number in the result. */
-static uint32_t add_row(const struct crowd *crowd, const char *what, struct run_result *result)
+static uint32_t add_row(const struct gauge_summary *crowd, const char *what,
+                        struct run_result *result)
 {
     struct result_gauge *row = vec_push(&result->gauges);
     *row = crowd->gauge;
@@ -28,7 +29,7 @@ static void add_window(struct run_result *result, uint32_t row, int64_t t_ns, in
                                                                      .last_ns = t_ns});
 }
 
-static void export_sum(const struct crowd *crowd, struct run_result *result)
+static void export_sum(const struct gauge_summary *crowd, struct run_result *result)
 {
     const uint32_t row = add_row(crowd, "sum", result);
     int64_t sum = 0;
@@ -44,7 +45,7 @@ static void export_sum(const struct crowd *crowd, struct run_result *result)
     }
 }
 
-static void export_ranks(const struct crowd *crowd, struct run_result *result)
+static void export_ranks(const struct gauge_summary *crowd, struct run_result *result)
 {
     const uint32_t least = add_row(crowd, "least", result);
     const uint32_t median = add_row(crowd, "median", result);
@@ -76,7 +77,7 @@ static void export_ranks(const struct crowd *crowd, struct run_result *result)
     free(is_known);
 }
 
-void crowd_export(const struct crowd *crowd, struct run_result *result)
+void gauge_summary_export(const struct gauge_summary *crowd, struct run_result *result)
 {
     if (crowd->gauge.is_counter) {
         export_sum(crowd, result);

@@ -16,8 +16,8 @@
  * Goodput has recovered if it is back and not lost again before the load ends. After a loss, it is
  * permanently back only if it stays back longer than it did before. A fault that the scenario never
  * ends counts as over once it is injected. */
-#ifndef SQUALL_ANALYSIS_COMEBACK_H
-#define SQUALL_ANALYSIS_COMEBACK_H
+#ifndef SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
+#define SQUALL_ANALYSIS_GOODPUT_RECOVERY_H
 
 #include "analysis/measure/metrics.h"
 #include "sim/base/text.h"
@@ -25,28 +25,28 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum comeback_state {
-    COMEBACK_NO_FAULT, /* no fault was injected */
-    COMEBACK_REACHED,
-    COMEBACK_LATE,   /* recovered until the end, but too late */
-    COMEBACK_LOST,   /* recovered, then lost again */
-    COMEBACK_MISSED, /* never recovered, despite enough time */
+enum goodput_recovery_state {
+    GOODPUT_RECOVERY_NO_FAULT, /* no fault was injected */
+    GOODPUT_RECOVERY_REACHED,
+    GOODPUT_RECOVERY_LATE,   /* recovered until the end, but too late */
+    GOODPUT_RECOVERY_LOST,   /* recovered, then lost again */
+    GOODPUT_RECOVERY_MISSED, /* never recovered, despite enough time */
     /* Undecided: */
-    COMEBACK_SHORT,       /* the load ended before within_ns had passed */
-    COMEBACK_FAULTY,      /* a fault was still there at the end */
-    COMEBACK_NO_BASELINE, /* no request between the warm-up and the first fault */
-    COMEBACK_ILL,         /* the success rate was too low in that period */
+    GOODPUT_RECOVERY_SHORT,       /* the load ended before within_ns had passed */
+    GOODPUT_RECOVERY_FAULTY,      /* a fault was still there at the end */
+    GOODPUT_RECOVERY_NO_BASELINE, /* no request between the warm-up and the first fault */
+    GOODPUT_RECOVERY_ILL,         /* the success rate was too low in that period */
 };
 
-struct comeback_question {
+struct goodput_recovery_question {
     int64_t ratio_millionths; /* of the baseline */
     int64_t within_ns;        /* of the end of the last fault */
     int64_t hold_ns;          /* how long goodput must be back; 0: one availability window */
     uint64_t baseline_min;    /* minimum success rate before the first fault, out of 2^32 */
 };
 
-struct comeback {
-    enum comeback_state state;
+struct goodput_recovery {
+    enum goodput_recovery_state state;
     int64_t baseline_per_1000s; /* goodput before the first fault; -1: none was measured */
     int64_t ends_ns;            /* end of the last fault */
     int64_t after_ns;           /* REACHED, LATE: time from then to permanent recovery */
@@ -58,18 +58,19 @@ struct comeback {
 };
 
 /* The recovery criteria of an `eventually` check. */
-struct comeback_question comeback_asked(const struct spec_check *asked);
+struct goodput_recovery_question goodput_recovery_asked(const struct spec_check *asked);
 /* The criteria for a run's recovery time: those of the first `eventually`, or the default ratio. */
-struct comeback_question comeback_usual(const struct run_spec *spec);
+struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *spec);
 /* Recovery time from the end of the last fault, as stored in struct run_result. */
-int64_t comeback_recovery_ns(const struct comeback *comeback);
+int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *comeback);
 /* After metrics_finish. */
-struct comeback comeback_judge(const struct metrics *metrics,
-                               const struct comeback_question *question);
+struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
+                                               const struct goodput_recovery_question *question);
 /* True if the result is undecided. */
-bool comeback_is_open(const struct comeback *comeback);
+bool goodput_recovery_is_open(const struct goodput_recovery *comeback);
 /* Explains a failed or undecided recovery. Adds nothing for the other states. */
-void comeback_explain(const struct comeback *comeback, const struct comeback_question *question,
-                      const struct run_spec *spec, struct text *text);
+void goodput_recovery_explain(const struct goodput_recovery *comeback,
+                              const struct goodput_recovery_question *question,
+                              const struct run_spec *spec, struct text *text);
 
 #endif

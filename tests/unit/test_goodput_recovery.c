@@ -51,7 +51,7 @@ static void start_after_fault(void)
     begin();
 }
 
-TEST(comeback, counts_from_the_end_of_the_last_fault)
+TEST(goodput_recovery, counts_from_the_end_of_the_last_fault)
 {
     start_after_fault();
     ask(3000, 3600, 10, 10);
@@ -65,7 +65,7 @@ TEST(comeback, counts_from_the_end_of_the_last_fault)
     fixture_release(&f);
 }
 
-TEST(comeback, what_stays_away_is_a_violation)
+TEST(goodput_recovery, what_stays_away_is_a_violation)
 {
     start_after_fault();
     ask(3000, 8000, 10, 10);
@@ -79,7 +79,7 @@ TEST(comeback, what_stays_away_is_a_violation)
     fixture_release(&f);
 }
 
-TEST(comeback, what_comes_back_too_late_is_a_violation_with_a_recovery_time)
+TEST(goodput_recovery, what_comes_back_too_late_is_a_violation_with_a_recovery_time)
 {
     start_after_fault();
     ask(3000, 7000, 10, 10);
@@ -90,7 +90,7 @@ TEST(comeback, what_comes_back_too_late_is_a_violation_with_a_recovery_time)
     fixture_release(&f);
 }
 
-TEST(comeback, what_is_lost_again_is_a_violation)
+TEST(goodput_recovery, what_is_lost_again_is_a_violation)
 {
     start_after_fault();
     ask(3000, 7000, 10, 100);
@@ -106,7 +106,7 @@ TEST(comeback, what_is_lost_again_is_a_violation)
     fixture_release(&f);
 }
 
-TEST(comeback, what_is_lost_once_and_returns_too_late_is_a_violation_too)
+TEST(goodput_recovery, what_is_lost_once_and_returns_too_late_is_a_violation_too)
 {
     start_after_fault();
     ask(3000, 7000, 10, 100);
@@ -119,7 +119,7 @@ TEST(comeback, what_is_lost_once_and_returns_too_late_is_a_violation_too)
     fixture_release(&f);
 }
 
-TEST(comeback, until_it_is_back_for_good_it_may_come_and_go)
+TEST(goodput_recovery, until_it_is_back_for_good_it_may_come_and_go)
 {
     start_after_fault();
     ask(3000, 4000, 10, 100);
@@ -130,7 +130,7 @@ TEST(comeback, until_it_is_back_for_good_it_may_come_and_go)
     fixture_release(&f);
 }
 
-TEST(comeback, is_believed_only_for_longer_than_it_lasted_before)
+TEST(goodput_recovery, is_believed_only_for_longer_than_it_lasted_before)
 {
     start_after_fault();
     f.checks[0].within_ns = 10 * NS_PER_S;
@@ -144,7 +144,7 @@ TEST(comeback, is_believed_only_for_longer_than_it_lasted_before)
     fixture_release(&f);
 }
 
-TEST(comeback, counts_when_it_lasts_for_as_long_as_asked)
+TEST(goodput_recovery, counts_when_it_lasts_for_as_long_as_asked)
 {
     start_after_fault();
     f.checks[0].hold_ns = 2 * NS_PER_S;
@@ -157,7 +157,7 @@ TEST(comeback, counts_when_it_lasts_for_as_long_as_asked)
     fixture_release(&f);
 }
 
-TEST(comeback, a_few_operations_are_chance)
+TEST(goodput_recovery, a_few_operations_are_chance)
 {
     start_after_fault();
     ask(3000, 6000, 10, 100);
@@ -170,7 +170,7 @@ TEST(comeback, a_few_operations_are_chance)
     fixture_release(&f);
 }
 
-TEST(comeback, less_is_expected_where_less_is_asked)
+TEST(goodput_recovery, less_is_expected_where_less_is_asked)
 {
     start_after_fault();
     ask(3000, 8000, 50, 100);
@@ -179,7 +179,7 @@ TEST(comeback, less_is_expected_where_less_is_asked)
     fixture_release(&f);
 }
 
-TEST(comeback, more_is_expected_where_more_is_asked)
+TEST(goodput_recovery, more_is_expected_where_more_is_asked)
 {
     start_after_fault();
     ask(3000, 8000, 2, 40); /* 200 answers a second, twice as many as before the fault */
@@ -188,7 +188,7 @@ TEST(comeback, more_is_expected_where_more_is_asked)
     fixture_release(&f);
 }
 
-TEST(comeback, a_backlog_that_drains_is_none)
+TEST(goodput_recovery, a_backlog_that_drains_is_none)
 {
     uint64_t ids[300];
     start_after_fault();
@@ -220,7 +220,7 @@ static void start_closed(struct spec_load *load)
     begin();
 }
 
-TEST(comeback, users_who_wait_longer_ask_less_and_are_not_well)
+TEST(goodput_recovery, users_who_wait_longer_ask_less_and_are_not_well)
 {
     struct spec_load load;
     start_closed(&load);
@@ -230,7 +230,7 @@ TEST(comeback, users_who_wait_longer_ask_less_and_are_not_well)
     fixture_release(&f);
 }
 
-TEST(comeback, fewer_users_ask_less)
+TEST(goodput_recovery, fewer_users_ask_less)
 {
     static const struct spec_stage stages[] = {{2 * NS_PER_S, 10}, {NS_PER_S, 5}, {NS_PER_S, 5}};
     struct spec_load load;
@@ -244,7 +244,7 @@ TEST(comeback, fewer_users_ask_less)
     fixture_release(&f);
 }
 
-TEST(comeback, too_little_time_after_the_fault_is_unknown)
+TEST(goodput_recovery, too_little_time_after_the_fault_is_unknown)
 {
     start_after_fault();
     ask(3000, 4500, 10, 10);
@@ -255,7 +255,7 @@ TEST(comeback, too_little_time_after_the_fault_is_unknown)
     fixture_release(&f);
 }
 
-TEST(comeback, a_fault_that_is_still_there_is_unknown)
+TEST(goodput_recovery, a_fault_that_is_still_there_is_unknown)
 {
     start();
     fixture_begin(&f);
@@ -267,7 +267,7 @@ TEST(comeback, a_fault_that_is_still_there_is_unknown)
     fixture_release(&f);
 }
 
-TEST(comeback, a_fault_without_end_is_over_once_it_has_struck)
+TEST(goodput_recovery, a_fault_without_end_is_over_once_it_has_struck)
 {
     struct spec_fault faults[1] = {{.name = "stall", .has_no_end = true}};
     start();
@@ -282,7 +282,7 @@ TEST(comeback, a_fault_without_end_is_over_once_it_has_struck)
     fixture_release(&f);
 }
 
-TEST(comeback, without_a_fault_there_is_nothing_to_recover_from)
+TEST(goodput_recovery, without_a_fault_there_is_nothing_to_recover_from)
 {
     start();
     fixture_begin(&f);
@@ -293,7 +293,7 @@ TEST(comeback, without_a_fault_there_is_nothing_to_recover_from)
     fixture_release(&f);
 }
 
-TEST(comeback, with_nothing_before_the_fault_nothing_is_known)
+TEST(goodput_recovery, with_nothing_before_the_fault_nothing_is_known)
 {
     start();
     fixture_begin(&f);
@@ -316,7 +316,7 @@ static enum verdict run_ill(uint64_t baseline_min)
     return fixture_finish_at(&f, 8000 * NS_PER_MS);
 }
 
-TEST(comeback, a_system_that_was_ill_before_the_fault_tells_nothing)
+TEST(goodput_recovery, a_system_that_was_ill_before_the_fault_tells_nothing)
 {
     CHECK_EQUAL(run_ill(RNG_ALWAYS / 10 * 9), VERDICT_UNKNOWN);
     CHECK_TEXT(fixture_row(&f)->why,
@@ -328,7 +328,7 @@ TEST(comeback, a_system_that_was_ill_before_the_fault_tells_nothing)
     fixture_release(&f);
 }
 
-TEST(comeback, a_run_without_the_check_is_measured_all_the_same)
+TEST(goodput_recovery, a_run_without_the_check_is_measured_all_the_same)
 {
     start();
     f.spec.check_count = 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The sign-flip permutation test: cases that can be counted by hand, and its false alarm rate. */
-#include "analysis/flips.h"
+#include "analysis/permutation_test.h"
 
 #include "analysis/statistics.h"
 #include "sim/base/base.h"
@@ -10,24 +10,24 @@
 
 #include <math.h>
 
-TEST(flips, few_items_are_counted_out)
+TEST(permutation_test, few_items_are_counted_out)
 {
     static const int64_t differences[] = {1, 0, 1, 0, 1, 0, 0, 0, 1, 0, 1, 0};
-    struct flips flips = {
+    struct permutation_test flips = {
         .differences = differences, .item_count = 6, .quantity_count = 2, .is_one_sided = true};
-    struct flips_answer answers[2];
-    flips_test(&flips, .05, answers);
+    struct permutation_test_answer answers[2];
+    permutation_test_run(&flips, .05, answers);
     CHECK(answers[0].together == 1.0 / 32); /* the fourth item tells nothing */
     CHECK(answers[0].alone == 1.0 / 32);
     CHECK(answers[1].together == 1);
     flips.is_one_sided = false;
-    flips_test(&flips, .05, answers);
+    permutation_test_run(&flips, .05, answers);
     CHECK(answers[0].together == 2.0 / 32);
     CHECK(fabs(answers[0].score - sqrt(5)) < 1e-12);
 }
 
 /* Quantities that go hand in hand cost nothing; others share the chance. */
-TEST(flips, looking_at_more_quantities_is_corrected_for)
+TEST(permutation_test, looking_at_more_quantities_is_corrected_for)
 {
     int64_t hand_in_hand[8][2];
     int64_t apart[8][2];
@@ -37,20 +37,21 @@ TEST(flips, looking_at_more_quantities_is_corrected_for)
         apart[i][0] = 1;
         apart[i][1] = i % 2 == 0 ? 1 : -1;
     }
-    struct flips flips = {.differences = hand_in_hand[0], .item_count = 8, .quantity_count = 2};
-    struct flips_answer answers[2];
-    flips_test(&flips, .05, answers);
+    struct permutation_test flips = {
+        .differences = hand_in_hand[0], .item_count = 8, .quantity_count = 2};
+    struct permutation_test_answer answers[2];
+    permutation_test_run(&flips, .05, answers);
     CHECK(answers[0].together == 2.0 / 256);
     CHECK(answers[1].together == 2.0 / 256);
     flips.differences = apart[0];
-    flips_test(&flips, .05, answers);
+    permutation_test_run(&flips, .05, answers);
     CHECK(answers[0].alone == 2.0 / 256);
     CHECK(answers[0].together == 4.0 / 256);
     CHECK(answers[1].together == 1);
 }
 
 /* Differences with a law as skewed as that of outages: one item in ten, and then a large one. */
-TEST(flips, equal_treatments_differ_as_seldom_as_it_says)
+TEST(permutation_test, equal_treatments_differ_as_seldom_as_it_says)
 {
     enum { TRIALS = 300, ITEMS = 40, QUANTITIES = 4 };
     int64_t differences[ITEMS][QUANTITIES];
@@ -64,10 +65,10 @@ TEST(flips, equal_treatments_differ_as_seldom_as_it_says)
                 differences[i][k] = left - right;
             }
         }
-        const struct flips flips = {
+        const struct permutation_test flips = {
             .differences = differences[0], .item_count = ITEMS, .quantity_count = QUANTITIES};
-        struct flips_answer answers[QUANTITIES];
-        const double critical = flips_test(&flips, .1, answers);
+        struct permutation_test_answer answers[QUANTITIES];
+        const double critical = permutation_test_run(&flips, .1, answers);
         bool is_alarm = false;
         for (uint32_t k = 0; k < QUANTITIES; k++) {
             is_alarm |= answers[k].together <= .1;
@@ -79,26 +80,26 @@ TEST(flips, equal_treatments_differ_as_seldom_as_it_says)
     CHECK(bound_upper(alarms, TRIALS, .999) >= .08); /* and no seldomer: it would see little */
 }
 
-TEST(flips, many_items_share_signs_and_a_difference_is_seen)
+TEST(permutation_test, many_items_share_signs_and_a_difference_is_seen)
 {
-    enum { ITEMS = 3 * FLIPS_ITEMS_MAX };
+    enum { ITEMS = 3 * PERMUTATION_TEST_ITEMS_MAX };
     static int64_t differences[ITEMS];
     struct rng rng = rng_stream(2, "test", 0, "flips");
     for (uint32_t i = 0; i < ITEMS; i++) {
         differences[i] = (int64_t)rng_below(&rng, 1001) - 480;
     }
-    const struct flips flips = {
+    const struct permutation_test flips = {
         .differences = differences, .item_count = ITEMS, .quantity_count = 1};
-    struct flips_answer answer;
-    flips_test(&flips, .05, &answer);
-    CHECK(answer.together == 1.0 / FLIPS_DRAWN);
+    struct permutation_test_answer answer;
+    permutation_test_run(&flips, .05, &answer);
+    CHECK(answer.together == 1.0 / PERMUTATION_TEST_DRAWN);
 }
 
-TEST(flips, nothing_differs_where_there_is_nothing)
+TEST(permutation_test, nothing_differs_where_there_is_nothing)
 {
-    const struct flips flips = {.item_count = 0, .quantity_count = 1};
-    struct flips_answer answer;
-    CHECK(isinf(flips_test(&flips, .05, &answer)));
+    const struct permutation_test flips = {.item_count = 0, .quantity_count = 1};
+    struct permutation_test_answer answer;
+    CHECK(isinf(permutation_test_run(&flips, .05, &answer)));
     CHECK(answer.together == 1);
     CHECK(answer.score == 0);
 }

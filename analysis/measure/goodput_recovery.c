@@ -9,7 +9,7 @@
  *
  * Limitations: loads are summed, so a large load hides a small one that never succeeds. Users that
  * a permanent fault adds to or removes from a closed load are not accounted for. */
-#include "analysis/measure/comeback.h"
+#include "analysis/measure/goodput_recovery.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
@@ -37,7 +37,7 @@ struct span {
 
 struct search {
     const struct metrics *metrics;
-    const struct comeback_question *question;
+    const struct goodput_recovery_question *question;
     struct metrics_sum before; /* the first fault */
     wide users_before;         /* user-nanoseconds of closed loads in the same time */
     int64_t length;            /* windows that goodput must be back for */
@@ -241,7 +241,7 @@ static uint32_t answered_of(const struct metrics_sum *sum, uint64_t asked)
 }
 
 /* From where on goodput is back for good; -1: it is not. */
-static int64_t find_return(struct search *search, int64_t first, struct comeback *comeback)
+static int64_t find_return(struct search *search, int64_t first, struct goodput_recovery *comeback)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t soon = first + search->question->within_ns / window_ns;
@@ -280,7 +280,7 @@ static int64_t find_return(struct search *search, int64_t first, struct comeback
     return begin;
 }
 
-static void judge_return(struct search *search, struct comeback *comeback)
+static void judge_return(struct search *search, struct goodput_recovery *comeback)
 {
     const int64_t window_ns = search->metrics->window_ns;
     const int64_t within_ns = search->question->within_ns;
@@ -289,45 +289,46 @@ static void judge_return(struct search *search, struct comeback *comeback)
     const bool was_long =
         first + search->length <= search->last && search->end_ns - comeback->ends_ns >= within_ns;
     if (begin < 0) {
-        comeback->state = !was_long                      ? COMEBACK_SHORT
-                          : comeback->back_after_ns >= 0 ? COMEBACK_LOST
-                                                         : COMEBACK_MISSED;
+        comeback->state = !was_long                      ? GOODPUT_RECOVERY_SHORT
+                          : comeback->back_after_ns >= 0 ? GOODPUT_RECOVERY_LOST
+                                                         : GOODPUT_RECOVERY_MISSED;
         return;
     }
     const int64_t held_ns = (begin + search->length) * window_ns - comeback->ends_ns;
     comeback->after_ns = begin * window_ns - comeback->ends_ns;
-    comeback->state = was_long && held_ns > within_ns ? COMEBACK_LATE : COMEBACK_REACHED;
+    comeback->state =
+        was_long && held_ns > within_ns ? GOODPUT_RECOVERY_LATE : GOODPUT_RECOVERY_REACHED;
 }
 
 /* --------------------------------------------------------------------------------------- public */
 
-struct comeback_question comeback_asked(const struct spec_check *asked)
+struct goodput_recovery_question goodput_recovery_asked(const struct spec_check *asked)
 {
-    return (struct comeback_question){.ratio_millionths = asked->ratio_millionths,
-                                      .within_ns = asked->within_ns,
-                                      .hold_ns = asked->hold_ns,
-                                      .baseline_min = asked->baseline_min};
+    return (struct goodput_recovery_question){.ratio_millionths = asked->ratio_millionths,
+                                              .within_ns = asked->within_ns,
+                                              .hold_ns = asked->hold_ns,
+                                              .baseline_min = asked->baseline_min};
 }
 
-struct comeback_question comeback_usual(const struct run_spec *spec)
+struct goodput_recovery_question goodput_recovery_usual(const struct run_spec *spec)
 {
     for (uint32_t i = 0; i < spec->check_count; i++) {
         if (spec->checks[i].word == SPEC_EVENTUALLY) {
-            return comeback_asked(&spec->checks[i]);
+            return goodput_recovery_asked(&spec->checks[i]);
         }
     }
-    return (struct comeback_question){.ratio_millionths = RATIO_USUAL_MILLIONTHS,
-                                      .baseline_min = BASELINE_USUAL};
+    return (struct goodput_recovery_question){.ratio_millionths = RATIO_USUAL_MILLIONTHS,
+                                              .baseline_min = BASELINE_USUAL};
 }
 
-struct comeback comeback_judge(const struct metrics *metrics,
-                               const struct comeback_question *question)
+struct goodput_recovery goodput_recovery_judge(const struct metrics *metrics,
+                                               const struct goodput_recovery_question *question)
 {
     ASSERT(question->ratio_millionths >= 0);
     ASSERT(question->within_ns >= 0);
     ASSERT(question->hold_ns >= 0);
-    struct comeback comeback = {
-        .state = COMEBACK_NO_FAULT, .baseline_per_1000s = -1, .back_after_ns = -1};
+    struct goodput_recovery comeback = {
+        .state = GOODPUT_RECOVERY_NO_FAULT, .baseline_per_1000s = -1, .back_after_ns = -1};
     const int64_t window_ns = metrics->window_ns;
     const struct fault_span faults = span_of_faults(metrics);
     const int64_t first = (metrics->spec->warmup_ns + window_ns - 1) / window_ns;
@@ -353,21 +354,21 @@ struct comeback comeback_judge(const struct metrics *metrics,
     }
     comeback.ends_ns = faults.last_end;
     if (before.sum.asked == 0) {
-        comeback.state = COMEBACK_NO_BASELINE;
+        comeback.state = GOODPUT_RECOVERY_NO_BASELINE;
     } else if ((wide)before.sum.answered << 32 < (wide)question->baseline_min * before.sum.asked ||
                before.sum.ok == 0) {
-        comeback.state = COMEBACK_ILL;
+        comeback.state = GOODPUT_RECOVERY_ILL;
     } else if (!faults.is_over || metrics->fault_total > metrics->faults.count) {
-        comeback.state = COMEBACK_FAULTY;
+        comeback.state = GOODPUT_RECOVERY_FAULTY;
     } else {
         judge_return(&search, &comeback);
     }
     return comeback;
 }
 
-bool comeback_is_open(const struct comeback *comeback)
+bool goodput_recovery_is_open(const struct goodput_recovery *comeback)
 {
-    return comeback->state >= COMEBACK_SHORT;
+    return comeback->state >= GOODPUT_RECOVERY_SHORT;
 }
 
 /* " after 500ms", where all clients wait as long for an answer. */
@@ -400,7 +401,7 @@ static void explain_illness(const struct metrics_sum *before, const struct run_s
     }
 }
 
-static void explain_loss(const struct comeback *comeback, struct text *text)
+static void explain_loss(const struct goodput_recovery *comeback, struct text *text)
 {
     char back[32];
     char lost[32];
@@ -415,8 +416,8 @@ static void explain_loss(const struct comeback *comeback, struct text *text)
                 units_format_duration(comeback->lost_after_ns, lost, sizeof(lost)));
 }
 
-static void explain_absence(const struct comeback *comeback,
-                            const struct comeback_question *question, struct text *text)
+static void explain_absence(const struct goodput_recovery *comeback,
+                            const struct goodput_recovery_question *question, struct text *text)
 {
     char within[32];
     const uint32_t before = answered_of(&comeback->before, comeback->before.asked);
@@ -429,15 +430,16 @@ static void explain_absence(const struct comeback *comeback,
                 comeback->best_per_mille / 10, comeback->best_per_mille % 10);
 }
 
-void comeback_explain(const struct comeback *comeback, const struct comeback_question *question,
-                      const struct run_spec *spec, struct text *text)
+void goodput_recovery_explain(const struct goodput_recovery *comeback,
+                              const struct goodput_recovery_question *question,
+                              const struct run_spec *spec, struct text *text)
 {
     char after[32];
     switch (comeback->state) {
-    case COMEBACK_NO_FAULT:
-    case COMEBACK_REACHED:
+    case GOODPUT_RECOVERY_NO_FAULT:
+    case GOODPUT_RECOVERY_REACHED:
         return;
-    case COMEBACK_LATE:
+    case GOODPUT_RECOVERY_LATE:
         if (comeback->losses > 0) {
             explain_loss(comeback, text);
         } else {
@@ -446,44 +448,44 @@ void comeback_explain(const struct comeback *comeback, const struct comeback_que
         text_printf(text, "; it was back for good after %s",
                     units_format_duration(comeback->after_ns, after, sizeof(after)));
         return;
-    case COMEBACK_LOST:
+    case GOODPUT_RECOVERY_LOST:
         explain_loss(comeback, text);
         return;
-    case COMEBACK_MISSED:
+    case GOODPUT_RECOVERY_MISSED:
         explain_absence(comeback, question, text);
         return;
-    case COMEBACK_SHORT:
+    case GOODPUT_RECOVERY_SHORT:
         text_printf(text, "the load ended before %s had passed since the last fault",
                     units_format_duration(question->within_ns, after, sizeof(after)));
         return;
-    case COMEBACK_FAULTY:
+    case GOODPUT_RECOVERY_FAULTY:
         text_add(text, "a fault was still there at the end");
         return;
-    case COMEBACK_NO_BASELINE:
+    case GOODPUT_RECOVERY_NO_BASELINE:
         text_add(text, "nothing was asked between the warm-up and the first fault");
         return;
-    case COMEBACK_ILL:
+    case GOODPUT_RECOVERY_ILL:
         explain_illness(&comeback->before, spec, text);
         return;
     }
     UNREACHABLE();
 }
 
-int64_t comeback_recovery_ns(const struct comeback *comeback)
+int64_t goodput_recovery_recovery_ns(const struct goodput_recovery *comeback)
 {
     switch (comeback->state) {
-    case COMEBACK_NO_FAULT:
+    case GOODPUT_RECOVERY_NO_FAULT:
         return RESULT_RECOVERY_NO_FAULT;
-    case COMEBACK_REACHED:
-    case COMEBACK_LATE:
+    case GOODPUT_RECOVERY_REACHED:
+    case GOODPUT_RECOVERY_LATE:
         return comeback->after_ns;
-    case COMEBACK_LOST:
-    case COMEBACK_MISSED:
+    case GOODPUT_RECOVERY_LOST:
+    case GOODPUT_RECOVERY_MISSED:
         return RESULT_RECOVERY_NEVER;
-    case COMEBACK_SHORT:
-    case COMEBACK_FAULTY:
-    case COMEBACK_NO_BASELINE:
-    case COMEBACK_ILL:
+    case GOODPUT_RECOVERY_SHORT:
+    case GOODPUT_RECOVERY_FAULTY:
+    case GOODPUT_RECOVERY_NO_BASELINE:
+    case GOODPUT_RECOVERY_ILL:
         return RESULT_RECOVERY_UNKNOWN;
     }
     UNREACHABLE();

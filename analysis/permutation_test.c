@@ -3,7 +3,7 @@
  * The sign-flip test. Sums are integers, so they do not depend on item order, and a tie counts
  * against a difference. The observed signs are one of the assignments, so the p-value is never 0,
  * and the test keeps its level with any number of sampled assignments. */
-#include "analysis/flips.h"
+#include "analysis/permutation_test.h"
 
 #include "sim/base/base.h"
 #include "sim/base/rng.h"
@@ -23,7 +23,7 @@ struct ranked {
 };
 
 struct flipping {
-    const struct flips *flips;
+    const struct permutation_test *flips;
     int64_t *items; /* those with a difference, or sums of neighbours */
     uint32_t item_count;
     int64_t *sums;         /* of each quantity, under one choice */
@@ -42,16 +42,16 @@ static bool has_difference(const int64_t *item, uint32_t count)
     return i < count;
 }
 
-/* Keeps the items that tell something, at most FLIPS_ITEMS_MAX. */
+/* Keeps the items that tell something, at most PERMUTATION_TEST_ITEMS_MAX. */
 static void join_items(struct flipping *flipping)
 {
-    const struct flips *flips = flipping->flips;
+    const struct permutation_test *flips = flipping->flips;
     const uint32_t width = flips->quantity_count;
     uint32_t telling = 0;
     for (uint32_t i = 0; i < flips->item_count; i++) {
         telling += has_difference(flips->differences + (size_t)i * width, width) ? 1 : 0;
     }
-    const uint32_t share = (telling + FLIPS_ITEMS_MAX - 1) / FLIPS_ITEMS_MAX;
+    const uint32_t share = (telling + PERMUTATION_TEST_ITEMS_MAX - 1) / PERMUTATION_TEST_ITEMS_MAX;
     flipping->item_count = telling == 0 ? 0 : (telling + share - 1) / share;
     flipping->items = calloc((size_t)flipping->item_count * width + 1, sizeof(*flipping->items));
     ASSERT(flipping->items != NULL);
@@ -72,7 +72,7 @@ static void join_items(struct flipping *flipping)
 static void add_items(const struct flipping *flipping, uint32_t choice, struct rng *rng)
 {
     const uint32_t width = flipping->flips->quantity_count;
-    const bool is_drawn = flipping->item_count > FLIPS_ALL && choice > 0;
+    const bool is_drawn = flipping->item_count > PERMUTATION_TEST_ALL && choice > 0;
     uint64_t signs = choice;
     memset(flipping->sums, 0, width * sizeof(*flipping->sums));
     for (uint32_t i = 0; i < flipping->item_count; i++) {
@@ -136,7 +136,7 @@ static void try_choices(struct flipping *flipping)
 }
 
 /* A smaller score is never rarer than a larger one. */
-static void answer(const struct flipping *flipping, struct flips_answer *answers)
+static void answer(const struct flipping *flipping, struct permutation_test_answer *answers)
 {
     double together = 0;
     for (uint32_t i = 0; i < flipping->flips->quantity_count; i++) {
@@ -144,7 +144,7 @@ static void answer(const struct flipping *flipping, struct flips_answer *answers
         const bool is_any = ranked->score > 0;
         const double chance = (double)ranked->together / flipping->choice_count;
         together = is_any ? fmax(together, chance) : 1;
-        answers[ranked->quantity] = (struct flips_answer){
+        answers[ranked->quantity] = (struct permutation_test_answer){
             .score = (double)flipping->ranked[i].score,
             .alone = is_any ? (double)ranked->alone / flipping->choice_count : 1,
             .together = together,
@@ -152,7 +152,8 @@ static void answer(const struct flipping *flipping, struct flips_answer *answers
     }
 }
 
-double flips_test(const struct flips *flips, double chance, struct flips_answer *answers)
+double permutation_test_run(const struct permutation_test *flips, double chance,
+                            struct permutation_test_answer *answers)
 {
     ASSERT(flips->quantity_count > 0);
     ASSERT(chance > 0 && chance < 1);
@@ -163,8 +164,9 @@ double flips_test(const struct flips *flips, double chance, struct flips_answer 
                                 .ranked = calloc(width, sizeof(struct ranked))};
     ASSERT(flipping.sums != NULL && flipping.norms != NULL && flipping.ranked != NULL);
     join_items(&flipping);
-    flipping.choice_count =
-        flipping.item_count <= FLIPS_ALL ? UINT32_C(1) << flipping.item_count : FLIPS_DRAWN;
+    flipping.choice_count = flipping.item_count <= PERMUTATION_TEST_ALL
+                                ? UINT32_C(1) << flipping.item_count
+                                : PERMUTATION_TEST_DRAWN;
     flipping.largest = calloc(flipping.choice_count, sizeof(double));
     ASSERT(flipping.largest != NULL);
     rank(&flipping);

@@ -9,24 +9,24 @@
  * Multiple comparisons are corrected by the step-down method on the maximum score of each
  * assignment (Westfall and Young, Resampling-Based Multiple Testing, 1993, algorithm 2.8), which
  * costs little for correlated quantities. */
-#ifndef SQUALL_ANALYSIS_FLIPS_H
-#define SQUALL_ANALYSIS_FLIPS_H
+#ifndef SQUALL_ANALYSIS_PERMUTATION_TEST_H
+#define SQUALL_ANALYSIS_PERMUTATION_TEST_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define FLIPS_ALL       11   /* up to this many items, all sign assignments are tried */
-#define FLIPS_DRAWN     2000 /* number of sampled assignments for more items */
-#define FLIPS_ITEMS_MAX 4096 /* with more items, neighbours share a sign */
+#define PERMUTATION_TEST_ALL       11   /* up to this many items, all sign assignments are tried */
+#define PERMUTATION_TEST_DRAWN     2000 /* number of sampled assignments for more items */
+#define PERMUTATION_TEST_ITEMS_MAX 4096 /* with more items, neighbours share a sign */
 
 /* Items without any difference do not affect the result. */
-struct flips {
+struct permutation_test {
     const int64_t *differences; /* [item * quantity_count + quantity], within +-2^31 */
     uint32_t item_count;        /* below 2^26 */
     uint32_t quantity_count;
     bool is_one_sided; /* test only for sums above 0 */
 };
-struct flips_answer {
+struct permutation_test_answer {
     double score;    /* sum over the root of the sum of squares */
     double alone;    /* p-value: probability of a score this far from 0 under the null hypothesis */
     double together; /* p-value adjusted for all quantities; this one decides */
@@ -34,6 +34,7 @@ struct flips_answer {
 /* Fills an answer for each quantity. Returns the critical score, which the maximum score exceeds
  * with a probability of at most `chance` among the assignments tried. Returns infinity if there are
  * too few items for any score to be that rare. */
-double flips_test(const struct flips *flips, double chance, struct flips_answer *answers);
+double permutation_test_run(const struct permutation_test *flips, double chance,
+                            struct permutation_test_answer *answers);
 
 #endif
