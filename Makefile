@@ -208,7 +208,7 @@ $(OUT)/broken-%.so: tests/matrix/wrapper.c $(BREAKAGE) $(OUT)/planted/models.a
 	$(Q)$(CC) $(filter-out -MMD -MP,$(CFLAGS_ALL)) $(PLANTED_FLAGS) -DWRAPPED_MODEL=model_$(subst -,_,$*) -shared -o $@ \
 	  $(filter %.c %.a,$^) $(LDFLAGS) $(LIB_SQLITE) $(LIB_OBJECTS) $(LIB_RAFT)
 
-$(OUT)/matrix-node: tests/matrix/node.c models/process/json.c $(BREAKAGE)
+$(OUT)/matrix-node: tests/matrix/node.c models/process/protocol/json.c $(BREAKAGE)
 	$(if $(Q),@echo "  LD $@")
 	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -Isim/include -o $@ $(filter %.c,$^)
 

@@ -6,7 +6,7 @@
  */
 #include "breakage.h"
 
-#include "../../models/process/json.h"
+#include "../../models/process/protocol/json.h"
 
 #include <inttypes.h>
 #include <stdio.h>
