@@ -6,7 +6,7 @@
  * tree consists mostly of hashes, and compressing 300 bytes takes 20 times as long as hashing them.
  * Streams that git compressed can be read too.
  *
- * Deliberately not implemented: packs, packed refs, alternates, reflogs. */
+ * Deliberately not supported: packs, packed refs, alternates, reflogs. */
 #include "repository.h"
 
 #include <sha1.h>
