@@ -54,6 +54,7 @@ counted()
         bad=1
     fi
     [ "$status" -eq 0 ] || [ "$bad" -gt 0 ] || bad=1
+    [ "$good" -gt 0 ] || [ "$bad" -gt 0 ] || bad=1
     echo "$good" "$bad" >>"$out/tally"
     if [ "$bad" -eq 0 ] && [ "$good" -gt 0 ]; then
         echo "ok    $name: $last ($(($(date +%s) - started)) s)"
