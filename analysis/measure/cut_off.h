@@ -8,8 +8,9 @@
  * failure.
  *
  * An earlier stall inflates the p99, which would excuse an outage at the end of the run. So if a
- * load ends in silence (no response for 20 mean intervals between its responses, and for 10 times
- * its p10 latency), the limit is at most 10 times its p10 latency. */
+ * load ends in silence the limit is at most 10 times its p10 latency. Silence is a time without a
+ * response that exceeds that limit, 20 mean gaps between responses, and twice the third-longest
+ * gap. The last condition excuses slow operations that recur. */
 #ifndef SQUALL_ANALYSIS_CUT_OFF_H
 #define SQUALL_ANALYSIS_CUT_OFF_H
 
@@ -23,7 +24,7 @@
 struct cut_off {
     const struct run_spec *spec;
     struct vec answers; /* struct histogram, by load: latency, ns */
-    struct vec lasts;   /* int64_t, by load: time of the last response */
+    struct vec gaps;    /* struct response_gaps (cut_off.c), by load */
     struct vec waits;   /* int64_t, by load, set at the end: longer waits are failures */
     int64_t end_ns;
 };

@@ -87,3 +87,19 @@ TEST(cut_off, an_earlier_stall_does_not_excuse_silence_at_the_end)
         cut_off_release(&cut_off);
     }
 }
+
+/* One closed-loop client: every 50th operation takes 300 ms, and the run ends during one. */
+TEST(cut_off, a_recurring_slow_operation_is_not_silence)
+{
+    begin();
+    int64_t now = END - 250 * NS_PER_MS - 200 * (349 * NS_PER_MS);
+    for (uint32_t i = 0; i < 200 * 50; i++) {
+        const int64_t latency_ns = i % 50 == 0 ? 300 * NS_PER_MS : NS_PER_MS;
+        cut_off_on_answer(&cut_off, 0, now, now + latency_ns);
+        now += latency_ns;
+    }
+    finish();
+    CHECK_EQUAL(END - now, 250 * NS_PER_MS);
+    CHECK(cut_off_has(&cut_off, 0, now));
+    cut_off_release(&cut_off);
+}
