@@ -215,18 +215,6 @@ static const char *missing(struct judging *judging, const struct spec_selector *
                               roles[selector->role]);
 }
 
-/* The fault's file pattern on one line. */
-static const char *shown_path(struct arena *arena, const struct spec_fault *fault)
-{
-    static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\r', "\\r"}, {'\t', "\\t"}, {0}};
-    struct text line;
-    text_init(&line);
-    text_add_escaped(&line, fault->path, escapes);
-    const char *copy = arena_strdup(arena, text_of(&line));
-    text_release(&line);
-    return copy;
-}
-
 /* The fault was there, and nothing that it is about. */
 static const char *lonely(struct judging *judging, const struct effect *effect)
 {
@@ -236,8 +224,9 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
     if (fault->kind == SPEC_IO_CHAOS && has_path) {
         return effect->reach == FAULT_FOUND_FILE
                    ? arena_printf(arena, "no such call was made on a file '%s'",
-                                  shown_path(arena, fault))
-                   : arena_printf(arena, "no file matched '%s'", shown_path(arena, fault));
+                                  arena_one_line(arena, fault->path))
+                   : arena_printf(arena, "no file matched '%s'",
+                                  arena_one_line(arena, fault->path));
     }
     if (fault->kind == SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_STOP &&
         fault->clock_drift_ppm == 0 && !fault->jumps_monotonic) {

@@ -213,3 +213,22 @@ char *arena_printf(struct arena *arena, const char *format, ...)
     va_end(again);
     return text;
 }
+
+char *arena_one_line(struct arena *arena, const char *text)
+{
+    static const char controls[] = "\n\r\t";
+    static const char letters[] = "nrt";
+    char *copy = arena_alloc(arena, 2 * strlen(text) + 1);
+    char *end = copy;
+    for (; *text != '\0'; text++) {
+        const char *control = strchr(controls, *text);
+        if (control != NULL) {
+            *end++ = '\\';
+            *end++ = letters[control - controls];
+        } else {
+            *end++ = *text;
+        }
+    }
+    *end = '\0';
+    return copy;
+}

@@ -35,6 +35,8 @@ void *arena_alloc_raw(struct arena *arena, size_t size);
 /* `count` items of `size` bytes, zeroed; asserts against overflow. */
 void *arena_alloc_array(struct arena *arena, size_t count, size_t size);
 char *arena_strdup(struct arena *arena, const char *text);
+/* A copy in which line breaks and tabs are written as \n, \r and \t. */
+char *arena_one_line(struct arena *arena, const char *text);
 char *arena_strndup(struct arena *arena, const char *text, size_t length);
 void *arena_memdup(struct arena *arena, const void *data, size_t size);
 char *arena_printf(struct arena *arena, const char *format, ...)

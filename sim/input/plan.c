@@ -384,7 +384,7 @@ static void describe_cell(struct plan *plan, const struct grid *grid, struct cel
         json_add_scalar(&params, value);
     }
     text_add(&params, "}");
-    cell->label = yaml_one_line(&plan->arena, text_of(&label));
+    cell->label = arena_one_line(&plan->arena, text_of(&label));
     cell->params_json = arena_strdup(&plan->arena, text_of(&params));
     cell->sets = sets;
     cell->set_count = grid->axis_count;

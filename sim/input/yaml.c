@@ -793,14 +793,3 @@ bool yaml_is_same(const struct yaml_node *left, const struct yaml_node *right)
     text_release(&texts[1]);
     return is_same;
 }
-
-const char *yaml_one_line(struct arena *arena, const char *text)
-{
-    static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\r', "\\r"}, {'\t', "\\t"}, {0}};
-    struct text line;
-    text_init(&line);
-    text_add_escaped(&line, text, escapes);
-    const char *copy = arena_strdup(arena, text_of(&line));
-    text_release(&line);
-    return copy;
-}

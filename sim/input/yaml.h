@@ -89,8 +89,6 @@ const struct yaml_node *yaml_overlay(struct arena *arena, const struct yaml_node
 void yaml_write(const struct yaml_node *node, struct text *out);
 /* The same on one line, flow style. */
 void yaml_write_flow(const struct yaml_node *node, struct text *out);
-/* A copy of a text for one line of a terminal: a line break becomes "\n". */
-const char *yaml_one_line(struct arena *arena, const char *text);
 /* Do both print the same? */
 bool yaml_is_same(const struct yaml_node *left, const struct yaml_node *right);
 
