@@ -254,7 +254,6 @@ static const struct {
 static void strike_all(struct fault_process *process)
 {
     struct world *world = process->set->world;
-    node_set_join(&process->set->ever_struck[process->index], &process->struck);
     for (sq_node i = 0; i < world->node_count; i++) {
         if (node_set_has(&process->struck, i)) {
             actions[process->fault->action].strike(process, &world->nodes[i]);
@@ -603,8 +602,6 @@ struct fault_set *fault_new(struct world *world)
     set->processes = arena_alloc_array(&world->arena, capacity, sizeof(*set->processes));
     set->counts = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->counts));
     set->powers = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->powers));
-    set->ever_struck =
-        arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->ever_struck));
     set->told = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->told));
     set->last = arena_alloc_array(&world->arena, spec->fault_count, sizeof(*set->last));
     set->spared = fault_spared(world);
@@ -632,16 +629,25 @@ void fault_start(struct fault_set *set)
     }
 }
 
-/* A crash or pause of nodes that take no part in serving the load tests nothing. */
+/* A crash or pause tests nothing if no node that it can select takes part in serving the load. A
+ * random choice of an unused node is not the scenario's mistake. */
 static bool has_only_unused_nodes(const struct fault_set *set, uint32_t index)
 {
     const struct world *world = set->world;
-    bool is_unused = world->spec->faults[index].kind == SPEC_NODE_CHAOS && world->load_count > 0 &&
-                     set->counts[index].changed > 0;
-    for (sq_node i = 0; is_unused && i < world->node_count; i++) {
-        is_unused = !node_set_has(&set->ever_struck[index], i) || !net_is_used(world->net, i);
+    const struct spec_fault *fault = &world->spec->faults[index];
+    if (fault->kind != SPEC_NODE_CHAOS || world->load_count == 0 ||
+        set->counts[index].changed == 0 || fault->selector.as != NULL) {
+        return false;
     }
-    return is_unused;
+    const struct node_set *selected = &fault->selector.nodes;
+    const struct node_set nodes =
+        fault_is_by_host(fault) ? fault_whole_hosts(world, selected) : *selected;
+    for (sq_node i = 0; i < world->node_count; i++) {
+        if (node_set_has(&nodes, i) && net_is_used(world->net, i)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 const struct fault_count *fault_counts(struct fault_set *set)

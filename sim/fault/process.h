@@ -57,10 +57,9 @@ struct fault_set {
     struct node_set away;   /* nodes that the injector has taken down */
     struct node_set spared; /* nodes exempt from randomly enabled faults */
     size_t target_bytes;
-    struct fault_count *counts;   /* indexed by fault of the scenario */
-    struct power_count *powers;   /* by fault of the scenario */
-    struct fault_count *told;     /* buffer that fault_counts returns */
-    struct node_set *ever_struck; /* by fault: the nodes that it has affected in this run */
+    struct fault_count *counts; /* indexed by fault of the scenario */
+    struct power_count *powers; /* by fault of the scenario */
+    struct fault_count *told;   /* buffer that fault_counts returns */
     struct node_set *last; /* for each fault of the scenario, the nodes that it last affected */
     struct fault_link *free_links;
     struct fault_disk *free_disks;
