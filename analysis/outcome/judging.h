@@ -131,5 +131,9 @@ void judge_notes(struct judging *judging);
 void judge_baseline(struct judging *judging);
 /* explored.c: the number of possible runs, the number seen, and a bound on the unseen. */
 void judge_explored(struct judging *judging);
+/* cell_names.c: a readable name for each cell. */
+void judge_names(struct judging *judging);
+/* answer.c: the answer. It needs the final claims and statuses. */
+void judge_answer(struct judging *judging);
 
 #endif

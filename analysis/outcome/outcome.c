@@ -23,6 +23,15 @@ const char *outcome_kind_name(enum outcome_kind kind)
     return names[kind];
 }
 
+const char *outcome_question_name(enum outcome_question question)
+{
+    static const char *const names[] = {"other", "correctness", "recovery", "availability",
+                                        "threshold"};
+    static_assert(ARRAY_COUNT(names) == OUTCOME_QUESTION_COUNT, "one name for each");
+    ASSERT(question < OUTCOME_QUESTION_COUNT);
+    return names[question];
+}
+
 const char *outcome_verdict_name(uint32_t verdict)
 {
     static_assert(METASTABILITY_STABLE + OUTCOME_VERDICT_COUNT == METASTABILITY_COUNT,
@@ -652,6 +661,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
         .results = results, .asked = asked, .outcome = outcome, .err = err, .is_fine = true};
     begin(&judging);
     load_cells(&judging);
+    judge_names(&judging);
     load_tables(&judging);
     count_seeds(&judging);
     judge_checks(&judging);
@@ -671,6 +681,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     load_failures(&judging);
     excuse_idle(&judging);
     conclude(&judging);
+    judge_answer(&judging);
     map_release(&judging.effective);
     vec_release(&judging.claims);
     vec_release(&judging.rows);
@@ -728,4 +739,12 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
                                 .status = status};
     arena_init(&outcome->arena);
     outcome->tables = outcome_table_list(&outcome->arena, &outcome->table_count);
+    outcome_set_error(outcome, "The campaign could not be run.", 0);
+}
+
+void outcome_set_error(struct outcome *outcome, const char *message, uint32_t line)
+{
+    outcome->answer = (struct outcome_answer){
+        .text = arena_strdup(&outcome->arena, message), .cell = OUTCOME_WHOLE, .remark = ""};
+    outcome->error_line = line;
 }

@@ -99,13 +99,14 @@ struct outcome_arms {
 struct outcome_cell {
     int64_t id;          /* in the results file */
     const char *label;   /* "nodes=5 preset=none"; "" for a scenario without a sweep */
+    const char *name;    /* the label for people: "always" for "arguments=#1:n1"; mostly the same */
     const char *because; /* explanation of its verdict; "": none */
     int status;          /* the worst of its claims */
     uint64_t asked;      /* seeds */
     uint64_t spared;     /* of these, not needed: their estimate is precise enough */
     uint64_t missing;    /* not run, and needed */
     int64_t runs;        /* evaluated */
-    int64_t pass;
+    int64_t pass;        /* 0 if a check of the cell lacks its evidence: those count as unknown */
     int64_t fail;
     int64_t unknown;
     int64_t error;
@@ -181,6 +182,25 @@ struct outcome_failure {
     const struct vec *moments; /* struct result_moment: its story; NULL: not recorded (yet) */
 };
 
+/* The kind of question that a campaign answers. */
+enum outcome_question {
+    OUTCOME_ASKS_OTHER,        /* also an incomplete campaign, or a comparison with a baseline */
+    OUTCOME_ASKS_CORRECTNESS,  /* durability or consistency: the checks */
+    OUTCOME_ASKS_RECOVERY,     /* the recovery test, or an `eventually` */
+    OUTCOME_ASKS_AVAILABILITY, /* downtime per year */
+    OUTCOME_ASKS_THRESHOLD,
+    OUTCOME_QUESTION_COUNT
+};
+
+/* The result in plain sentences, which every format shows first (answer.h). */
+struct outcome_answer {
+    const char *text; /* one line of plain text without markup; never empty */
+    enum outcome_question question;
+    uint32_t cell;                     /* the one that shows it best; OUTCOME_WHOLE: none */
+    const struct outcome_claim *claim; /* the one that supports it; NULL: none */
+    const char *remark; /* follows "PASS (exit 0): ", as "expected failure reproduced"; "": none */
+};
+
 struct outcome {
     struct arena arena;
     const char *scenario;    /* its name */
@@ -197,6 +217,8 @@ struct outcome {
      * "": nothing to report */
     const char *explored;
     int status;
+    struct outcome_answer answer;
+    uint32_t error_line;        /* of an invalid scenario: the line of its first error; 0: none */
     bool is_estimate;           /* every run estimates a fleet, so checks had no code to test */
     struct outcome_cell *cells; /* in the order of the sweep */
     uint32_t cell_count;
@@ -229,6 +251,8 @@ struct outcome {
 
 /* "check", "probe", "threshold", ...: the kind in every format. */
 const char *outcome_kind_name(enum outcome_kind kind);
+/* "other", "correctness", "recovery", "availability" or "threshold". */
+const char *outcome_question_name(enum outcome_question question);
 /* "stable", "metastable", ...; verdict < OUTCOME_VERDICT_COUNT. */
 const char *outcome_verdict_name(uint32_t verdict);
 
@@ -243,6 +267,8 @@ void outcome_release(struct outcome *outcome);
 /* An outcome of a campaign that could not be carried out or read: nothing but its status. */
 void outcome_init_failed(struct outcome *outcome, const char *scenario, const char *file,
                          int status);
+/* Makes an error message the answer of such an outcome. The message is copied. */
+void outcome_set_error(struct outcome *outcome, const char *message, uint32_t line);
 /* Stores the requested work and its claims in the results file, outside any digest. `is_whole`: all
  * runs of the cells were evaluated, so threshold values and decomposition terms are also stored as
  * rows of the cells. */
