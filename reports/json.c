@@ -261,6 +261,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     text_add(out, "\n{");
     add_string(out, "scenario", outcome->scenario);
     add_string(out, "file", outcome->file);
+    add_string(out, "summary", outcome->summary);
     add_string(out, "description", outcome->description);
     add_string(out, "seeds", outcome->seeds);
     add_string(out, "digest", outcome->digest);

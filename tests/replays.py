@@ -84,6 +84,7 @@ def has_sweep(scenario: Path) -> bool:
 def shipped_sweeps() -> list[Path]:
     """tests/soak.sh covers the tier `soak`, and four-stories, which is slow even when shortened."""
     scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
+    scenarios = [path for path in scenarios if not path.is_symlink()]
     return [path for path in scenarios
             if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "four-stories"]
 

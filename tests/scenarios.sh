@@ -11,6 +11,7 @@ trap 'rm -rf "$out"' EXIT
 passed=0
 failed=0
 for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; do
+    [ ! -L "$scenario" ] || continue # the former name of another file
     ! grep -q '^labels:.*tier: soak' "$scenario" || continue
     programs=''
     if grep -q '^ *model: process' "$scenario"; then

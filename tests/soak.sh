@@ -22,6 +22,7 @@ campaign()
 }
 campaign scenarios/start/leader-crash.yaml --seed 1..1000
 for scenario in scenarios/*/*.yaml; do
+    [ ! -L "$scenario" ] || continue # the former name of another file
     case $scenario in
     scenarios/start/leader-crash.yaml) ;;
     # Arms that go on from a common past are what they are alone.

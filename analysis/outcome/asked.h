@@ -38,6 +38,7 @@ struct baseline;
 struct asked {
     const char *scenario; /* its name */
     const char *file;     /* "" when not known */
+    const char *summary;  /* one line; NULL is "" */
     const char *description;
     const char *yaml;       /* the scenario's text, overrides applied */
     const char *seeds_text; /* "1..20" */

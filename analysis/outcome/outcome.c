@@ -609,6 +609,7 @@ static void begin(struct judging *judging)
     const uint32_t count = asked->cell_count;
     *outcome = (struct outcome){.scenario = asked->scenario,
                                 .file = asked->file,
+                                .summary = asked->summary != NULL ? asked->summary : "",
                                 .description = asked->description,
                                 .seeds = asked->seeds_text,
                                 .digest = "",
@@ -727,6 +728,7 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
 {
     *outcome = (struct outcome){.scenario = scenario,
                                 .file = file,
+                                .summary = "",
                                 .description = "",
                                 .seeds = "",
                                 .digest = "",

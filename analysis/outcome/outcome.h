@@ -205,6 +205,7 @@ struct outcome {
     struct arena arena;
     const char *scenario;    /* its name */
     const char *file;        /* as it was given on the command line; "" when not known */
+    const char *summary;     /* one line; "" */
     const char *description; /* "" */
     const char *seeds;       /* the evaluated seeds: "1..20" */
     const char *digest;      /* of the results file, 16 digits; "" */

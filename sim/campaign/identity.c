@@ -55,6 +55,8 @@ static const struct {
     const char *mapping;
     const char *key;
 } judging[] = {{"", "name"},
+               {"", "formerName"},
+               {"", "summary"},
                {"", "description"},
                {"", "labels"},
                {"", "expect"},

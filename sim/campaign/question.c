@@ -62,6 +62,7 @@ bool question_of_plan(struct plan *plan, const struct question_options *options,
     *asked = (struct asked){
         .scenario = plan->name,
         .file = plan->cells[0].spec.file,
+        .summary = scenario_summary(plan->scenario),
         .description = plan->cells[0].spec.description,
         .yaml = plan->canonical,
         .seeds_text = question_seeds(plan),

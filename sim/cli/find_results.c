@@ -139,6 +139,11 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
     } else {
         text_clear(&path);
         text_printf(&path, "%s/%s/results.sqlite", name, plan->name);
+        const char *former = scenario_former_name(plan->scenario);
+        if (!is_file(text_of(&path)) && *former != '\0') {
+            text_clear(&path);
+            text_printf(&path, "%s/%s/results.sqlite", name, former);
+        }
         asked.path = is_file(text_of(&path)) ? text_of(&path) : NULL;
     }
     const bool is_fine = is_found && baseline_load_open(baseline, &asked, plan, err);

@@ -89,6 +89,16 @@ static const struct schema_key root_keys[] = {
      .is_required = true,
      .description = "name of the scenario, unique in a results file",
      .example = "metastable-retry-storm"},
+    {.name = "formerName",
+     .type = SCHEMA_NAME,
+     .description = "name of the scenario before it was renamed. A symbolic link with this name "
+                    "runs the scenario under it, and --baseline finds results stored under it",
+     .example = "retry-storm"},
+    {.name = "summary",
+     .type = SCHEMA_TEXT,
+     .description = "one line for lists and reports. The default is the first sentence of "
+                    "'description'",
+     .example = "Does the cluster recover from a 10 s stall?"},
     {.name = "description",
      .type = SCHEMA_TEXT,
      .initial = "",

@@ -11,6 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/input/about.h"
 #include "sim/input/access_log.h"
 #include "sim/input/build.h"
 #include "sim/input/discard.h"
@@ -42,6 +43,7 @@ struct scenario {
     const struct yaml_node *base;   /* in the newest language, with its defaults; or NULL */
     const struct yaml_node *tree;   /* as written, over its base, without `extends` */
     const struct yaml_node *labels; /* or NULL */
+    const char *summary;
     const char *seeds;
     struct spec_place seeds_place;
     struct scenario_axis axes[AXES_MAX];
@@ -134,6 +136,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     diag->version = own;
     diag_set_version(diag, scenario->file, own);
     scenario->own = tree;
+    tree = about_named(scenario->file, tree, arena);
     tree = samples_take(tree, scenario->folder, arena, diag);
     tree = access_log_take(tree, "", scenario->folder, arena, diag);
     tree = version_raise(&scenario->version, without(arena, tree, "extends"), arena, diag);
@@ -144,7 +147,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     diag_set_version(diag, base->place.file, below);
     base = samples_take(base, folder_of(arena, base->place.file), arena, diag);
     base = access_log_take(base, "", folder_of(arena, base->place.file), arena, diag);
-    base = version_raise(&version, base, arena, diag);
+    base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);
     scenario->base = version_fill_base(&version, base, arena);
     return yaml_overlay(arena, below != own ? scenario->base : base, tree, &expand_restart);
 }
@@ -154,7 +157,8 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
 /* Keys that neither a sweep nor an override may set. */
 static bool is_fixed(const char *path)
 {
-    static const char *const keys[] = {"squall", "extends", "sweep", "zip", "seeds"};
+    static const char *const keys[] = {"squall", "extends", "sweep",     "zip",
+                                       "seeds",  "summary", "formerName"};
     size_t length = strcspn(path, ".[");
     for (uint32_t index = 0; index < ARRAY_COUNT(keys); index++) {
         if (strlen(keys[index]) == length && strncmp(keys[index], path, length) == 0) {
@@ -690,6 +694,7 @@ static struct scenario *finish(struct scenario *scenario, const struct yaml_node
         const struct yaml_node *checked =
             schema_complete(schema_root(), tree, "", SCHEMA_FILL_ALL, &scenario->arena, diag);
         scenario->labels = yaml_find(checked, "labels");
+        scenario->summary = about_summary(tree, &scenario->arena);
         read_seeds(scenario, checked, diag);
         read_sweep(scenario, diag);
         read_zips(scenario, diag);
@@ -763,6 +768,16 @@ const char *scenario_label(const struct scenario *scenario, const char *key)
 {
     const struct yaml_node *value = yaml_find(scenario->labels, key);
     return value == NULL ? NULL : value->text;
+}
+
+const char *scenario_summary(const struct scenario *scenario)
+{
+    return scenario->summary;
+}
+
+const char *scenario_former_name(const struct scenario *scenario)
+{
+    return about_text(scenario->tree, "formerName");
 }
 
 const char *scenario_seeds(const struct scenario *scenario, struct spec_place *place)

@@ -55,6 +55,10 @@ const char *scenario_file(const struct scenario *scenario);
 const struct catalog *scenario_catalog(const struct scenario *scenario);
 /* Value of a label, or NULL. */
 const char *scenario_label(const struct scenario *scenario, const char *key);
+/* `summary`, or else the first sentence of `description`, on one line; "" if there is neither. */
+const char *scenario_summary(const struct scenario *scenario);
+/* `formerName`, or "". */
+const char *scenario_former_name(const struct scenario *scenario);
 /* `seeds` of the file in the syntax of seeds_parse; "1..100" when the file has none. `place` may be
  * NULL. */
 const char *scenario_seeds(const struct scenario *scenario, struct spec_place *place);

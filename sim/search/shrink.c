@@ -223,8 +223,9 @@ static const struct yaml_node *with_one_check(struct shrink *shrink, const struc
  * a verdict of four arms needs its 'metastability'. */
 static void judge_less(struct shrink *shrink)
 {
-    static const char *const judging[] = {"description", "labels", "expect",       "thresholds",
-                                          "baseline",    "known",  "availability", "metastability"};
+    static const char *const judging[] = {"formerName",   "summary",      "description", "labels",
+                                          "expect",       "thresholds",   "baseline",    "known",
+                                          "availability", "metastability"};
     const struct yaml_node *tree = shrink->tree;
     const struct yaml_node *trees[3] = {tree, tree, tree};
     for (uint32_t i = 0; i < ARRAY_COUNT(judging); i++) {

@@ -61,6 +61,7 @@ static void make(struct made *made, int status)
         .scenario = "retry-storm",
         .gone = "2 processes",
         .file = "a.yaml",
+        .summary = "",
         .description = "",
         .seeds = "1..20",
         .digest = "0123456789abcdef",
