@@ -326,10 +326,10 @@ install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PRE
 	install -D -m 644 -t $(ROOT)/lib/squall $(OUT)/squall-node.so
 	install -D -m 644 -t $(ROOT)/include/squall sim/include/squall.h sim/include/squall_check.h
 	install -D -m 644 -t $(ROOT)/share/squall $(SCHEMA)
-	cp -R scenarios $(ROOT)/share/squall/ && rm $(ROOT)/share/squall/scenarios/demo.sh
-	install -D -m 644 -t $(ROOT)/share/doc/squall README.md RESULTS.md LICENSE
-	install -D -m 644 -t $(ROOT)/share/doc/squall/docs docs/*.md
-	install -D -m 644 -t $(ROOT)/share/doc/squall/examples models/example/*
+	cp -R scenarios $(ROOT)/share/squall/ && cd $(ROOT)/share/squall/scenarios && rm demo.sh README.md
+	install -D -m 644 -t $(ROOT)/share/doc/squall README.md CHANGELOG.md CONTRIBUTING.md LICENSE
+	cp -R docs $(ROOT)/share/doc/squall/
+	install -D -m 644 -t $(ROOT)/share/doc/squall/examples $(filter-out %.md,$(wildcard models/example/*))
 	$(if $(MANUAL),install -D -m 644 -t $(ROOT)/share/man/man1 $(SHARE)/man/man1/*,@echo 'no manual: help2man is not installed')
 	$(if $(MANUAL),install -D -m 644 -t $(ROOT)/share/man/man5 $(SHARE)/man/man5/*)
 	install -d $(ROOT)/share/pkgconfig $(ROOT)/share/bash-completion/completions $(ROOT)/share/fish/vendor_completions.d $(ZSH)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * JSON output: the complete outcome, for programs. reports/README.md documents each member. A later
- * version of format 1 may add members, but does not change existing ones. */
+ * JSON output: the complete outcome, for programs. docs/reference/output-formats.md documents each
+ * member. A later version of format 1 may add members, but does not change existing ones. */
 #include "reports/formats.h"
 
 #include "sim/base/base.h"

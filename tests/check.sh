@@ -90,7 +90,7 @@ quick_tests()
 {
     counted 'unit tests' tests/units.sh build/release/unit
     counted 'golden digests' tests/golden/golden.sh check $squall
-    counted 'layers and sizes' tests/tidy/tidy.sh build/release layers sizes symbols top names writes
+    counted 'layers and sizes' tests/tidy/tidy.sh build/release layers sizes symbols top names writes wording
 }
 
 main_first()
@@ -103,7 +103,7 @@ main_second()
 {
     counted 'command line' tests/cli.sh $squall build/release/mine.so
     counted 'files of other tools become scenarios' tests/import/import.py $squall
-    counted 'the tutorial says what happens' tests/tutorial.py $squall
+    counted 'commands and links of the manual' tests/docs.py $squall
 }
 
 extra_first()

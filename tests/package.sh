@@ -65,12 +65,14 @@ list_root()
 
 holds 'make install' make SQUALL="$1" install PREFIX="$work/prefix"
 begins 'below a prefix' below_prefix
+holds 'the links of the installed manual work' tests/docs.py --links "$work/prefix"
 holds 'make uninstall' make SQUALL="$1" uninstall PREFIX="$work/prefix"
 holds 'uninstall leaves no file' test -z "$(find "$work/prefix" ! -type d)"
 
 if command -v dh >/dev/null && command -v lintian >/dev/null; then
     holds 'make deb' make SQUALL="$1" deb
     holds 'lintian finds no error' lintian --allow-root --profile debian --fail-on error build/deb/*.deb
+    holds 'the links of the packaged manual work' tests/docs.py --links build/deb/squall/debian/squall
 else
     echo 'not run: debhelper or lintian is not installed, so no Debian package is built'
 fi

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Store: what a raft node keeps on its disk: term and vote, the log, and the last snapshot.
- * FORMAT.md describes the bytes and what a crash can leave behind. Term, vote and log are files of
- * our own (log in segments) or one file of bolt.h (store_bolt.h); snapshots are the same for both.
+ * docs/internals/raft-files.md describes the bytes and what a crash can leave behind. Term, vote
+ * and log are files of our own (log in segments) or one file of bolt.h (store_bolt.h); snapshots
+ * are the same for both.
  *
  * All functions block in virtual time. Term and vote belong to the main fiber, the log to the one
  * fiber that writes it, the snapshot to whoever puts it; these three may interleave, two calls of

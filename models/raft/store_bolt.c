@@ -2,10 +2,10 @@
  *
  * Store in bolt, as hashicorp/raft-boltdb has it: a transaction for each batch of entries, one for
  * each deletion of a range (a suffix that raft replaces, a prefix behind a snapshot), one for each
- * change of term or vote. An entry's value is its record, header and all (FORMAT.md), so what is
- * read back is checked as in a segment. Beside term and vote the file knows index and term of the
- * entry before the first, which a deletion of a prefix changes in the same transaction: so a log
- * that was emptied still says where it goes on.
+ * change of term or vote. An entry's value is its record, header and all
+ * (docs/internals/raft-files.md), so what is read back is checked as in a segment. Beside term and
+ * vote the file knows index and term of the entry before the first, which a deletion of a prefix
+ * changes in the same transaction: so a log that was emptied still says where it goes on.
  *
  * Term and vote are set on the main fiber and entries are appended on the writer's; the store's own
  * lock lets one wait for the other, as bolt's does: with a long list of free pages a vote takes as

@@ -3,7 +3,7 @@
  * The 64-bit checksum of everything that a raft node stores, and the hash by which the checkers
  * know an entry. Built from multiplications 64x64->128 that are folded, as in wyhash (Wang Yi,
  * 2019); not cryptographic. Bytes are read as little-endian words, so that the result is part of
- * the file format (FORMAT.md). */
+ * the file format (docs/internals/raft-files.md). */
 #ifndef SQUALL_MODELS_RAFT_CHECKSUM_H
 #define SQUALL_MODELS_RAFT_CHECKSUM_H
 

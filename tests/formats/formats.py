@@ -39,11 +39,11 @@ def members(value: Any) -> set[str]:
 
 def json_differences(document: Any) -> Iterator[str]:
     """The page for users explains every member."""
-    with open(os.path.join(os.path.dirname(__file__), '../../reports/README.md'), encoding='utf-8') as file:
+    with open(os.path.join(os.path.dirname(__file__), '../../docs/reference/output-formats.md'), encoding='utf-8') as file:
         page = file.read()
     for name in sorted(members(document)):
         if f'`{name}`' not in page:
-            yield f'reports/README.md does not explain `{name}`'
+            yield f'docs/reference/output-formats.md does not explain `{name}`'
 
 
 def junit_differences(outcomes: Any, path: str) -> Iterator[str]:

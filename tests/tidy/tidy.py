@@ -1,4 +1,4 @@
-"""Layers, symbols, sizes and lints, as a test. The tables below are the architecture; see ARCHITECTURE.md."""
+"""Layers, symbols, sizes and lints, as a test. The tables below are the architecture (docs/internals/)."""
 
 import os
 import re
@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import lint
+import wording
 
 LINE_LENGTH = 100
 FUNCTION_LENGTH = 70
@@ -187,8 +188,7 @@ def check_symbols(build):
 
 def check_top():
     allowed = {'docs', 'sim', 'models', 'scenarios', 'analysis', 'reports', 'tests', 'Makefile', 'README.md', 'LICENSE',
-               'ARCHITECTURE.md', 'RESULTS.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'BENCHMARKS.md',
-               'TUTORIAL.md'}
+               'CONTRIBUTING.md', 'CHANGELOG.md'}
     out = subprocess.run(['git', 'ls-files'], check=True, capture_output=True, text=True).stdout
     for top in sorted({name.split('/')[0] for name in out.split('\n') if name}):
         if top not in allowed and not top.startswith('.'):
@@ -231,6 +231,7 @@ def main():
         'symbols': lambda: list(check_symbols(build)),
         'top': lambda: list(check_top()),
         'names': lambda: list(check_names(texts)),
+        'wording': lambda: list(wording.offences()),
         'headers': lambda: list(check_headers(names)),
         'lints': lambda: lint.offences(build),
     }
