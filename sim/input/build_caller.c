@@ -57,8 +57,8 @@ static bool *choose_loads(struct build *build, struct view view, bool is_all)
         }
         const char *nearest = text_nearest(wanted, names, count);
         build_complain(build, view, "loads",
-                       nearest != NULL ? "there is no load '%s'; did you mean '%s'?"
-                                       : "there is no load '%s'",
+                       nearest != NULL ? "unknown load '%s'; did you mean '%s'?"
+                                       : "unknown load '%s'",
                        wanted, nearest);
     }
     return chosen;
@@ -70,10 +70,12 @@ static void check_no_selection(struct build *build, struct view view,
 {
     struct view selector = view_at(view, "selector");
     if (fault->mode != SPEC_MODE_ONE) {
-        build_complain(build, view, "mode", "'mode' is for nodes: this kind strikes all it names");
+        build_complain(build, view, "mode",
+                       "'mode' applies to nodes: this kind of fault affects everything it names");
     }
     if (selector.node != NULL && selector.node->count > 0) {
-        build_complain(build, view, "selector", "'selector' is for nodes: this kind has 'loads%s'",
+        build_complain(build, view, "selector",
+                       "'selector' applies to nodes: for this kind of fault use 'loads%s'",
                        fault->kind == SPEC_CLIENT_CHAOS ? "' and 'groups" : "");
     }
 }
@@ -92,8 +94,9 @@ void build_scale(struct build *build, struct view view, struct spec_fault *fault
             most = target > most ? target : most;
         }
         if (fault->loads[i] && most * fault->factor / 1000000 > USERS_MAX) {
-            build_complain(build, view, "factor", "the load '%s' would have more than %d users",
-                           load->name, USERS_MAX);
+            build_complain(build, view, "factor",
+                           "the load '%s' would have more than %d virtual users", load->name,
+                           USERS_MAX);
         }
     }
     if (spec->load_count == 0) {
@@ -164,7 +167,7 @@ static void read_group_policies(struct build *build, struct view view, struct vi
             }
             if (first->client_count == 0) {
                 build_complain(build, view, "groups",
-                               "the group '%s' has no client: it calls nobody", entry->name);
+                               "the group '%s' has no client, so it makes no calls", entry->name);
                 break;
             }
             if (shared == NULL) {
@@ -184,7 +187,7 @@ void build_policy(struct build *build, struct view view, struct spec_fault *faul
     fault->loads = choose_loads(build, view, is_all);
     fault->groups = choose_groups(build, view);
     if (is_all && build->spec->load_count == 0) {
-        build_complain(build, view, NULL, "there is no load whose policy could change");
+        build_complain(build, view, NULL, "there is no load whose client policy could change");
     }
     if (own.node == NULL) {
         return;
@@ -193,10 +196,10 @@ void build_policy(struct build *build, struct view view, struct spec_fault *faul
         build_complain(build, view, "client", "this policy changes nothing");
     }
     if (view_has(own, "target")) {
-        build_complain(build, own, "target", "a policy cannot change whom a caller calls");
+        build_complain(build, own, "target", "a policy fault cannot change the client's target");
     }
     if (view_has(own, "count")) {
-        build_complain(build, own, "count", "a policy cannot change how many clients there are");
+        build_complain(build, own, "count", "a policy fault cannot change the number of clients");
     }
     read_load_policies(build, own, fault);
     read_group_policies(build, view, own, fault);

@@ -20,7 +20,7 @@ static const struct schema_key queue_keys[] = {
      .word = "unlimited",
      .initial = "0",
      .max = 100000000,
-     .description = "operations that wait to begin; one more is dropped",
+     .description = "Maximum number of queued operations. Further operations are dropped",
      .example = "100"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
@@ -28,7 +28,7 @@ static const struct schema_key queue_keys[] = {
      .initial = "none",
      .min = 1,
      .max = DAY,
-     .description = "an operation that has waited so long ends with 'overloaded'",
+     .description = "Maximum time in the queue. The operation then fails with 'overloaded'",
      .example = "200ms"},
 };
 static const struct schema_object queue_object = OBJECT("clientQueue", queue_keys);
@@ -41,29 +41,30 @@ static const struct schema_key hedging_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "the same request again before the first is answered; excludes retries",
+     .description = "Enable hedged requests. The client sends a request again before the first "
+                    "attempt has a response. Cannot be combined with retries",
      .example = "true"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
      .initial = "2",
      .min = 2,
      .max = 5,
-     .description = "sends of one operation, the first included",
+     .description = "Maximum attempts per operation, including the first",
      .example = "3"},
     {.name = "hedgingDelay",
      .type = SCHEMA_DURATION,
      .initial = "50ms",
      .max = HOUR,
-     .description = "without an answer for so long, the next attempt is sent",
+     .description = "Time without a response before the next attempt is sent",
      .example = "50ms"},
     {.name = "hedgingPercentile",
      .type = SCHEMA_PERCENT,
      .word = "none",
      .initial = "none",
      .description =
-         "in place of hedgingDelay: the time within which this part of the client's last 1000 "
-         "attempts ended (The Tail at Scale: 95%; Finagle's backup requests). hedgingDelay holds "
-         "until there are enough for one to be above it, 20 with 95%",
+         "Latency percentile to use instead of hedgingDelay. It is measured over the client's last "
+         "1000 attempts (The Tail at Scale: 95%; Finagle's backup requests). hedgingDelay applies "
+         "until there are enough samples for one to exceed the percentile (20 for 95%)",
      .example = "95%"},
     {.name = "nonFatal",
      .form = SCHEMA_LIST,
@@ -73,7 +74,7 @@ static const struct schema_key hedging_keys[] = {
      .initial = "[timeout, temporarily-unavailable, crash, not-leader, overloaded, "
                 "connection-refused]",
      .description =
-         "failures after which the next attempt is sent at once; others end the operation",
+         "Errors that trigger the next attempt immediately. Any other error ends the operation",
      .example = "[temporarily-unavailable]"},
 };
 static const struct schema_object hedging_object = OBJECT("hedging", hedging_keys);
@@ -82,79 +83,81 @@ static const struct schema_key breaker_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "resilience4j's breaker: after too many failures attempts are not permitted; "
-                    "they end with 'temporarily-unavailable' at once",
+     .description = "Enable the circuit breaker, modelled on resilience4j. After too many failures "
+                    "it opens, and attempts fail immediately with 'temporarily-unavailable'",
      .example = "true"},
     {.name = "scope",
      .type = SCHEMA_CHOICE,
      .choices = "attempts|retries",
      .initial = "attempts",
-     .description = "what an open breaker stops: every attempt, or only retries and hedges",
+     .description = "Attempts that an open breaker blocks: all, or only retries and hedges",
      .example = "retries"},
     {.name = "notPermitted",
      .type = SCHEMA_CHOICE,
      .choices = "retried|final",
      .initial = "retried",
-     .description = "what becomes of an attempt that the breaker stops: it is retried as "
-                    "'temporarily-unavailable' is, after a back-off (resilience4j), or the "
-                    "operation ends (.NET)",
+     .description =
+         "Handling of a blocked attempt\n"
+         "retried: it is retried after a backoff, like 'temporarily-unavailable' (resilience4j)\n"
+         "final: the operation fails (.NET)",
      .example = "final"},
     {.name = "slidingWindowType",
      .type = SCHEMA_CHOICE,
      .choices = "count|time",
      .initial = "count",
-     .description = "the window holds the last calls, or those of the last seconds",
+     .description = "Type of the sliding window: the last N calls, or the last N seconds",
      .example = "time"},
     {.name = "slidingWindowSize",
      .type = SCHEMA_COUNT,
      .initial = "100",
      .min = 1,
      .max = 100000,
-     .description = "size of the window: a number of calls, or of seconds",
+     .description = "Size of the sliding window, in calls or seconds",
      .example = "100"},
     {.name = "failureRateThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "share of failures in the window that opens the breaker",
+     .description = "Failure rate in the window that opens the breaker",
      .example = "50%"},
     {.name = "slowCallRateThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "share of slow calls in the window that opens the breaker",
+     .description = "Percentage of slow calls in the window that opens the breaker",
      .example = "80%"},
     {.name = "slowCallDurationThreshold",
      .type = SCHEMA_DURATION,
      .initial = "1m",
      .max = DAY,
-     .description = "an attempt that takes longer is slow",
+     .description = "Latency above which an attempt counts as slow",
      .example = "1s"},
     {.name = "minimumNumberOfCalls",
      .type = SCHEMA_COUNT,
      .initial = "100",
      .min = 1,
      .max = 1000000,
-     .description = "calls in the window before there is a judgement",
+     .description = "Minimum number of calls in the window before the breaker can open",
      .example = "20"},
     {.name = "waitDurationInOpenState",
      .type = SCHEMA_DURATION,
      .initial = "1m",
      .min = 1,
      .max = DAY,
-     .description = "how long the breaker stays open",
+     .description = "Time that the breaker stays open",
      .example = "5s"},
     {.name = "permittedNumberOfCallsInHalfOpenState",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 100000,
-     .description = "attempts that are then permitted, and decide whether it closes or opens again",
+     .description = "Number of trial attempts in the half-open state. Their results decide whether "
+                    "the breaker closes or reopens",
      .example = "10"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = FAILURES,
      .initial = FAULTY,
-     .description = "what counts as a failure; other statuses count as success",
+     .description = "Errors that count as failures. Other statuses count as successes",
      .example = "[timeout, overloaded]"},
 };
 static const struct schema_object breaker_object = OBJECT("circuitBreaker", breaker_keys);
@@ -166,9 +169,9 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description =
-         "attempts that wait for an answer, one on each connection of a pool, as with HTTP/1.1; "
-         "more wait for a free one. Those of 'connection' carry any number",
+     .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
+                    "as in HTTP/1.1, and further attempts wait for a free one. The connections of "
+                    "'connection' carry any number of attempts",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -176,8 +179,8 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "attempts that wait for a free one; one more ends with 'overloaded', and is "
-                    "not retried",
+     .description = "Maximum number of attempts waiting for a pooled connection. Further attempts "
+                    "fail with 'overloaded' and are not retried",
      .example = "1024"},
     {.name = "maxRequests",
      .type = SCHEMA_COUNT,
@@ -185,8 +188,8 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "attempts that wait for an answer; one more ends with 'overloaded', and is not "
-                    "retried",
+     .description = "Maximum number of in-flight attempts. Further attempts fail with 'overloaded' "
+                    "and are not retried",
      .example = "1024"},
     {.name = "maxRetries",
      .type = SCHEMA_COUNT,
@@ -194,9 +197,8 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description =
-         "retries that back off or wait for an answer; one more is not made; a budget of "
-         "type concurrency overrides it",
+     .description = "Maximum number of retries in backoff or in flight. Further retries are "
+                    "skipped. A retry budget of type concurrency overrides this limit",
      .example = "3"},
 };
 static const struct schema_object limits_object = OBJECT("limits", limits_keys);
@@ -206,51 +208,53 @@ static const struct schema_key pacing_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "none|adaptive|throttling",
      .initial = "none",
-     .description = "limit of the rate of all attempts, first ones too: adaptive is the AWS SDKs' "
-                    "token bucket with CUBIC; it begins with the first answer 'overloaded'. "
-                    "throttling is that of Google's SRE book (chapter 21): of those who are turned "
-                    "away a part is not sent, with the probability (requests - multiplier x "
-                    "accepts) / (requests + 1)",
+     .description =
+         "Client-side rate limiter for all attempts, including first attempts\n"
+         "adaptive: the AWS SDKs' token bucket with CUBIC, activated by the first 'overloaded' "
+         "response\n"
+         "throttling: adaptive throttling (Google's SRE book, chapter 21), which rejects a request "
+         "locally with probability (requests - multiplier x accepts) / (requests + 1)",
      .example = "adaptive"},
     {.name = "multiplier",
      .type = SCHEMA_DECIMAL,
      .initial = "2",
      .min = 1000,
      .max = 1000000,
-     .description = "throttling: attempts for each that the server accepts (SRE book: K = 2)",
+     .description = "Attempts allowed per accepted request (throttling). The SRE book uses K = 2",
      .example = "1.1"},
     {.name = "window",
      .type = SCHEMA_DURATION,
      .initial = "2m",
      .min = NS_PER_S,
      .max = DAY,
-     .description = "throttling: how long requests and accepts count (SRE book: two minutes)",
+     .description =
+         "Window for counting requests and accepts (throttling). The SRE book uses 2 minutes",
      .example = "2m"},
     {.name = "beta",
      .type = SCHEMA_DECIMAL,
      .initial = "0.7",
      .min = 0,
      .max = 999,
-     .description = "adaptive: what is left of the rate after an answer 'overloaded'",
+     .description = "Factor applied to the rate after an 'overloaded' response (adaptive)",
      .example = "0.7"},
     {.name = "scaleConstant",
      .type = SCHEMA_DECIMAL,
      .initial = "0.4",
      .min = 1,
      .max = 100000,
-     .description = "adaptive: of the cubic, how fast the rate grows again",
+     .description = "CUBIC scale constant (adaptive). It sets how fast the rate recovers",
      .example = "0.4"},
     {.name = "smoothing",
      .type = SCHEMA_DECIMAL,
      .initial = "0.8",
      .min = 1,
      .max = 1000,
-     .description = "adaptive: weight of the last half second in the measured rate",
+     .description = "Weight of the last half second in the measured rate (adaptive)",
      .example = "0.8"},
     {.name = "minRate",
      .type = SCHEMA_RATE,
      .initial = "0.5/s",
-     .description = "adaptive: the rate is never lower",
+     .description = "Minimum send rate (adaptive)",
      .example = "0.5/s"},
 };
 static const struct schema_object pacing_object = OBJECT("rateLimiter", pacing_keys);
@@ -259,52 +263,52 @@ static const struct schema_key outlier_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description =
-         "a node that keeps failing gets no attempts of this client for a while; for the "
-         "routes random, round-robin and least-requests",
+     .description = "Enable outlier detection. The client temporarily ejects a node that keeps "
+                    "failing. Applies to the routes random, round-robin and least-requests",
      .example = "true"},
     {.name = "consecutiveErrors",
      .type = SCHEMA_COUNT,
      .initial = "5",
      .min = 1,
      .max = 1000000,
-     .description = "failed attempts in a row that eject a node (Envoy: consecutive_5xx, 5)",
+     .description = "Consecutive failed attempts that eject a node (Envoy: consecutive_5xx, 5)",
      .example = "5"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "from one sweep to the next: there ejections end, and those of a node that "
-                    "stayed in use count one less (Envoy, gRPC A50: interval, 10s)",
+     .description =
+         "Time between ejection sweeps. A sweep ends expired ejections and decrements the ejection "
+         "count of each node that stayed in use (Envoy, gRPC A50: interval, 10s)",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "how long an ejection lasts, times the number of them (Envoy, gRPC A50: "
-                    "base_ejection_time, 30s)",
+     .description = "Base duration of an ejection. It is multiplied by the node's ejection count "
+                    "(Envoy, gRPC A50: base_ejection_time, 30s)",
      .example = "30s"},
     {.name = "maxEjectionTime",
      .type = SCHEMA_DURATION,
      .initial = "5m",
      .min = 1,
      .max = DAY,
-     .description = "an ejection lasts no longer, unless baseEjectionTime does (Envoy, gRPC A50: "
-                    "max_ejection_time, 300s)",
+     .description = "Maximum duration of an ejection. A longer baseEjectionTime takes precedence "
+                    "(Envoy, gRPC A50: max_ejection_time, 300s)",
      .example = "5m"},
     {.name = "maxEjectionPercent",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "part of the nodes that may be ejected at once; one always may be (Envoy, gRPC "
-                    "A50: max_ejection_percent, 10%)",
+     .description = "Maximum percentage of nodes ejected at the same time. One node can always be "
+                    "ejected (Envoy, gRPC A50: max_ejection_percent, 10%)",
      .example = "50%"},
     {.name = "panicThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "when less than this part of the nodes is left, or none, all are used (Envoy: "
-                    "healthy_panic_threshold, 50%)",
+     .description = "Minimum percentage of healthy nodes. Below it, or with no healthy node, the "
+                    "client uses all nodes (Envoy: healthy_panic_threshold, 50%)",
      .example = "0%"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
@@ -312,7 +316,7 @@ static const struct schema_key outlier_keys[] = {
      .choices = FAILURES,
      .synonyms = GRPC_STATUSES,
      .initial = FAULTY,
-     .description = "what counts as a failed attempt; other statuses count as success",
+     .description = "Errors that count as a failed attempt. Other statuses count as successes",
      .example = "[timeout, connection-refused]"},
 };
 static const struct schema_object outlier_object = OBJECT("outlierDetection", outlier_keys);
@@ -320,10 +324,11 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 /* The policies of a client besides `retry`, each a block that presets may write:
  * X(name, key, description). The rows of a block are NAME_object, its reader is read_NAME. */
 #define POLICIES(X)                                                                                \
-    X(hedging, "hedging", "attempts in parallel (gRPC A6)")                                        \
-    X(breaker, "circuitBreaker", "stops attempts while most of them fail (resilience4j)")          \
-    X(limits, "limits", "limits of what is under way (Envoy's circuit breakers)")                  \
-    X(pacing, "rateLimiter", "limits the rate of sending (AWS; Google's SRE book)")
+    X(hedging, "hedging", "Hedged requests: parallel attempts (gRPC A6)")                          \
+    X(breaker, "circuitBreaker",                                                                   \
+      "Circuit breaker. It blocks attempts while the failure rate is high (resilience4j)")         \
+    X(limits, "limits", "Limits on in-flight requests (Envoy's circuit breakers)")                 \
+    X(pacing, "rateLimiter", "Client-side rate limiter (AWS, Google's SRE book)")
 
 #define POLICY_KEY(name_, key_, description_)                                                      \
     {.name = (key_),                                                                               \
@@ -335,14 +340,14 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 static const struct schema_key client_keys[] = {
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description = "group that a group with this client calls; a load has its own 'target'",
+     .description = "Group to call, for the client of a group. A load has its own 'target' key",
      .example = "store"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 1000000,
-     .description = "client identities at the start; more are made when all are busy",
+     .description = "Initial number of client identities. More are created when all are busy",
      .example = "200"},
     {.name = "callers",
      .type = SCHEMA_COUNT,
@@ -351,9 +356,9 @@ static const struct schema_key client_keys[] = {
      .min = 1,
      .max = SPEC_CALLERS_MAX,
      .description =
-         "clients of a load that have a connection, a retry budget, a circuit breaker, a "
-         "rate limiter and limits of their own, as each SDK client, channel and sidecar "
-         "has; operations take turns with them. count: as many as 'count' says",
+         "Number of independent client instances in a load. Each has its own connection, retry "
+         "budget, circuit breaker, rate limiter and limits, like an SDK client, channel or "
+         "sidecar. Operations use them in turn. The value 'count' uses the key 'count'",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,
@@ -361,7 +366,8 @@ static const struct schema_key client_keys[] = {
      .initial = "5s",
      .min = 1,
      .max = DAY,
-     .description = "of an operation with all its retries, from its intended start",
+     .description = "Deadline of an operation, including all retries. It counts from the "
+                    "operation's scheduled start",
      .example = "2s"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
@@ -369,16 +375,17 @@ static const struct schema_key client_keys[] = {
      .initial = "500ms",
      .min = 1,
      .max = DAY,
-     .description = "of one attempt; none: it waits until the deadline, as gRPC's do",
+     .description =
+         "Timeout of one attempt. With none, the attempt waits until the deadline, as in gRPC",
      .example = "300ms"},
     {.name = "priority",
      .type = SCHEMA_CHOICE,
      .choices = "inherited|critical-plus|critical|sheddable-plus|sheddable",
      .initial = "inherited",
      .description =
-         "how important its calls are to a server that sheds (server: shedFrom), and to those that "
-         "this one calls for them; inherited: as what they are made for, critical for a load (the "
-         "criticality of Google's SRE book, chapter 21)",
+         "Request priority for load shedding. Servers use it (option shedFrom of the model server) "
+         "and pass it on to downstream calls. 'inherited' takes the priority of the upstream "
+         "request, or critical for a load. See criticality in Google's SRE book, chapter 21",
      .example = "sheddable"},
     {.name = "route",
      .type = SCHEMA_CHOICE,
@@ -386,62 +393,70 @@ static const struct schema_key client_keys[] = {
      .synonyms = "round_robin|round-robin|least_request|least-requests|pick_first|pick-first",
      .initial = "leader",
      .description =
-         "node that an attempt goes to: first: the first, and the next one after a failure; "
-         "round-robin: each in turn; least-requests: of choiceCount random ones the one with the "
-         "fewest attempts of this client under way (gRPC A48, Envoy); pick-first: the first that "
-         "accepts a connection, until that is closed (gRPC); nearest: one of those with the "
-         "shortest way, and the next one after a failure",
+         "Load-balancing policy that picks the node for an attempt\n"
+         "leader: the node that the client believes to be the leader\n"
+         "random: a random node\n"
+         "first: the first node, then the next one after a failure\n"
+         "round-robin: each node in turn\n"
+         "least-requests: of choiceCount random nodes, the one with the fewest in-flight attempts "
+         "from this client (gRPC A48, Envoy)\n"
+         "pick-first: the first node that accepts a connection, until the connection closes "
+         "(gRPC)\n"
+         "nearest: a node with the lowest network latency, then the next one after a failure",
      .example = "random"},
     {.name = "choiceCount",
      .type = SCHEMA_COUNT,
      .initial = "2",
      .min = 2,
      .max = 10,
-     .description = "least-requests: nodes that are drawn for an attempt (gRPC A48, Envoy: "
+     .description = "Number of nodes that least-requests samples per attempt (gRPC A48, Envoy: "
                     "choice_count, 2)",
      .example = "3"},
     {.name = "outlierDetection",
      .form = SCHEMA_OBJECT,
      .object = &outlier_object,
      .initial = "{}",
-     .description = "leaves out nodes that keep failing (Envoy, gRPC A50)"},
+     .description = "Outlier detection. It ejects nodes that keep failing (Envoy, gRPC A50)"},
     {.name = "connection",
      .form = SCHEMA_OBJECT,
      .object = &connection_object,
      .initial = "{}",
-     .description = "connections that have to be made (gRPC)"},
+     .description = "Connection setup and reconnect backoff (gRPC)"},
     {.name = "lateAnswers",
      .type = SCHEMA_CHOICE,
      .choices = "accept|ignore",
      .initial = "ignore",
-     .description = "an answer to an attempt that timed out while its operation goes on: ends the "
-                    "operation, or is not heard (the connection was closed)",
+     .description = "Handling of a response that arrives after its attempt timed out\n"
+                    "accept: it completes the operation, if that is still in progress\n"
+                    "ignore: it is discarded, as if the connection had been closed",
      .example = "accept"},
     {.name = "retry",
      .form = SCHEMA_OBJECT,
      .object = &retry_object,
      .initial = "{}",
-     .description = "what happens after a failed attempt"},
+     .description = "Retry policy"},
     POLICIES(POLICY_KEY){.name = "maxConcurrency",
                          .type = SCHEMA_COUNT,
                          .word = "unlimited",
                          .initial = "unlimited",
                          .min = 1,
                          .max = 100000000,
-                         .description =
-                             "operations under way, with their retries; more wait in 'queue'",
+                         .description = "Maximum number of concurrent operations, including their "
+                                        "retries. Further operations wait in 'queue'",
                          .example = "100"},
     {.name = "queue",
      .form = SCHEMA_OBJECT,
      .object = &queue_object,
      .initial = "{}",
-     .description = "operations that wait because maxConcurrency is reached"},
+     .description = "Queue for operations that exceed maxConcurrency"},
     {.name = "dropped",
      .type = SCHEMA_CHOICE,
      .choices = "failed|unsent",
      .initial = "unsent",
-     .description = "what finds no room in an open load's queue sends nothing: it failed, or it is "
-                    "no operation, only counted (k6: dropped_iterations)",
+     .description =
+         "Accounting of open-loop operations dropped by a full queue. They send nothing\n"
+         "failed: they count as failed operations\n"
+         "unsent: they are counted separately, not as operations (k6: dropped_iterations)",
      .example = "failed"},
 };
 const struct schema_object client_object = OBJECT("client", client_keys);
@@ -456,7 +471,9 @@ uint32_t build_share(struct build *build, struct view view, const char *key)
         return MILLION;
     }
     if (!units_ratio(text, &millionths, NULL) || millionths > MILLION) {
-        build_complain(build, view, key, "%s: a percentage up to 100%% with four decimals", key);
+        build_complain(build, view, key,
+                       "%s: expected a percentage of at most 100%% with at most four decimals",
+                       key);
         return MILLION;
     }
     return (uint32_t)millionths;
@@ -498,12 +515,13 @@ static void read_hedging(struct build *build, struct view view, struct spec_clie
         client->hedging.delay_share = build_share(build, view, "hedgingPercentile");
         if (client->hedging.delay_share > MILLION - MILLION / SPEC_RECENT_MAX) {
             build_complain(build, view, "hedgingPercentile",
-                           "hedgingPercentile: at most 99.9%%, of the last 1000 attempts");
+                           "hedgingPercentile: the maximum is 99.9%%, because it is measured over "
+                           "1000 attempts");
         }
     }
     if (client->hedging.is_enabled && client->attempts_max > 1) {
         build_complain(build, view, "enabled",
-                       "a call is hedged or retried, not both: write 'retry: {maxAttempts: 1}'");
+                       "hedging and retries cannot be combined: write 'retry: {maxAttempts: 1}'");
     }
 }
 
@@ -526,7 +544,7 @@ static void read_breaker(struct build *build, struct view view, struct spec_clie
     if (client->breaker.failure_share == 0 || client->breaker.slow_share == 0) {
         bool is_failure = client->breaker.failure_share == 0;
         build_complain(build, view, is_failure ? "failureRateThreshold" : "slowCallRateThreshold",
-                       "a threshold of 0%% is always reached");
+                       "a threshold of 0%% is always reached: use a higher one");
     }
 }
 
@@ -551,7 +569,7 @@ static void read_queue(struct build *build, struct view view, struct spec_client
     client->queue_timeout_ns =
         client->queue_timeout_ns == SCHEMA_WORD ? 0 : client->queue_timeout_ns;
     if (client->queue_limit > 0 && client->concurrency_max == 0) {
-        build_complain(build, queue, "limit", "nothing waits in a queue without 'maxConcurrency'");
+        build_complain(build, queue, "limit", "a queue is never used without 'maxConcurrency'");
     }
 }
 
@@ -571,7 +589,8 @@ static void read_pacing(struct build *build, struct view view, struct spec_clien
         .rate_min_milli = (uint32_t)rate, /* per 1000 s */
     };
     if (rate < 1 || rate > MIN_RATE_MAX) {
-        build_complain(build, view, "minRate", "minRate: a rate from 0.001/s to 1000000/s");
+        build_complain(build, view, "minRate",
+                       "minRate: expected a rate from 0.001/s to 1000000/s");
         client->pacing.rate_min_milli = 1;
     }
 }
@@ -603,8 +622,9 @@ static void check_client(struct build *build, struct view view, const struct spe
                        "unlimited attempts need a deadline or a backoff");
     } else if (is_endless && (client->pushback == SPEC_PUSHBACK_EXACT ||
                               client->pushback == SPEC_PUSHBACK_REPLACE)) {
-        build_complain(build, retry, "pushback",
-                       "unlimited attempts, as soon as the server says, need a deadline");
+        build_complain(
+            build, retry, "pushback",
+            "unlimited attempts need a deadline when server pushback overrides the backoff");
     }
 }
 

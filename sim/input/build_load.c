@@ -24,14 +24,14 @@ static const struct schema_key stage_keys[] = {
     {.name = "target",
      .type = SCHEMA_RATE,
      .is_required = true,
-     .description = "rate (ramping-vus: number of users) at the end of the stage, reached in a "
-                    "straight line",
+     .description =
+         "Rate at the end of the stage (ramping-vus: number of virtual users). The ramp is linear",
      .example = "2000/s"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
      .is_required = true,
      .max = 365 * DAY,
-     .description = "length of the stage",
+     .description = "Duration of the stage",
      .example = "5s"},
 };
 static const struct schema_object stage_object = OBJECT("stage", stage_keys);
@@ -42,12 +42,12 @@ static const char workload_words[] =
 #include "sim/spec/workload.def"
     ;
 static const char workload_meanings[] =
-    "what is asked, register when absent"
+    "Workload type. Default: register. Every other type needs a model that supports its steps. An "
+    "operation whose precondition fails counts as a successful response and is not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
-    "; " word " (check " check "): " description
+    "\n" word " (check " check "): " description
 #include "sim/spec/workload.def"
-    ". All but register need a model that knows their steps. A condition that does not hold counts "
-    "as an answer, not as a failure, and is not tried again";
+    ;
 
 static const struct schema_key workload_keys[] = {
     {.name = "type",
@@ -66,93 +66,96 @@ static const struct schema_key workload_keys[] = {
      .initial = "1000",
      .min = 1,
      .max = 16777216,
-     .description = "keys; fewer for other types than register",
+     .description = "Number of keys. Types other than register default to fewer keys",
      .example = "10000"},
     {.name = "requestDistribution",
      .type = SCHEMA_CHOICE,
      .choices = "uniform|zipfian|latest",
      .initial = "zipfian",
-     .description = "how keys are chosen; latest: as zipfian, and the hottest is the one that was "
-                    "inserted last, the next the one before it (YCSB's workload D)",
+     .description = "Distribution of key popularity. 'latest' is zipfian with the most recently "
+                    "inserted keys as the hottest (YCSB workload D)",
      .example = "uniform"},
     {.name = "zipfTheta",
      .type = SCHEMA_DECIMAL,
      .initial = "0.99",
      .min = 0,
      .max = 4000,
-     .description = "zipfian: skew; 0 is uniform",
+     .description = "Skew of the zipfian distribution. 0 is uniform",
      .example = "0.99"},
     {.name = "scrambled",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description =
-         "zipfian: as in YCSB, where hot keys lie apart and the hottest of 1000 gets 4 % "
-         "of the operations; false: key 0 is the hottest with 13 %, key 1 the next",
+     .description = "Scatter the hot keys of the zipfian distribution, as YCSB does. The hottest "
+                    "of 1000 keys then gets 4% of the operations. With false, key 0 is the hottest "
+                    "(13%), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
-     .description = "share of reads: what the others leave; 50% when none is written",
+     .description = "Percentage of reads. Default: the remainder after the other proportions, or "
+                    "50% if none is set",
      .example = "95%"},
     {.name = "updateProportion",
      .type = SCHEMA_PERCENT,
-     .description = "share of updates; all proportions together are 100%",
+     .description = "Percentage of updates. All proportions must sum to 100%",
      .example = "5%"},
     {.name = "insertProportion",
      .type = SCHEMA_PERCENT,
-     .description = "register: share of updates of new keys, each behind the last one",
+     .description = "Percentage of inserts (type register). An insert updates a new key after the "
+                    "last existing one",
      .example = "5%"},
     {.name = "scanProportion",
      .type = SCHEMA_PERCENT,
-     .description = "register: share of reads of up to 'maxScanLength' keys in a row",
+     .description =
+         "Percentage of scans (type register). A scan reads up to 'maxScanLength' consecutive keys",
      .example = "95%"},
     {.name = "readModifyWriteProportion",
      .type = SCHEMA_PERCENT,
-     .description = "register: share of reads that an update of the same key follows at once, an "
-                    "operation of its own, if they were answered",
+     .description =
+         "Percentage of read-modify-writes (type register). A successful read is followed "
+         "immediately by an update of the same key, which counts as a separate operation",
      .example = "50%"},
     {.name = "maxScanLength",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 10000,
-     .description = "a scan is of 1 to so many keys; log: a poll gets at most so many records; 100 "
-                    "when absent",
+     .description =
+         "Maximum number of keys per scan, or of records per poll (type log). Default: 100",
      .example = "1000"},
     {.name = "minSteps",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = SQ_STEPS_MAX,
-     .description = "list-append, rw-register: a transaction has so many steps at least, 1 when "
-                    "absent",
+     .description =
+         "Minimum number of steps per transaction (list-append, rw-register). Default: 1",
      .example = "2"},
     {.name = "maxSteps",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = SQ_STEPS_MAX,
-     .description = "list-append, rw-register: a transaction has so many steps at most, 4 when "
-                    "absent",
+     .description =
+         "Maximum number of steps per transaction (list-append, rw-register). Default: 4",
      .example = "8"},
     {.name = "writesPerKey",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000000,
      .word = "unlimited",
-     .description = "a key that was written so often is given up, and a new one takes its place, "
-                    "as by Elle's max-writes-per-key; not for register and bank",
+     .description = "Number of writes after which a new key replaces a key. Equivalent to Elle's "
+                    "max-writes-per-key. Not available for the types register and bank",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
      .choices = "random|update-then-read",
      .initial = "random",
-     .description =
-         "update-then-read: each virtual user updates a key and then reads the same key; "
-         "the proportions do not count then",
+     .description = "Order of operations. With update-then-read, each virtual user updates a key "
+                    "and then reads it, and the proportions are ignored",
      .example = "update-then-read"},
     {.name = "valueSize",
      .type = SCHEMA_SIZE,
      .initial = "100B",
      .min = 0,
      .max = 1048576,
-     .description = "bytes of a value",
+     .description = "Size of a value",
      .example = "1KiB"},
 };
 const struct schema_object workload_object = OBJECT("workload", workload_keys);
@@ -161,25 +164,24 @@ static const struct schema_key replay_keys[] = {
     {.name = "file",
      .type = SCHEMA_TEXT,
      .description =
-         "the log, relative to this file: a table (CSV) whose first line names its columns, 'time' "
-         "and, where there are such, 'key', 'kind' (read, update, or HTTP's methods) and 'size'; "
-         "or a web server's log in the Common or the Combined Log Format, where each path is a "
-         "key. "
-         "At most 2000000 requests; times count from the first one, those of one second are spread "
-         "over it where the log has nothing finer; values of more than 1MiB are cut",
+         "Path of the access log, relative to this file. It is either a CSV file or a web server "
+         "log in Common or Combined Log Format, where each path is a key. A CSV header names the "
+         "column 'time' and optionally 'key', 'kind' (read, update or an HTTP method) and 'size'. "
+         "The limit is 2000000 requests. Times are relative to the first request. If timestamps "
+         "are whole seconds, requests are spread over their second. Values are truncated to 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
-     .description =
-         "what the file becomes: microseconds since the request before, r(ead), u(pdate) "
-         "or a(ny), the number of the key and the bytes of the value",
+     .description = "Inline form of the access log, generated from 'file'. Each entry has the "
+                    "microseconds since the previous request, r(ead), u(pdate) or a(ny), the key "
+                    "number and the value size in bytes",
      .example = "0r0 1500u1+812 20r0"},
     {.name = "speed",
      .type = SCHEMA_FACTOR,
      .initial = "1x",
      .min = 1,
      .max = 1000000,
-     .description = "how much faster than in the log",
+     .description = "Replay speed relative to the log",
      .example = "10x"},
 };
 static const struct schema_object replay_object = OBJECT("replay", replay_keys);
@@ -189,104 +191,110 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_CHOICE,
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
-     .description = "open loop at a constant or changing rate, a closed loop of a constant or "
-                    "changing number of users, a burst of operations at one instant, or the "
-                    "requests of an access log; when absent, 'stages', 'vus', 'operations' and "
-                    "'replay' tell which",
+     .description = "Load generator. If omitted, it is inferred from 'stages', 'vus', 'operations' "
+                    "or 'replay'\n"
+                    "constant-arrival-rate: open loop at a constant rate\n"
+                    "ramping-arrival-rate: open loop at a changing rate\n"
+                    "constant-vus: closed loop with a constant number of virtual users\n"
+                    "ramping-vus: closed loop with a changing number of virtual users\n"
+                    "burst: all operations start at the same instant\n"
+                    "replay: the requests of an access log",
      .example = "ramping-arrival-rate"},
     {.name = "rate",
      .type = SCHEMA_RATE,
      .example = "200/s",
-     .description = "constant-arrival-rate: operations a second, or a number for each 'timeUnit'"},
+     .description = "Arrival rate (constant-arrival-rate). Give operations per second, or a plain "
+                    "number per 'timeUnit'"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = DAY,
-     .description = "what rates without a unit refer to, 1s when absent",
+     .description = "Time unit of rates that are plain numbers. Default: 1s",
      .example = "1m"},
     {.name = "arrivals",
      .type = SCHEMA_CHOICE,
      .choices = "poisson|uniform",
      .initial = "uniform",
-     .description = "evenly spaced starts, as in k6, or random ones",
+     .description = "Arrival process. 'uniform' spaces operations evenly, as k6 does. 'poisson' "
+                    "starts them at random times",
      .example = "poisson"},
     {.name = "startTime",
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = 365 * DAY,
-     .description = "when the load begins",
+     .description = "Start time of the load",
      .example = "70s"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
      .word = "forever",
      .min = 1,
      .max = 365 * DAY,
-     .description = "how long it lasts, to the end when absent; stages have their own",
+     .description =
+         "Duration of the load. Default: until the end of the run. Stages have their own durations",
      .example = "10s"},
     {.name = "startRate",
      .type = SCHEMA_RATE,
-     .description = "ramping-arrival-rate: the rate at the start, 0 when absent",
+     .description = "Initial rate (ramping-arrival-rate). Default: 0",
      .example = "0"},
     {.name = "stages",
      .form = SCHEMA_LIST,
      .object = &stage_object,
-     .description = "ramping-arrival-rate: the course of the rate; ramping-vus: of the number of "
-                    "users",
+     .description = "Stages of the ramp. They change the rate (ramping-arrival-rate) or the number "
+                    "of virtual users (ramping-vus)",
      .example = "[{target: 2000/s, duration: 2s}, {target: 0, duration: 1s}]"},
     {.name = "startVUs",
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 1000000,
-     .description = "ramping-vus: users at the start, 1 when absent",
+     .description = "Initial number of virtual users (ramping-vus). Default: 1",
      .example = "10"},
     {.name = "vus",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000,
-     .description = "constant-vus: users, each with one operation at a time",
+     .description = "Number of virtual users (constant-vus). Each runs one operation at a time",
      .example = "50"},
     {.name = "operations",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = BURST_MAX,
-     .description = "burst: how many start, all at 'startTime'",
+     .description = "Number of operations in a burst. All start at 'startTime'",
      .example = "500"},
     {.name = "replay",
      .form = SCHEMA_OBJECT,
      .object = &replay_object,
-     .description = "replay: requests as somebody else had them; what the log does not say, the "
-                    "workload does",
+     .description = "Access log to replay. The workload supplies any field that the log lacks",
      .example = "{file: access.log, speed: 2x}"},
     {.name = "thinkTime",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
      .max = DAY,
-     .description = "constant-vus, ramping-vus: pause of a user between operations, none when "
-                    "absent",
+     .description =
+         "Pause between a virtual user's operations (constant-vus, ramping-vus). Default: no pause",
      .example = "100ms"},
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description =
-         "group that gets the load, the first one when absent; of 'copies' each gets the "
-         "keys that it has",
+     .description = "Group that receives the load. Default: the first group. With 'copies', each "
+                    "operation goes to the copy that owns its key",
      .example = "store"},
     {.name = "region",
      .type = SCHEMA_NAME,
-     .description = "where its clients stand, one of 'regions'; nowhere when absent: "
-                    "'network.clients' is their way to every node",
+     .description = "Region of the load's clients, one of 'regions'. If omitted, the clients reach "
+                    "every node through 'network.clients'",
      .example = "ireland"},
     {.name = "workload",
      .form = SCHEMA_OBJECT,
      .object = &workload_object,
      .initial = "{}",
-     .description = "what the operations are"},
+     .description = "Operation mix and key distribution"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "policy of its clients; what is not written is as in 'client'"},
+     .description =
+         "Client policy of this load. Omitted keys are inherited from the top-level 'client'"},
 };
 const struct schema_object load_object = OBJECT("load", load_keys);
 
@@ -315,7 +323,8 @@ static int64_t read_rate(struct build *build, struct view view, const char *key,
         rate = scaled > LOAD_RATE_MAX ? LOAD_RATE_MAX + 1 : (int64_t)scaled;
     }
     if (rate > LOAD_RATE_MAX) {
-        build_complain(build, view, key, "%s: at most %" PRId64 "/s", key, LOAD_RATE_MAX / 1000);
+        build_complain(build, view, key, "%s: the maximum is %" PRId64 "/s", key,
+                       LOAD_RATE_MAX / 1000);
         return LOAD_RATE_MAX;
     }
     return rate;
@@ -347,7 +356,7 @@ static void check_executor_keys(struct build *build, struct view load,
         snprintf(spaced, sizeof(spaced), " %s ", keys[index]);
         bool is_there = view_has(load, keys[index]);
         if (is_there && strstr(row->allowed, spaced) == NULL) {
-            build_complain(build, load, keys[index], "'%s' does not belong to the executor '%s'",
+            build_complain(build, load, keys[index], "'%s' is not valid for the executor '%s'",
                            keys[index], row->name);
         }
         if (!is_there && strstr(row->needed, spaced) != NULL) {
@@ -362,8 +371,8 @@ static uint32_t read_users(struct build *build, struct view stage)
 {
     int64_t milli = -1 - view_number(stage, "target", -1);
     if (milli < 0 || milli % 1000 != 0 || milli / 1000 > VUS_MAX) {
-        build_complain(build, stage, "target", "a number of users is a whole number up to %d",
-                       VUS_MAX);
+        build_complain(build, stage, "target",
+                       "the number of virtual users must be an integer of at most %d", VUS_MAX);
         return 0;
     }
     return (uint32_t)(milli / 1000);
@@ -380,15 +389,15 @@ static void read_replay(struct build *build, struct view view, struct spec_load 
     }
     if (requests == NULL) {
         build_complain(build, view, "replay",
-                       "the log is missing: write 'replay: {file: "
-                       "access.log}'");
+                       "the access log is missing: write 'replay: {file: access.log}'");
         return;
     }
     load->accesses = access_log_read(requests, view_number(replay, "speed", 1000), build->arena,
                                      &load->access_count);
     if (load->accesses == NULL) {
         load->access_count = 0;
-        build_complain(build, replay, "requests", "these are no requests such as '0r0 1500u1+812'");
+        build_complain(build, replay, "requests",
+                       "invalid request list: expected entries such as '0r0 1500u1+812'");
         return;
     }
     const int64_t end_ns = load->accesses[load->access_count - 1].at_ns + 1;
@@ -418,12 +427,12 @@ static void read_executor(struct build *build, struct view view, struct spec_loa
         stages[index].duration_ns = view_number(stage, "duration", 0);
         if (!has_users && stages[index].duration_ns > LOAD_STAGE_NS_MAX) {
             build_complain(build, stage, "duration",
-                           "duration: a ramp of rates lasts at most %" PRId64 " days",
+                           "duration: a rate ramp can last at most %" PRId64 " days",
                            LOAD_STAGE_NS_MAX / (86400 * NS_PER_S));
         }
         total += stages[index].duration_ns;
         if (total > INT64_MAX / 2) {
-            build_complain(build, view, "stages", "the stages are too long");
+            build_complain(build, view, "stages", "the total duration of the stages is too long");
             break;
         }
     }
@@ -438,11 +447,10 @@ static void read_executor(struct build *build, struct view view, struct spec_loa
         load->duration_ns = 1;
     }
     if (is_ramp && view_has(view, "stages") && total == 0) {
-        build_complain(build, view, "stages", "the stages have no length");
+        build_complain(build, view, "stages", "the total duration of the stages is 0");
     }
     if (view_has(view, "timeUnit") && !rates.used_unit) {
-        build_complain(build, view, "timeUnit",
-                       "timeUnit goes with rates that are numbers without a unit");
+        build_complain(build, view, "timeUnit", "timeUnit applies only to rates without a unit");
     }
 }
 
@@ -474,14 +482,14 @@ static void read_proportions(struct build *build, struct view view, struct spec_
             text_printf(&sum, "%s%s", i > 0 ? " + " : "", view_text(view, keys[i]));
         }
         if (i > 1 && share > 0 && load->workload != SPEC_WORKLOAD_REGISTER) {
-            build_complain(build, view, keys[i], "'%s' belongs to the type register", keys[i]);
+            build_complain(build, view, keys[i], "'%s' requires the type register", keys[i]);
         }
     }
     if (!is_exact || total != 1000000) {
         build_complain(build, view, "updateProportion",
                        "readProportion and updateProportion%s must sum to 100%%, not %s",
                        load->insert_proportion + load->scan_proportion + load->modify_proportion > 0
-                           ? " and the others"
+                           ? " and the other proportions"
                            : "",
                        text_of(&sum));
     }
@@ -502,19 +510,21 @@ static void read_steps(struct build *build, struct view view, struct spec_load *
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
         if (view_has(view, keys[i]) && !spec_workload_is_transaction(load->workload)) {
             build_complain(build, view, keys[i],
-                           "'%s' belongs to the types list-append and rw-register", keys[i]);
+                           "'%s' requires the type list-append or rw-register", keys[i]);
         }
     }
     if (load->steps_min > load->steps_max) {
-        build_complain(build, view, "minSteps", "minSteps is above maxSteps");
+        build_complain(build, view, "minSteps", "minSteps is greater than maxSteps");
     }
     const bool is_bank = load->workload == SPEC_WORKLOAD_BANK;
     if (view_has(view, "writesPerKey") && (is_bank || load->workload == SPEC_WORKLOAD_REGISTER)) {
         build_complain(build, view, "writesPerKey",
-                       "'writesPerKey' does not belong to the type %s: its keys stay", row->word);
+                       "'writesPerKey' is not valid for the type %s, which never replaces its keys",
+                       row->word);
     }
     if (is_bank && (load->record_count < 2 || load->record_count > SQ_STEPS_MAX)) {
-        build_complain(build, view, "recordCount", "a bank has 2 to %d accounts", SQ_STEPS_MAX);
+        build_complain(build, view, "recordCount", "a bank must have 2 to %d accounts",
+                       SQ_STEPS_MAX);
         load->record_count = 2;
     }
 }
@@ -530,24 +540,25 @@ static void read_workload(struct build *build, struct view view, struct spec_loa
     load->is_scrambled = law != LATEST && view_number(view, "scrambled", 0) == 1;
     if (load->is_scrambled && load->zipf_theta_milli >= 1000) {
         build_complain(build, view, "zipfTheta",
-                       "zipfTheta: YCSB's law is for values below 1: write 'scrambled: false' for "
-                       "one over the keys in their order");
+                       "zipfTheta: YCSB's scrambled distribution needs a value below 1: write "
+                       "'scrambled: false' to use a larger skew");
     }
     if (load->is_latest && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "requestDistribution", "'latest' belongs to the type register");
+        build_complain(build, view, "requestDistribution", "'latest' requires the type register");
     }
     load->value_bytes = (uint32_t)view_number(view, "valueSize", 0);
     load->is_paired = view_number(view, "order", 0) == 1;
     if (load->is_paired && !spec_load_is_closed(load)) {
         build_complain(build, view, "order",
-                       "update-then-read is what a virtual user does: the executor must be "
-                       "constant-vus or ramping-vus");
+                       "update-then-read needs virtual users: the executor must be constant-vus or "
+                       "ramping-vus");
     }
     if (load->is_paired && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "order", "'update-then-read' belongs to the type register");
+        build_complain(build, view, "order", "'update-then-read' requires the type register");
     }
     if (load->executor == SPEC_REPLAY && load->workload != SPEC_WORKLOAD_REGISTER) {
-        build_complain(build, view, "type", "a log has reads and updates: its type is register");
+        build_complain(build, view, "type",
+                       "an access log has only reads and updates: use the type register");
     }
     read_proportions(build, view, load);
     read_steps(build, view, load);
@@ -596,8 +607,8 @@ static void check_steps(struct build *build, struct view view, const struct spec
     if (missing != 0) {
         const bool is_scan = load->workload == SPEC_WORKLOAD_REGISTER;
         build_complain(build, view, is_scan ? "scanProportion" : "type",
-                       "the model '%s' does not know the steps that this needs, %s%s", model->name,
-                       names, who_knows(build, spec_load_steps(load)));
+                       "the model '%s' does not support the steps of this workload, %s%s",
+                       model->name, names, who_knows(build, spec_load_steps(load)));
     }
 }
 
@@ -624,7 +635,7 @@ static void check_loop(struct build *build, struct view view, const struct spec_
     if (load->executor == SPEC_CONSTANT_VUS && !has_pause &&
         may_end_at_once(&load->client, load->vus)) {
         build_complain(build, view, "vus",
-                       "a client that may refuse operations at once (circuitBreaker, limits, "
+                       "a client that can reject operations immediately (circuitBreaker, limits, "
                        "maxConcurrency) needs virtual users with a thinkTime");
     }
 }
@@ -640,13 +651,13 @@ static void check_shards(struct build *build, struct view view, const struct spe
     const bool is_growing = load->writes_per_key > 0 || load->insert_proportion > 0;
     if (client->copies > 1 && several != NULL) {
         build_complain(build, view, load->scan_proportion > 0 ? "scanProportion" : "type",
-                       "%s need several keys, and each of the %" PRIu32 " copies of '%s' has its "
-                       "own: write 'target: %s-1'",
+                       "%s span several keys, but the keys are sharded over the %" PRIu32
+                       " copies of '%s': write 'target: %s-1'",
                        several, client->copies, client->target, client->target);
     } else if (load->record_count < client->copies && !is_growing) {
         build_complain(build, view, "recordCount",
-                       "%" PRIu32 " key%s for %" PRIu32 " copies of '%s': some get none; write "
-                       "'recordCount: %" PRIu32 "'",
+                       "%" PRIu32 " key%s for %" PRIu32
+                       " copies of '%s': some copies get no key; write 'recordCount: %" PRIu32 "'",
                        load->record_count, load->record_count == 1 ? "" : "s", client->copies,
                        client->target, client->copies);
     }
@@ -692,7 +703,7 @@ static void build_load(struct build *build, struct view view, const char *name,
     load->region = build_find_region(build, view, "region") + 1;
     check_loop(build, view, load);
     if (load->start_ns >= build->spec->limit_ns) {
-        build_complain(build, view, "startTime", "the load begins after the end of the run");
+        build_complain(build, view, "startTime", "the load starts after the end of the run");
     }
     no_effect_check_load(build, view, load);
 }

@@ -26,110 +26,116 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "none|token-bucket|grpc|concurrency|ratio",
      .initial = "none",
-     .description = "limit over all retries and hedges of a caller: a bucket of tokens (AWS), "
-                    "failures against successes (gRPC's retryThrottling), a share of what is under "
-                    "way (Envoy's retry_budget), a share of the last calls and some a second "
-                    "(Finagle, Linkerd); the one that its other keys belong to when absent",
+     .description =
+         "Type of the retry budget, which limits a client's retries and hedges. If omitted, it is "
+         "inferred from the other keys\n"
+         "token-bucket: retries cost tokens (AWS)\n"
+         "grpc: failures cost tokens and successes earn them (gRPC's retryThrottling)\n"
+         "concurrency: a percentage of the in-flight attempts (Envoy's retry_budget)\n"
+         "ratio: a percentage of recent calls, plus a minimum per second (Finagle, Linkerd)",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
      .initial = "500",
      .min = 1,
      .max = 1000000,
-     .description = "token-bucket: tokens at the start, and at most",
+     .description = "Initial and maximum number of tokens (token-bucket)",
      .example = "500"},
     {.name = "retryCost",
      .type = SCHEMA_COUNT,
      .initial = "5",
      .min = 0,
      .max = 1000000,
-     .description = "token-bucket: tokens that a retry takes",
+     .description = "Token cost of a retry (token-bucket)",
      .example = "5"},
     {.name = "timeoutCost",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 0,
      .max = 1000000,
-     .description = "token-bucket: tokens that a retry after a time-out takes",
+     .description = "Token cost of a retry after a timeout (token-bucket)",
      .example = "10"},
     {.name = "throttlingCost",
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 1000000,
-     .description = "token-bucket: tokens that a retry after 'overloaded' takes; as retryCost when "
-                    "absent",
+     .description = "Token cost of a retry after 'overloaded' (token-bucket). Default: retryCost",
      .example = "5"},
     {.name = "successCredit",
      .type = SCHEMA_DECIMAL,
      .initial = "1",
      .min = 0,
      .max = 1000000000,
-     .description = "token-bucket: tokens that a success gives back",
+     .description = "Tokens earned per success (token-bucket)",
      .example = "0.1"},
     {.name = "callCredit",
      .type = SCHEMA_DECIMAL,
      .initial = "0",
      .min = 0,
      .max = 1000000000,
-     .description =
-         "token-bucket: tokens that a call gives when it begins, whatever becomes of it, "
-         "so that retries are a share of the calls (Google's SRE book, chapter 21)",
+     .description = "Tokens earned per call, whatever its result (token-bucket). This limits "
+                    "retries to a fraction of the calls (Google's SRE book, chapter 21)",
      .example = "0.1"},
     {.name = "refund",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "token-bucket: a success after retries gives back what the last of them took, "
-                    "instead of successCredit",
+     .description = "Refund the last retry's cost when it succeeds (token-bucket). The refund "
+                    "replaces successCredit",
      .example = "true"},
     {.name = "maxTokens",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 1000,
-     .description = "grpc: tokens at the start, and at most; a failure takes one, and there are "
-                    "retries only while more than half of them are there",
+     .description = "Initial and maximum number of tokens (grpc). A failure costs one token. "
+                    "Retries are allowed only while more than half of the tokens remain",
      .example = "10"},
     {.name = "tokenRatio",
      .type = SCHEMA_DECIMAL,
      .initial = "0.1",
      .min = 1,
      .max = 1000000,
-     .description = "grpc: tokens that a success gives",
+     .description = "Tokens earned per success (grpc)",
      .example = "0.1"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "concurrency: retries in parallel, of the attempts that are under way; ratio: "
-                    "retries, of the calls of the last ttl",
+     .description = "Allowed retries as a percentage. For the type concurrency, it limits "
+                    "concurrent retries relative to in-flight attempts. For ratio, it limits "
+                    "retries relative to the calls within ttl",
      .example = "20%"},
     {.name = "minRetryConcurrency",
      .type = SCHEMA_COUNT,
      .initial = "3",
      .min = 0,
      .max = 1000000,
-     .description = "concurrency: retries in parallel that are always allowed",
+     .description = "Number of concurrent retries that are always allowed (concurrency)",
      .example = "3"},
     {.name = "minRetriesPerSecond",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 0,
      .max = 100000,
-     .description = "ratio: retries besides the share, for who calls seldom; those of a whole ttl "
-                    "may be made at once (Finagle, Linkerd: 10)",
+     .description =
+         "Retries per second allowed in addition to 'percent' (ratio). This serves low-traffic "
+         "clients. The allowance of a whole ttl can be spent in one burst (Finagle, Linkerd: 10)",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
      .initial = "10s",
      .min = NS_PER_S,
      .max = 60 * NS_PER_S,
-     .description = "ratio: how long a call counts (Finagle, Linkerd: 10s)",
+     .description =
+         "Time for which a call counts toward the budget (ratio). Finagle and Linkerd use 10s",
      .example = "10s"},
     {.name = "filledBy",
      .type = SCHEMA_CHOICE,
      .choices = "calls|answers",
      .initial = "calls",
-     .description = "ratio: what counts as a call: each that begins (Finagle), or each attempt "
-                    "that is answered and not retried, so that failures give nothing (Linkerd)",
+     .description = "Events that fill the budget (ratio)\n"
+                    "calls: every call that starts (Finagle)\n"
+                    "answers: every attempt that gets a response and is not retried, so failures "
+                    "earn nothing (Linkerd)",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -140,98 +146,107 @@ static const struct schema_key retry_keys[] = {
      .initial = "none",
      .choices = preset_choices + 1,
      .description =
-         "where the other keys, and hedging, circuitBreaker, limits, rateLimiter, timeout, "
-         "deadline, lateAnswers, maxConcurrency, queue and dropped, get their values from when "
-         "they are not written; whoever sets it anew (a sweep, an override, a load) starts from "
-         "the preset alone, and from the last six as written in 'client'; see 'preset'",
+         "Retry policy of a known client library or proxy. It supplies defaults for the other "
+         "'retry' keys and for hedging, circuitBreaker, limits, rateLimiter, timeout, deadline, "
+         "lateAnswers, maxConcurrency, queue and dropped. Setting a preset in a sweep, an override "
+         "or a load discards your other values. Only timeout, deadline, lateAnswers, "
+         "maxConcurrency, queue and dropped are kept from 'client'. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
      .word = "unlimited",
      .min = 1,
      .max = 1000000,
-     .description = "sends of one operation, the first and redirects included",
+     .description = "Maximum attempts per operation, including the first and redirects",
      .example = "3"},
     {.name = "backoff",
      .type = SCHEMA_CHOICE,
      .choices = "none|fixed|exponential",
-     .description = "how the waiting time before a retry grows",
+     .description = "Backoff strategy between retries",
      .example = "exponential"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,
      .max = HOUR,
-     .description = "waiting time before the first retry",
+     .description = "Backoff before the first retry",
      .example = "50ms"},
     {.name = "throttlingBackoff",
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = HOUR,
-     .description = "the same when the retry follows 'overloaded'; as initialBackoff when absent",
+     .description = "Initial backoff after an 'overloaded' response. Default: initialBackoff",
      .example = "1s"},
     {.name = "maxBackoff",
      .type = SCHEMA_DURATION,
      .max = DAY,
-     .description = "longest waiting time, before jitter",
+     .description = "Maximum backoff, before jitter",
      .example = "20s"},
     {.name = "backoffMultiplier",
      .type = SCHEMA_DECIMAL,
      .min = 1000,
      .max = 100000,
-     .description = "growth of the waiting time from retry to retry",
+     .description = "Factor by which the backoff grows with each retry",
      .example = "2"},
     {.name = "jitter",
      .type = SCHEMA_JITTER,
      .choices = "none|full|equal|decorrelated|decorrelated-v2|proportional(20%)",
-     .description = "randomness of the waiting time c: full U(0, c), equal c/2 + U(0, c/2), "
-                    "decorrelated U(initial, 3 x previous), proportional(x) c x U(1 - x, 1 + x), "
-                    "decorrelated-v2 the smoother law of Polly and .NET",
+     .description = "Randomization of the backoff c. U(a, b) is a uniform random value\n"
+                    "full: U(0, c)\n"
+                    "equal: c/2 + U(0, c/2)\n"
+                    "decorrelated: U(initial, 3 x previous)\n"
+                    "decorrelated-v2: the smoother formula of Polly and .NET\n"
+                    "proportional(x): c x U(1 - x, 1 + x)",
      .example = "full"},
     {.name = "pushback",
      .type = SCHEMA_CHOICE,
      .choices = "ignore|exact|bounded|replace",
      .initial = "ignore",
-     .description = "what is made of a server that says when to try again: nothing; exact: then, "
-                    "and never if it says so, and the back-off begins anew (gRPC); bounded: then, "
-                    "but not before the back-off is over, nor more than pushbackMax after (AWS); "
-                    "replace: then, instead of the back-off, which goes on (.NET)",
+     .description =
+         "Handling of a retry delay that the server requests (Retry-After)\n"
+         "ignore: use the normal backoff\n"
+         "exact: wait exactly that long, or stop if the server forbids a retry, and reset the "
+         "backoff (gRPC)\n"
+         "bounded: wait that long, but at least the backoff and at most pushbackMax longer (AWS)\n"
+         "replace: wait that long instead of the backoff, which keeps growing (.NET)",
      .example = "exact"},
     {.name = "pushbackMax",
      .type = SCHEMA_DURATION,
      .initial = "5s",
      .max = DAY,
-     .description = "bounded: most that a server adds to the back-off",
+     .description = "Maximum time that a server can add to the backoff (pushback: bounded)",
      .example = "5s"},
     {.name = "transparent",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "a request that a full host turned away (host.queue, onFull: reject) is sent "
-                    "again, at once, once in a call, and is no attempt more (gRPC)",
+     .description =
+         "Enable gRPC's transparent retry. A request rejected by a full host (host.queue, onFull: "
+         "reject) is resent immediately, once per call, and does not count as an attempt",
      .example = "true"},
     {.name = "retryOn",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = FAILURES_AND_MORE,
      .synonyms = GRPC_STATUSES,
-     .description = "failures that are retried; gRPC's names, such as UNAVAILABLE, are taken as "
-                    "well. refused-stream: a full host turned the request away (host.queue, "
-                    "onFull: reject), whatever it answered",
+     .description = "Errors that are retried. gRPC status names such as UNAVAILABLE are also "
+                    "accepted. refused-stream matches any rejection by a full host (host.queue, "
+                    "onFull: reject), whatever its status",
      .example = "[timeout, temporarily-unavailable]"},
     {.name = "elsewhere",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "a retry goes to a node that the operation has not tried, while there is one; "
-                    "for the routes random, round-robin and least-requests (Envoy: previous_hosts)",
+     .description =
+         "Send a retry to a node that the operation has not tried, if one remains. Applies to the "
+         "routes random, round-robin and least-requests (Envoy: previous_hosts)",
      .example = "true"},
     {.name = "redirects",
      .type = SCHEMA_COUNT,
      .max = 100,
-     .description = "not-leader answers of an operation that are followed at once",
+     .description = "Maximum number of not-leader redirects followed immediately per operation",
      .example = "3"},
     {.name = "budget",
      .form = SCHEMA_OBJECT,
      .object = &budget_object,
      .initial = "{}",
-     .description = "limit over all retries"},
+     .description = "Retry budget, which limits the total number of retries"},
 };
 const struct schema_object retry_object = {.name = "retry",
                                            .keys = retry_keys,

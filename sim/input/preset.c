@@ -37,7 +37,7 @@
 #define NO_BACKOFF                                                                                 \
     "backoff: none, initialBackoff: 0s, maxBackoff: 20s, backoffMultiplier: 2, jitter: none, "
 
-#define GRPC_RULE  "only what a server called UNAVAILABLE is sent again, and what is slow is not"
+#define GRPC_RULE  "only UNAVAILABLE responses are retried, not slow requests"
 #define GRPC_TIMES TIMES("none", "5s")
 #define GRPC_ANY   "pushback: exact, transparent: true, "
 #define GRPC_RETRIES                                                                               \
@@ -49,18 +49,18 @@
 #define GRPC_HEDGES "hedging: {enabled: true, maxAttempts: 4, hedgingDelay: 500ms, nonFatal: "
 #define GRPC_MOST   5
 #define GRPC_WAITING                                                                               \
-    "; the deadline covers all attempts, and none has a time-out of its own (A44); how long it "   \
-    "is, is up to the application"
+    ". The deadline covers all attempts, and there is no per-attempt timeout (A44). The "          \
+    "application chooses the deadline"
 
 #define AWS_RULE(cost)                                                                             \
-    "a time-out is retried, for " cost " of the 500 tokens that each client has, and when they "   \
-                                       "are gone nothing is (botocore, retries/standard.py)"
-#define AWS_PACED                                                                                  \
-    "; what the service calls too much slows down first attempts as well (throttling.py)"
+    "timeouts are retried at a cost of " cost                                                      \
+    " of each client's 500 tokens, and retries stop when the tokens run out (botocore, "           \
+    "retries/standard.py)"
+#define AWS_PACED "; throttling errors also slow down first attempts (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
-    "; read_timeout of 60s (endpoint.py), and no limit for the whole; HTTP 500, 502, 503 and 504 " \
-    "are retried"
+    ". The read_timeout is 60s (endpoint.py), with no overall deadline. HTTP 500, 502, 503 and "   \
+    "504 are retried"
 #define AWS_QUOTA(costs)                                                                           \
     "budget: {type: token-bucket, capacity: 500, " costs                                           \
     ", throttlingCost: 5, successCredit: 1, refund: true}"
@@ -73,14 +73,16 @@
     "pushback: bounded, pushbackMax: 5s, " retry_on AWS_QUOTA(                                     \
         "retryCost: 14, timeoutCost: 14") "}"
 #define AWS_NUMBERS_2026                                                                           \
-    "50ms, 1s after throttling errors; a retry costs 14, after a throttling error 5; "             \
-    "x-amz-retry-after is heeded up to 5s beyond the back-off" AWS_WAITING
+    "the initial backoff is 50ms, or 1s after a throttling error. A retry costs 14 tokens, or 5 "  \
+    "after a throttling error. x-amz-retry-after is honored up to 5s beyond the "                  \
+    "backoff" AWS_WAITING
 #define AWS_PACING                                                                                 \
     ", rateLimiter: {type: adaptive, beta: 0.7, scaleConstant: 0.4, smoothing: 0.8, "              \
     "minRate: 0.5/s}"
 
 #define ENVOY_RULE                                                                                 \
-    "with a per_try_timeout what is slow is retried once, while in each client no more than "
+    "with a per_try_timeout, slow requests are retried once, and each client limits concurrent "   \
+    "retries to "
 #define ENVOY_TIMES TIMES("none", "15s")
 #define ENVOY_RETRIES                                                                              \
     "maxAttempts: 2, backoff: exponential, initialBackoff: 25ms, maxBackoff: 250ms, "              \
@@ -131,141 +133,141 @@
 /* X(name, what is sent again and what stops it, source, keys, the keys in version 1 or NULL, most
  * attempts or 0) */
 #define PRESETS(X)                                                                                 \
-    X("none", "one attempt: nothing is sent again",                                                \
-      "one attempt, as clients do that leave retries to their callers",                            \
+    X("none", "one attempt, no retries", "clients that leave retries to their callers",            \
       "{" TIMES("500ms", "5s") "retry: {maxAttempts: 1, " NO_BACKOFF RETRY_ON_MOST NO_BUDGET "}}", \
       NULL, 0)                                                                                     \
-    X("naive", "whatever has failed is sent again at once, and nothing but the deadline stops it", \
-      "what people write first: again at once, until the deadline",                                \
+    X("naive", "every failure is retried immediately, and only the deadline stops the retries",    \
+      "a simple retry loop without backoff or an attempt limit",                                   \
       "{" TIMES("500ms",                                                                           \
                 "5s") "retry: {maxAttempts: unlimited, " NO_BACKOFF RETRY_ON_MOST NO_BUDGET "}}",  \
       NULL, 0)                                                                                     \
     X("grpc", GRPC_RULE " (proposal A6, retryableStatusCodes)",                                    \
-      "gRPC proposal A6, the retryPolicy of its example (UNAVAILABLE alone is retried), its "      \
-      "pushback and transparent retry (once in a call, as retry_filter_legacy_call_data.cc of "    \
-      "C-core), and at most 5 attempts, whatever maxAttempts says; jitter of 20% as "              \
-      "implementations have it; gRPC has no default policy" GRPC_WAITING,                          \
+      "gRPC proposal A6, with the retryPolicy of its example, which retries only UNAVAILABLE. "    \
+      "Includes pushback and one transparent retry per call (retry_filter_legacy_call_data.cc of " \
+      "C-core). Attempts are capped at 5 regardless of maxAttempts. Jitter is 20%, as in the "     \
+      "implementations. gRPC has no default policy" GRPC_WAITING,                                  \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES NO_BUDGET "}}",                                       \
       "{retry: {" GRPC_RETRIES NO_BUDGET "}}", GRPC_MOST)                                          \
     X("grpc-throttling",                                                                           \
       GRPC_RULE                                                                                    \
-      ", and only while more than half of the tokens are left (proposal A6, retryThrottling)",     \
-      "gRPC proposal A6, the retryPolicy and retryThrottling of its examples, else as "            \
-      "preset.grpc",                                                                               \
+      ", and only while more than half of the tokens remain (proposal A6, retryThrottling)",       \
+      "gRPC proposal A6, with the retryPolicy and retryThrottling of its examples. Otherwise the " \
+      "same as preset.grpc",                                                                       \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES GRPC_THROTTLING "}}",                                 \
       "{retry: {" GRPC_RETRIES GRPC_THROTTLING "}}", GRPC_MOST)                                    \
     X("grpc-hedging",                                                                              \
-      "what has no answer after hedgingDelay is sent once more, and slowness costs no token "      \
-      "(proposal A6, hedgingPolicy)",                                                              \
-      "gRPC proposal A6, the hedgingPolicy (UNAVAILABLE, INTERNAL and ABORTED are not fatal) and " \
-      "retryThrottling of its examples, its pushback and transparent retry" GRPC_WAITING,          \
+      "a request without a response after hedgingDelay is sent again, and slow requests cost no "  \
+      "tokens (proposal A6, hedgingPolicy)",                                                       \
+      "gRPC proposal A6, with the hedgingPolicy and retryThrottling of its examples. "             \
+      "UNAVAILABLE, INTERNAL and ABORTED are non-fatal. Includes pushback and transparent "        \
+      "retry" GRPC_WAITING,                                                                        \
       "{" GRPC_TIMES GRPC_NO_RETRIES GRPC_HEDGES "[" UNAVAILABLE ", EIO, abort]}}",                \
       "{" GRPC_NO_RETRIES GRPC_HEDGES "[" FAILURES "]}}", 0)                                       \
     X("aws-standard", AWS_RULE("14"),                                                              \
-      "AWS SDKs, standard mode as it is by default since November 2026 (botocore, version 2.1 of " \
-      "retries/standard.py): " AWS_NUMBERS_2026,                                                   \
+      "AWS SDKs, standard mode, with the defaults in effect since November 2026 (botocore, "       \
+      "version 2.1 of retries/standard.py): " AWS_NUMBERS_2026,                                    \
       "{" AWS_TIMES AWS_2026("3", "50ms", RETRY_ON_SERVER) "}", "{" AWS_2020(RETRY_ON_MOST) "}",   \
       0)                                                                                           \
     X("aws-standard-2026", AWS_RULE("14"),                                                         \
-      "AWS SDKs, standard mode with the defaults of 2026, which stay under this name (botocore, "  \
-      "version 2.1 of retries/standard.py): " AWS_NUMBERS_2026,                                    \
+      "AWS SDKs, standard mode, pinned to the defaults of 2026 (botocore, version 2.1 of "         \
+      "retries/standard.py): " AWS_NUMBERS_2026,                                                   \
       "{" AWS_TIMES AWS_2026("3", "50ms", RETRY_ON_SERVER) "}",                                    \
       "{" AWS_2026("3", "50ms", RETRY_ON_MOST) "}", 0)                                             \
     X("aws-standard-2020", AWS_RULE("10"),                                                         \
-      "AWS SDKs, standard mode (botocore, retries/standard.py and quota.py before 2026): full "    \
-      "jitter over 1s, 2s, ...; a quota of 500" AWS_WAITING,                                       \
+      "AWS SDKs, standard mode before 2026 (botocore, retries/standard.py and quota.py): the "     \
+      "backoff is 1s, 2s, ... with full jitter, and the retry quota is 500 tokens" AWS_WAITING,    \
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) "}", NULL, 0)                                        \
     X("aws-dynamodb", AWS_RULE("14"),                                                              \
-      "AWS SDKs, standard mode of the clients of DynamoDB since 2026 (botocore, "                  \
-      "retries/standard.py): 4 attempts and 25ms, else as preset.aws-standard",                    \
+      "AWS SDKs, standard mode of DynamoDB clients since 2026 (botocore, retries/standard.py): 4 " \
+      "attempts and an initial backoff of 25ms. Otherwise the same as preset.aws-standard",        \
       "{" AWS_TIMES AWS_2026("4", "25ms", RETRY_ON_SERVER) "}", NULL, 0)                           \
     X("aws-adaptive", AWS_RULE("14") AWS_PACED,                                                    \
       "AWS SDKs, adaptive mode (botocore, retries/adaptive.py, throttling.py and bucket.py): "     \
-      "aws-standard and a send rate by CUBIC once the service has said that it is overloaded",     \
+      "aws-standard plus a CUBIC rate limiter that starts after the first throttling error",       \
       "{" AWS_TIMES AWS_2026("3", "50ms", RETRY_ON_SERVER) AWS_PACING "}",                         \
       "{" AWS_2020(RETRY_ON_MOST) AWS_PACING "}", 0)                                               \
     X("aws-adaptive-2020", AWS_RULE("10") AWS_PACED,                                               \
-      "AWS SDKs, adaptive mode before 2026: as preset.aws-adaptive, over "                         \
+      "AWS SDKs, adaptive mode before 2026: the same as preset.aws-adaptive, but based on "        \
       "aws-standard-2020",                                                                         \
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) AWS_PACING "}", NULL, 0)                             \
-    X("envoy",                                                                                     \
-      ENVOY_RULE "three retries are under way at a time (circuit_breaker.proto, max_retries)",     \
-      "Envoy with retry_on: 5xx (without it nothing is retried), else its defaults: num_retries "  \
-      "1, base_interval 25ms, max_interval ten times that, full jitter; circuit_breaker.proto: "   \
-      "1024 of each, max_retries 3; the route's timeout of 15s covers all attempts, and a slow "   \
-      "one is retried only with per_try_timeout, which is 'timeout' here",                         \
+    X("envoy", ENVOY_RULE "3 (circuit_breaker.proto, max_retries)",                                \
+      "Envoy with retry_on: 5xx, without which it retries nothing. Other settings are its "        \
+      "defaults: num_retries 1, base_interval 25ms, max_interval 250ms and full jitter. Each "     \
+      "limit of circuit_breaker.proto is 1024, and max_retries is 3. The route timeout of 15s "    \
+      "covers all attempts. A slow attempt is retried only with per_try_timeout, which is "        \
+      "'timeout' here",                                                                            \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, NO_BUDGET) "}",                                       \
       "{" ENVOY(RETRY_ON_MOST, NO_BUDGET) "}", 0)                                                  \
     X("envoy-retry-budget",                                                                        \
-      ENVOY_RULE "a fifth of the requests under way, and always three, are retries "               \
-                 "(circuit_breaker.proto, retry_budget)",                                          \
-      "as preset.envoy, with a retry_budget of circuit_breaker.proto instead of max_retries: "     \
-      "20%, and at least 3",                                                                       \
+      ENVOY_RULE                                                                                   \
+      "20% of its in-flight requests, with a minimum of 3 (circuit_breaker.proto, retry_budget)",  \
+      "the same as preset.envoy, but a retry_budget (circuit_breaker.proto) of 20%, and at least " \
+      "3 retries, replaces max_retries",                                                           \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, ENVOY_BUDGET) "}",                                    \
       "{" ENVOY(RETRY_ON_MOST, ENVOY_BUDGET) "}", 0)                                               \
     X("istio",                                                                                     \
-      "what was refused or unavailable is sent to another host, and what is slow is not "          \
+      "refused and unavailable requests are retried on another host, but slow requests are not "   \
       "(retry.go, retryOn)",                                                                       \
       "Istio's default since 1.24 (pilot, route/retry/retry.go): 2 retries on connect-failure, "   \
-      "refused-stream, unavailable and cancelled, each at another host, with Envoy's back-off "    \
-      "from 25ms and no max_retries (cluster_traffic_policy.go). temporarily-unavailable is "      \
-      "gRPC's UNAVAILABLE; a connection that breaks under a request counts as that here, though "  \
-      "Istio does not send it again. There is no timeout unless the VirtualService has one: 5s, "  \
-      "for the application's own",                                                                 \
+      "refused-stream, unavailable and cancelled, each on another host. It uses Envoy's backoff "  \
+      "from 25ms and no max_retries (cluster_traffic_policy.go). temporarily-unavailable stands "  \
+      "for gRPC's UNAVAILABLE. squall also uses it for a connection that breaks during a "         \
+      "request, which Istio does not retry. Istio has no timeout unless the VirtualService sets "  \
+      "one, so the 5s deadline stands for the application's own",                                  \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
-      "what was refused, unavailable or answered with 503 is sent to another host, and what is "   \
-      "slow is not (retry.go, retryOn)",                                                           \
-      "Istio's default before 1.24: as preset.istio, and HTTP 503 (retriable-status-codes), "      \
-      "which is what an overloaded server answers (RFC 9110, 15.6.4)",                             \
+      "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \
+      "are not (retry.go, retryOn)",                                                               \
+      "Istio's default before 1.24: the same as preset.istio, plus HTTP 503 "                      \
+      "(retriable-status-codes), the response of an overloaded server (RFC 9110, 15.6.4)",         \
       ISTIO(", overloaded"), NULL, 0)                                                              \
     X("linkerd",                                                                                   \
-      "what failed is sent again, and what is slow is not, within a fifth of the good answers "    \
-      "and 10 a second (ServiceProfile, retryBudget)",                                             \
-      "Linkerd, a route with isRetryable in its ServiceProfile (profile_translator.go, and "       \
-      "outbound/src/http/retry.rs of the proxy): HTTP 5xx is retried at once and without end, "    \
-      "as far as the retryBudget goes: 20% of what was answered well in 10s, and 10 a second; "    \
-      "the route's timeout of 10s covers all attempts",                                            \
+      "failures are retried but slow requests are not, within a budget of 20% of successful "      \
+      "responses plus 10 per second (ServiceProfile, retryBudget)",                                \
+      "Linkerd, for a route with isRetryable in its ServiceProfile (profile_translator.go, and "   \
+      "outbound/src/http/retry.rs of the proxy). HTTP 5xx is retried immediately, limited only "   \
+      "by the retryBudget: 20% of the successful responses in 10s, plus 10 per second. The route " \
+      "timeout of 10s covers all attempts",                                                        \
       "{" TIMES("none", "10s") "retry: {maxAttempts: unlimited, " NO_BACKOFF                       \
                                "retryOn: [temporarily-unavailable, crash, not-leader, "            \
                                "overloaded, EIO, ENOSPC], redirects: 3, " RATIO("answers") "}}",   \
       NULL, 0)                                                                                     \
     X("finagle",                                                                                   \
-      "what was not written or was rejected is sent again, and what is slow is not, within a "     \
-      "fifth of the calls and 10 a second (RetryBudget.scala)",                                    \
-      "Finagle's clients without a policy of their own (Retries.scala, RequeueFilter.scala, "      \
-      "RetryBudget.scala): what was not written or was rejected by the server (a nack) is sent "   \
-      "again at once, up to 20 times (a fifth of the budget's reserve), within a budget of 20% "   \
-      "of the calls of 10s and 10 a second. There is no timeout by default: 5s, for the "          \
-      "application's own",                                                                         \
+      "unsent and rejected requests are retried but slow requests are not, within a budget of "    \
+      "20% of calls plus 10 per second (RetryBudget.scala)",                                       \
+      "Finagle clients without an explicit policy (Retries.scala, RequeueFilter.scala, "           \
+      "RetryBudget.scala). A request that was not written, or that the server rejected (a nack), " \
+      "is retried immediately, up to 20 times (20% of the budget's reserve). The budget is 20% "   \
+      "of the calls in 10s, plus 10 per second. Finagle has no default timeout, so the 5s "        \
+      "deadline stands for the application's own",                                                 \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
                               "retryOn: [connection-refused, overloaded], redirects: 3, " RATIO(   \
                                   "calls") "}}",                                                   \
       NULL, 0)                                                                                     \
     X("resilience4j",                                                                              \
-      "any exception is retried twice, until half of 100 calls have failed: then nothing is sent " \
-      "for a minute (CircuitBreakerConfig)",                                                       \
+      "any exception is retried twice, and the circuit breaker opens for 1 minute when 50% of "    \
+      "100 calls fail (CircuitBreakerConfig)",                                                     \
       "resilience4j's defaults: RetryConfig (3 attempts, 500ms, after any exception) around "      \
       "CircuitBreakerConfig (50% of 100 calls, open 60s, 10 calls half open) and "                 \
       "TimeLimiterConfig (1s, then the call is cancelled)",                                        \
       "{" TIMES("1s", "none") RESILIENCE4J(RETRY_ON_ANY, ", failureOn: " ANY_FAILURE) "}",         \
       "{" RESILIENCE4J(RETRY_ON_MOST, "") "}", 0)                                                  \
     X("dotnet",                                                                                    \
-      "a time-out is retried three times, until a tenth of 100 attempts have failed: then "        \
-      "nothing is sent for 5s (HttpCircuitBreakerStrategyOptions)",                                \
-      ".NET's AddStandardResilienceHandler (Microsoft.Extensions.Http.Resilience, over Polly): "   \
-      "1000 calls at a time, 30s for all; 3 retries, some 2s, 4s and 8s from the first failure "   \
-      "on, after timeouts, 5xx, 408, 429 and refused connections, with Retry-After; 10s for each " \
-      "attempt; a breaker that opens for 5s when 10% of at least 100 attempts in 30s have "        \
-      "failed, "                                                                                   \
-      "and ends what it does not permit",                                                          \
+      "timeouts are retried 3 times, and the circuit breaker opens for 5s when 10% of 100 "        \
+      "attempts fail (HttpCircuitBreakerStrategyOptions)",                                         \
+      ".NET's AddStandardResilienceHandler (Microsoft.Extensions.Http.Resilience, built on "       \
+      "Polly). It allows 1000 concurrent calls, 30s per call and 10s per attempt. It retries "     \
+      "timeouts, 5xx, 408, 429 and refused connections 3 times, about 2s, 4s and 8s after the "    \
+      "first failure, and honors Retry-After. The circuit breaker opens for 5s when 10% of at "    \
+      "least 100 attempts in 30s fail. A blocked call is not retried",                             \
       DOTNET, NULL, 0)                                                                             \
     X("hystrix",                                                                                   \
-      "nothing is sent again, and once half of 20 calls have failed nothing is sent for 5s "       \
+      "no retries, and the circuit breaker opens for 5s when 50% of 20 calls fail "                \
       "(HystrixCommandProperties.java)",                                                           \
-      "Hystrix' defaults (HystrixCommandProperties.java, HystrixThreadPoolProperties.java): 1s, "  \
-      "no retry, 10 threads and no queue; a breaker that opens for 5s when half of at least 20 "   \
-      "calls of 10s have failed (those that found no thread are not among them here)",             \
+      "Hystrix defaults (HystrixCommandProperties.java, HystrixThreadPoolProperties.java): a 1s "  \
+      "timeout, no retries, 10 threads and no queue. The circuit breaker opens for 5s when 50% "   \
+      "of at least 20 calls in 10s fail. squall does not count thread-pool rejections among "      \
+      "those calls",                                                                               \
       HYSTRIX, NULL, 0)
 
 static const struct preset presets[] = {
@@ -356,7 +358,7 @@ bool preset_explain(const char *name, FILE *out, struct err *err)
         print_keys(keys, NULL, "client", &text);
         if (only->first != NULL) {
             text_add(&text,
-                     "    in version 1 (presets: 1), where clients wait for 500ms and 5s:\n");
+                     "    in version 1 (presets: 1), with a 500ms timeout and a 5s deadline:\n");
             print_keys(yaml_parse_own(only->first, &arena), keys, "client", &text);
         }
         arena_release(&arena);

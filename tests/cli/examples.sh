@@ -34,7 +34,7 @@ plugin -o transactions.so "$root/models/example/transactions.c"
 cp "$root/models/example/transactions.yaml" .
 expect 0 'strict-serializable: G1a: .* has failed$' ' dirtyReads=false +10 +10 +0 ' ' dirtyReads=true +10 +0 +10 ' -- \
     squall run transactions.yaml
-expect 2 "does not know the steps that this needs, 'take'" -- squall check transactions.yaml --set load.transactions.workload.type=queue
+expect 2 "does not support the steps of this workload, 'take'" -- squall check transactions.yaml --set load.transactions.workload.type=queue
 scenario crashes.yaml <<'END'
 time: {warmup: 100ms, limit: 600ms}
 system: {model: sqlite-single, nodes: 1, options: {journal: truncate, synchronous: extra}}

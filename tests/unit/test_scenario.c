@@ -413,9 +413,9 @@ TEST(scenario, types_of_workloads_have_the_names_that_people_know)
 
 TEST(scenario, a_workload_needs_a_model_that_knows_its_steps)
 {
-    check_refused("system: {model: raft}\nload: {a: {rate: 1/s, workload: {type: queue}}}\n",
-                  "the model 'raft' does not know the steps that this needs, 'append', 'take': use "
-                  "echo");
+    check_refused(
+        "system: {model: raft}\nload: {a: {rate: 1/s, workload: {type: queue}}}\n",
+        "the model 'raft' does not support the steps of this workload, 'append', 'take': use echo");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s, workload: {scanProportion: 5%}}}\n",
                   "needs, 'scan': use echo");
 }
@@ -423,14 +423,15 @@ TEST(scenario, a_workload_needs_a_model_that_knows_its_steps)
 TEST(scenario, keys_of_other_workloads_are_refused)
 {
     static const char *const wrong[][2] = {
-        {"type: set, insertProportion: 5%", "'insertProportion' belongs to the type register"},
-        {"type: set, maxSteps: 5", "'maxSteps' belongs to the types list-append and rw-register"},
-        {"type: rw-register, minSteps: 5, maxSteps: 4", "minSteps is above maxSteps"},
-        {"type: bank, recordCount: 65", "a bank has 2 to 64 accounts"},
-        {"writesPerKey: 5", "'writesPerKey' does not belong to the type register: its keys stay"},
-        {"type: log, requestDistribution: latest", "'latest' belongs to the type register"},
+        {"type: set, insertProportion: 5%", "'insertProportion' requires the type register"},
+        {"type: set, maxSteps: 5", "'maxSteps' requires the type list-append or rw-register"},
+        {"type: rw-register, minSteps: 5, maxSteps: 4", "minSteps is greater than maxSteps"},
+        {"type: bank, recordCount: 65", "a bank must have 2 to 64 accounts"},
+        {"writesPerKey: 5",
+         "'writesPerKey' is not valid for the type register, which never replaces its keys"},
+        {"type: log, requestDistribution: latest", "'latest' requires the type register"},
         {"readProportion: 50%, updateProportion: 50%, scanProportion: 5%",
-         "readProportion and updateProportion and the others must sum to 100%, not 50% + 50% + 5%"},
+         "readProportion and updateProportion and the other proportions must sum to 100%, not 50% + 50% + 5%"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         char text[512];
@@ -630,7 +631,7 @@ TEST(scenario, pushback_is_refused_where_it_means_nothing)
                   "pushbackMax");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s}}\n"
                   "client: {deadline: none, retry: {preset: grpc, maxAttempts: unlimited}}\n",
-                  "unlimited attempts, as soon as the server says, need a deadline");
+                  "unlimited attempts need a deadline when server pushback overrides the backoff");
     REQUIRE(compile_body("system: {model: raft}\nload: {a: {rate: 1/s}}\nclient: {deadline: none, "
                          "retry: {preset: grpc, maxAttempts: unlimited, pushback: bounded}}\n"));
     release();
