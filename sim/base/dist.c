@@ -194,30 +194,32 @@ static int64_t empirical_at(const struct dist *dist, uint64_t position)
 static bool check_empirical(const struct dist *dist, struct err *err)
 {
     if (dist->points == NULL || dist->point_count < 2) {
-        return err_set(err, ERR_INPUT, "an empirical law needs at least two points");
+        return err_set(err, ERR_INPUT, "an empirical distribution needs at least two points");
     }
     const struct dist_point *last = &dist->points[dist->point_count - 1];
     if (dist->points[0].cumulative != 0 || last->cumulative != CUMULATIVE_ONE) {
-        return err_set(err, ERR_INPUT, "an empirical law must begin at 0%% and end at 100%%");
+        return err_set(err, ERR_INPUT,
+                       "an empirical distribution must begin at 0%% and end at 100%%");
     }
     if (dist->points[0].value < 0) {
-        return err_set(err, ERR_INPUT, "an empirical law has the negative value %" PRId64,
+        return err_set(err, ERR_INPUT, "an empirical distribution has the negative value %" PRId64,
                        dist->points[0].value);
     }
     if (last->value > VALUE_MAX) {
-        return err_set(err, ERR_INPUT, "an empirical law has a value above 2^62");
+        return err_set(err, ERR_INPUT, "an empirical distribution has a value above 2^62");
     }
     for (uint32_t index = 1; index < dist->point_count; index++) {
         if (dist->points[index].cumulative < dist->points[index - 1].cumulative) {
             return err_set(err, ERR_INPUT,
-                           "point %" PRIu32 " of an empirical law is less likely "
-                           "than the one before it: put points in order of their percentage",
+                           "point %" PRIu32
+                           " of an empirical distribution has a lower percentage than the previous "
+                           "point: sort the points by percentage",
                            index + 1);
         }
         if (dist->points[index].value < dist->points[index - 1].value) {
             return err_set(err, ERR_INPUT,
-                           "point %" PRIu32 " of an empirical law is smaller than "
-                           "the one before it: values must not fall",
+                           "point %" PRIu32 " of an empirical distribution is smaller than the "
+                                            "previous point: values must not decrease",
                            index + 1);
         }
     }
@@ -241,27 +243,27 @@ static bool check_range(const char *what, int64_t value, int64_t minimum, struct
 
 static bool check_pareto(const struct dist *dist, struct err *err)
 {
-    if (!check_range("minimum of a pareto law", dist->a, 1, err)) {
+    if (!check_range("minimum of a pareto distribution", dist->a, 1, err)) {
         return false;
     }
     if (dist->c < 1 || dist->c > 1000000) {
         return err_set(err, ERR_INPUT,
-                       "the shape of a pareto law is %" PRId64
-                       " thousandths: it must be within 0.001 and 1000",
+                       "the shape of a pareto distribution is %" PRId64
+                       " thousandths: it must be between 0.001 and 1000",
                        dist->c);
     }
-    return dist->b == 0 || check_range("cap of a pareto law", dist->b, dist->a, err);
+    return dist->b == 0 || check_range("cap of a pareto distribution", dist->b, dist->a, err);
 }
 
 static bool check_weibull(const struct dist *dist, struct err *err)
 {
-    if (!check_range("scale of a weibull law", dist->a, 1, err)) {
+    if (!check_range("scale of a weibull distribution", dist->a, 1, err)) {
         return false;
     }
     return (dist->c >= 100 && dist->c <= 100000) ||
            err_set(err, ERR_INPUT,
-                   "the shape of a weibull law is %" PRId64
-                   " thousandths: it must be within 0.1 and 100",
+                   "the shape of a weibull distribution is %" PRId64
+                   " thousandths: it must be between 0.1 and 100",
                    dist->c);
 }
 
@@ -272,13 +274,13 @@ bool dist_check(const struct dist *dist, struct err *err)
     case DIST_CONSTANT:
         return check_range("constant", dist->a, 0, err);
     case DIST_UNIFORM:
-        return check_range("lower end of a uniform law", dist->a, 0, err) &&
-               check_range("upper end of a uniform law", dist->b, dist->a, err);
+        return check_range("minimum of a uniform distribution", dist->a, 0, err) &&
+               check_range("maximum of a uniform distribution", dist->b, dist->a, err);
     case DIST_EXPONENTIAL:
-        return check_range("mean of an exponential law", dist->a, 0, err);
+        return check_range("mean of an exponential distribution", dist->a, 0, err);
     case DIST_LOGNORMAL:
-        return check_range("median of a lognormal law", dist->a, 1, err) &&
-               check_range("99th percentile of a lognormal law", dist->b, dist->a, err);
+        return check_range("median of a lognormal distribution", dist->a, 1, err) &&
+               check_range("99th percentile of a lognormal distribution", dist->b, dist->a, err);
     case DIST_PARETO:
         return check_pareto(dist, err);
     case DIST_EMPIRICAL:
@@ -384,17 +386,18 @@ int64_t dist_remaining(const struct dist *dist, int64_t age, struct rng *rng)
 bool dist_lognormal_of_mean(struct dist *dist, int64_t mean, int64_t p99, struct err *err)
 {
     ASSERT(dist != NULL);
-    if (!check_range("mean of a lognormal law", mean, 1, err)) {
+    if (!check_range("mean of a lognormal distribution", mean, 1, err)) {
         return false;
     }
     if (p99 < mean) {
         char shown[2][32];
-        return err_set(err, ERR_INPUT,
-                       "the 99th percentile of a lognormal law is %s, which is below its mean, %s",
-                       units_format_duration(p99, shown[0], sizeof(shown[0])),
-                       units_format_duration(mean, shown[1], sizeof(shown[1])));
+        return err_set(
+            err, ERR_INPUT,
+            "the 99th percentile of a lognormal distribution is %s, which is below its mean, %s",
+            units_format_duration(p99, shown[0], sizeof(shown[0])),
+            units_format_duration(mean, shown[1], sizeof(shown[1])));
     }
-    if (!check_range("99th percentile of a lognormal law", p99, mean, err)) {
+    if (!check_range("99th percentile of a lognormal distribution", p99, mean, err)) {
         return false;
     }
     /* With k the slope in log2: log2(p99 / mean) = k z - k^2 ln2 / 2; the smaller root is meant. */
@@ -402,8 +405,8 @@ bool dist_lognormal_of_mean(struct dist *dist, int64_t mean, int64_t p99, struct
     uint64_t loss = multiply(span, 2 * LN2_Q48, 48);
     if (loss > Z99_SQUARED_Q48) {
         return err_set(err, ERR_INPUT,
-                       "the 99th percentile of a lognormal law is at most 14.96 times its mean, "
-                       "and not %" PRId64 " times",
+                       "the 99th percentile of a lognormal distribution can be at most 14.96 times "
+                       "its mean, not %" PRId64 " times",
                        p99 / mean);
     }
     uint64_t root = fixed_square_root((wide)(Z99_SQUARED_Q48 - loss) << 48);
@@ -427,7 +430,7 @@ bool dist_weibull_of_mean(struct dist *dist, int64_t mean, int64_t shape_milli, 
 {
     ASSERT(dist != NULL);
     *dist = (struct dist){.kind = DIST_WEIBULL, .a = 1, .c = shape_milli};
-    if (!check_range("mean of a weibull law", mean, 1, err) || !check_weibull(dist, err)) {
+    if (!check_range("mean of a weibull distribution", mean, 1, err) || !check_weibull(dist, err)) {
         return false;
     }
     swide gamma = fixed_log2_gamma(FIXED_ONE_Q32 + weibull_inverse(shape_milli));
@@ -564,7 +567,7 @@ void zipf_init(struct zipf *zipf, uint32_t count, uint32_t theta_milli)
     zipf->alias = malloc(count * sizeof(*zipf->alias));
     zipf->threshold = malloc(count * sizeof(*zipf->threshold));
     if (zipf->alias == NULL || zipf->threshold == NULL) {
-        machine_refused("out of memory (zipf law of %" PRIu32 " keys)", count);
+        machine_refused("out of memory (zipf distribution of %" PRIu32 " keys)", count);
     }
     fill_weights(zipf, ((uint64_t)theta_milli << 48) / 1000);
     uint32_t large = 0; /* the first rank that is still too large */

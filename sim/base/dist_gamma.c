@@ -99,14 +99,15 @@ bool dist_gamma_of_mean(struct dist *dist, int64_t mean, int64_t shape_milli,
     ASSERT(dist != NULL);
     ASSERT(points != NULL);
     if (mean < 1 || mean > FIXED_VALUE_MAX / 1024) {
-        return err_set(
-            err, ERR_INPUT,
-            "the mean of a gamma law is %" PRId64 ": it must be at least 1 and at most 2^52", mean);
+        return err_set(err, ERR_INPUT,
+                       "the mean of a gamma distribution is %" PRId64
+                       ": it must be at least 1 and at most 2^52",
+                       mean);
     }
     if (shape_milli < 100 || shape_milli > 100000) {
         return err_set(err, ERR_INPUT,
-                       "the shape of a gamma law is %" PRId64
-                       " thousandths: it must be within 0.1 and 100",
+                       "the shape of a gamma distribution is %" PRId64
+                       " thousandths: it must be between 0.1 and 100",
                        shape_milli);
     }
     fill(points, ((uint64_t)shape_milli << 32) / 1000);

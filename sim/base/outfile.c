@@ -95,7 +95,7 @@ bool outfile_check(const char *path, enum outfile_kind kind, struct err *err)
     if (kind == OUTFILE_NEW && lstat(path, &status) == 0) {
         return err_set(
             err, ERR_INPUT,
-            "cannot write '%.700s': File exists, and stays as it is; choose another name", path);
+            "cannot write '%.700s': File exists and was not changed; choose another name", path);
     }
     const char *description = protected_as(path, kind);
     return description == NULL ||

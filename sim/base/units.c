@@ -503,8 +503,7 @@ static const char *explain(struct proposals *proposals, const struct reading *re
         }
         return "is negative";
     case FLAW_NUMBER:
-        return strpbrk(text, "0123456789") == NULL ? "has no number"
-                                                   : "has a number that cannot be read";
+        return strpbrk(text, "0123456789") == NULL ? "has no number" : "has an invalid number";
     case FLAW_LONG:
         snprintf(out, size, "has more than %d digits", NUMBER_DIGITS_MAX);
         return out;
@@ -529,12 +528,12 @@ static const char *explain(struct proposals *proposals, const struct reading *re
         if (family->unit_count == 1) {
             snprintf(out, size, "has the unknown unit '%s'", reading->written);
         } else {
-            snprintf(out, size, "has the unknown unit '%s', which is none of %s", reading->written,
+            snprintf(out, size, "has the unknown unit '%s' (expected %s)", reading->written,
                      list_units(family, names, sizeof(names)));
         }
         return out;
     case FLAW_ORDER:
-        snprintf(out, size, "has '%s' behind '%s', where each unit comes once, large ones first",
+        snprintf(out, size, "has '%s' after '%s' (use each unit once, largest first)",
                  reading->unit->name, reading->before->name);
         return out;
     case FLAW_STEP:
@@ -587,14 +586,14 @@ static bool refuse(enum units_family family, const char *text, const struct unit
     const enum flaw flaw = read_text(&reading, family, text, plain);
     const char *noun = units_families[family].noun;
     if (flaw == FLAW_EMPTY) {
-        return err_set(err, ERR_INPUT, "empty text where a %s belongs: write for example '%s'",
-                       noun, example_of(&proposals, example, sizeof(example)));
+        return err_set(err, ERR_INPUT, "empty %s: write for example '%s'", noun,
+                       example_of(&proposals, example, sizeof(example)));
     }
     const char *why = explain(&proposals, &reading, flaw, text, reason, sizeof(reason));
     const bool is_other = family == UNITS_COUNT && flaw != FLAW_LARGE && flaw != FLAW_LONG;
     const char *subject = is_other ? "" : noun;
     const char *blank = is_other ? "" : " ";
-    why = is_other ? "is not a whole number" : why;
+    why = is_other ? "is not an integer" : why;
     if (proposals.count == 0) {
         return err_set(err, ERR_INPUT, "%s%s'%s' %s: write for example '%s'", subject, blank, text,
                        why, example_of(&proposals, example, sizeof(example)));

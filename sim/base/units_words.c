@@ -228,7 +228,7 @@ const struct family units_families[] = {
                        .step_unit = "",
                        .step_decimals = 3,
                        TABLES(decimal_units, decimal_words)},
-    [UNITS_COUNT] = {.noun = "whole number",
+    [UNITS_COUNT] = {.noun = "integer",
                      .example = "42",
                      .step_unit = "",
                      TABLES(count_units, count_words)},

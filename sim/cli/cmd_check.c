@@ -92,19 +92,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* Once, on the stream that no script reads as an answer. */
-static void say_draft(uint32_t version, const char *file)
-{
-    static bool is_said;
-    if (version == VERSION_DRAFT && !is_said) {
-        is_said = true;
-        fprintf(stderr,
-                "%s: note: version %d of the language is a draft until the next release of squall; "
-                "what its words mean may still change\n",
-                file, VERSION_DRAFT);
-    }
-}
-
 /* Prints the upgraded text, or adds it to `batch` if that is not NULL. */
 static int upgrade(const struct scenario *scenario, struct upgrade_files *batch)
 {
@@ -172,8 +159,6 @@ int cmd_check(int argc, char **argv)
             }
             continue;
         }
-        const uint32_t version = scenario_version(opened.scenario);
-        say_draft(arguments.is_upgrade ? VERSION_NEWEST : version, *file);
         if (arguments.is_upgrade) {
             status = exit_worse(status, upgrade(opened.scenario, batch));
         } else {

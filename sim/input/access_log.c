@@ -75,7 +75,7 @@ static bool add_request(struct log *log, const struct spec_access *request)
 {
     if (log->requests.count == ACCESS_LOG_MAX) {
         return diag_error(log->diag, log->place, 1,
-                          "the file has more than %d requests: leave a part of it", ACCESS_LOG_MAX);
+                          "the file has more than %d requests: shorten it", ACCESS_LOG_MAX);
     }
     vec_append(&log->requests, request);
     if (request->kind == SQ_KV_READ && request->key != SPEC_ACCESS_ANY &&
@@ -97,7 +97,7 @@ static bool read_size(struct log *log, const char *field, uint32_t *size)
     if (units_u64(field, &number, NULL)) {
         bytes = number < INT64_MAX ? (int64_t)number : INT64_MAX;
     } else if (!units_size(field, &bytes, NULL)) {
-        return diag_error(log->diag, log->place, 1, "'%s' is no size such as '2326' or '2KiB'",
+        return diag_error(log->diag, log->place, 1, "'%s' is not a size such as '2326' or '2KiB'",
                           field);
     }
     *size = bytes > ACCESS_LOG_SIZE_MAX ? ACCESS_LOG_SIZE_MAX : (uint32_t)bytes;
@@ -111,16 +111,15 @@ static bool read_server_row(struct log *log, char *row)
     char *end = time != NULL ? strchr(time, ']') : NULL;
     char *method = end != NULL ? strchr(end, '"') : NULL;
     if (method == NULL) {
-        return diag_error(
-            log->diag, log->place, 1,
-            "the line is not like '… [31/May/2024:12:00:00 +0200] \"GET /a HTTP/1.1\" "
-            "200 2326'");
+        return diag_error(log->diag, log->place, 1,
+                          "the line does not match '… [31/May/2024:12:00:00 +0200] \"GET /a "
+                          "HTTP/1.1\" 200 2326'");
     }
     *end = '\0';
     struct spec_access request = {.at_ns = table_read_instant(time + 1, 0, ' ')};
     if (request.at_ns < 0) {
         return diag_error(log->diag, log->place, 1,
-                          "'%s' is no time such as '31/May/2024:12:00:00 +0200'", time + 1);
+                          "'%s' is not a timestamp such as '31/May/2024:12:00:00 +0200'", time + 1);
     }
     method++;
     const size_t method_length = strcspn(method, " \"");
@@ -169,9 +168,9 @@ static bool read_header(struct log *log, char *row)
         }
     }
     return log->columns[COLUMN_TIME] != COLUMNS_MAX ||
-           diag_error(log->diag, log->place, 1,
-                      "the first line names no column 'time': write one such as "
-                      "'time,key,kind,size'");
+           diag_error(
+               log->diag, log->place, 1,
+               "the header has no column 'time': write a header such as 'time,key,kind,size'");
 }
 
 static bool read_table_row(struct log *log, char *row)
@@ -192,11 +191,11 @@ static bool read_table_row(struct log *log, char *row)
     };
     if (request.at_ns == TABLE_NO_UNIT) {
         return diag_error(log->diag, log->place, 1,
-                          "the times have no unit: write it into the first line, 'time_ms'");
+                          "the times have no unit: add it to the header, as in 'time_ms'");
     }
     if (request.at_ns < 0) {
         return diag_error(log->diag, log->place, 1,
-                          "'%s' is no time such as '2024-05-31T12:00:00.5' or '12.5ms'",
+                          "'%s' is not a time such as '2024-05-31T12:00:00.5' or '12.5ms'",
                           fields[COLUMN_TIME]);
     }
     if (request.kind == 0 && *kind != '\0') {
@@ -302,13 +301,13 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     text_add(&requests, "0a");
     bool is_fine = source_load(path, FILE_BYTES_MAX, &content, diag);
     if (is_fine && strlen(text_of(&content)) != content.length) {
-        is_fine = diag_error(diag, log.place, 1, "the file is no text: it has a byte 0");
+        is_fine = diag_error(diag, log.place, 1, "the file is not text: it contains a NUL byte");
     }
     if (is_fine && read_rows(&log, content.data != NULL ? content.data : &nothing)) {
         text_clear(&requests);
         print_requests(&log, &requests);
     } else {
-        diag_error(diag, name->place, name->width, "cannot take requests from '%s'", path);
+        diag_error(diag, name->place, name->width, "cannot read requests from '%s'", path);
     }
     const struct yaml_node *taken =
         yaml_scalar_new(arena, name->place, arena_strdup(arena, text_of(&requests)));

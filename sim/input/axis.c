@@ -51,7 +51,7 @@ static bool share_unit(enum axis_unit *unit, int64_t step, enum axis_unit other,
         *unit = other;
         return true;
     }
-    return err_set(err, ERR_INPUT, "'%s' has another unit than the value before it", text);
+    return err_set(err, ERR_INPUT, "'%s' has a different unit than the previous value", text);
 }
 
 /* The largest power of ten that is at most a hundredth of `distance`; at least 1. */
@@ -76,9 +76,10 @@ bool axis_range(enum axis_unit unit, int64_t from, int64_t to, uint32_t count, s
     axis->steps = arena_alloc_array(arena, axis->count, sizeof(*axis->steps));
     axis->steps[0] = from;
     if (axis->count == 1) {
-        return from == to || err_set(err, ERR_INPUT, "one value cannot reach from %s to %s",
-                                     axis_format(unit, from, low, sizeof(low)),
-                                     axis_format(unit, to, high, sizeof(high)));
+        return from == to ||
+               err_set(err, ERR_INPUT, "a single value cannot cover the range from %s to %s",
+                       axis_format(unit, from, low, sizeof(low)),
+                       axis_format(unit, to, high, sizeof(high)));
     }
     int64_t grain = grain_of((to - from) / (count - 1));
     for (uint32_t i = 1; i < count; i++) {
@@ -86,7 +87,7 @@ bool axis_range(enum axis_unit unit, int64_t from, int64_t to, uint32_t count, s
         int64_t rounded = (int64_t)((exact + grain / 2) / grain * grain);
         axis->steps[i] = i == count - 1 ? to : rounded;
         if (axis->steps[i] <= axis->steps[i - 1]) {
-            return err_set(err, ERR_INPUT, "there are no %u different values from %s to %s", count,
+            return err_set(err, ERR_INPUT, "cannot fit %u distinct values between %s and %s", count,
                            axis_format(unit, from, low, sizeof(low)),
                            axis_format(unit, to, high, sizeof(high)));
         }
@@ -105,7 +106,7 @@ static bool parse_range(char *text, char *dots, uint32_t count, struct arena *ar
     if (slash != NULL && slash[1] != '\0' && strspn(slash + 1, "0123456789") == strlen(slash + 1)) {
         unsigned long wanted = strtoul(slash + 1, NULL, 10);
         if (wanted < 1 || wanted > AXIS_VALUES_MAX) {
-            return err_set(err, ERR_INPUT, "'%s' values: 1 to %d can be", slash + 1,
+            return err_set(err, ERR_INPUT, "invalid number of values '%s': use 1 to %d", slash + 1,
                            AXIS_VALUES_MAX);
         }
         count = (uint32_t)wanted;
@@ -120,7 +121,7 @@ static bool parse_range(char *text, char *dots, uint32_t count, struct arena *ar
         return false;
     }
     return from <= to ? axis_range(unit, from, to, count, arena, axis, err)
-                      : err_set(err, ERR_INPUT, "'%s' is above '%s'", text, second);
+                      : err_set(err, ERR_INPUT, "'%s' is greater than '%s'", text, second);
 }
 
 static bool parse_list(char *text, struct arena *arena, struct axis *axis, struct err *err)
@@ -147,7 +148,7 @@ static bool parse_list(char *text, struct arena *arena, struct axis *axis, struc
             return false;
         }
         if (axis->count > 0 && step <= before) {
-            return err_set(err, ERR_INPUT, "'%s' is not above the value before it", at);
+            return err_set(err, ERR_INPUT, "'%s' is not greater than the previous value", at);
         }
         axis->steps[axis->count++] = step;
         at = comma == NULL ? NULL : comma + 1;
@@ -163,13 +164,14 @@ bool axis_parse(const char *text, uint32_t count, struct arena *arena, struct ax
     const char *equals = strchr(text, '=');
     if (equals != NULL) {
         if (equals == text) {
-            return err_set(err, ERR_INPUT, "no path before '='; the form is %s", form);
+            return err_set(err, ERR_INPUT, "missing path before '='; expected %s", form);
         }
         axis->path = arena_strndup(arena, text, (size_t)(equals - text));
         text = equals + 1;
     }
     if (*text == '\0' || strlen(text) >= TEXT_MAX) {
-        return err_set(err, ERR_INPUT, "no values, or too many; the form is %s", form);
+        return err_set(err, ERR_INPUT, "the list of values is empty or too long; expected %s",
+                       form);
     }
     char copy[TEXT_MAX];
     memcpy(copy, text, strlen(text) + 1);

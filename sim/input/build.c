@@ -16,12 +16,12 @@ static const struct schema_key seeds_keys[] = {
      .is_required = true,
      .min = 1,
      .max = 1000000000000,
-     .description = "number of seeds",
+     .description = "Number of seeds",
      .example = "1000"},
     {.name = "first",
      .type = SCHEMA_COUNT,
      .initial = "1",
-     .description = "the first one",
+     .description = "First seed",
      .example = "1"},
 };
 static const struct schema_object seeds_object = {
@@ -32,35 +32,35 @@ static const struct schema_key time_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "5s",
      .max = 365 * DAY,
-     .description = "time at the start that is not measured",
+     .description = "Warm-up time at the start, excluded from measurements",
      .example = "10s"},
     {.name = "limit",
      .type = SCHEMA_DURATION,
      .initial = "1m",
      .min = 1,
      .max = 365 * DAY,
-     .description = "simulated time of a run",
+     .description = "Simulated duration of a run",
      .example = "120s"},
     {.name = "cpuLimit",
      .type = SCHEMA_DURATION,
      .initial = "1m",
      .min = 1000000,
      .max = DAY,
-     .description = "real processor time of a run; a run that needs more is 'unknown'",
+     .description = "Limit on the real CPU time of a run. A run that exceeds it is 'unknown'",
      .example = "20s"},
     {.name = "eventLimit",
      .type = SCHEMA_COUNT,
      .initial = "50000000",
      .min = 1,
      .max = 1000000000000,
-     .description = "events of a run; a run that has more is 'unknown'",
+     .description = "Limit on the number of events in a run. A run that exceeds it is 'unknown'",
      .example = "50000000"},
     {.name = "window",
      .type = SCHEMA_DURATION,
      .initial = "100ms",
      .min = 1000,
      .max = DAY,
-     .description = "bin of the time series",
+     .description = "Bin width of the time series",
      .example = "100ms"},
 };
 static const struct schema_object time_object = OBJECT("time", time_keys);
@@ -72,22 +72,20 @@ static const struct schema_key root_keys[] = {
      .is_required = true,
      .min = 1,
      .max = VERSION_NEWEST,
-     .description =
-         "version of the language, which decides what all other words mean; 2 is a draft "
-         "until the next release",
+     .description = "Version of the scenario format. It determines the meaning and the defaults of "
+                    "all other keys",
      .example = "2"},
     {.name = "extends",
      .type = SCHEMA_TEXT,
-     .description = "another scenario, relative to this one, whose keys hold where this one has "
-                    "none; lists are replaced, not joined. Files of measured times ('samples') and "
-                    "of requests "
-                    "('replay') are read as well",
+     .description = "Base scenario to inherit from, relative to this file. It supplies the keys "
+                    "that this file omits. Lists are replaced, not merged. Files named by "
+                    "'samples' and 'replay' are also read",
      .example = "base.yaml"},
     {.name = "name",
      .is_usual = true,
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "name of the scenario, unique in a results file",
+     .description = "Name of the scenario. It must be unique in a results file",
      .example = "metastable-retry-storm"},
     {.name = "formerName",
      .type = SCHEMA_NAME,
@@ -102,87 +100,86 @@ static const struct schema_key root_keys[] = {
     {.name = "description",
      .type = SCHEMA_TEXT,
      .initial = "",
-     .description = "what the scenario asks",
+     .description = "Description of the question that the scenario answers",
      .example = "Does the cluster come back by itself?"},
     {.name = "labels",
      .form = SCHEMA_MAP,
      .type = SCHEMA_TEXT,
-     .description = "for choosing scenarios: squall run --label tier=pr",
+     .description = "Labels for selecting scenarios. Use them as in 'squall run --label tier=pr'",
      .example = "{class: metastable, tier: pr}"},
     {.name = "time",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &time_object,
      .initial = "{}",
-     .description = "how long a run is"},
+     .description = "Duration and limits of a run"},
     {.name = "system",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &system_object,
      .is_required = true,
-     .description = "what is simulated",
+     .description = "System under test",
      .example = "{model: raft, nodes: 5}"},
     {.name = "regions",
      .form = SCHEMA_MAP,
      .object = &region_object,
-     .description = "places, by name, where nodes and clients stand. Between two of them a message "
-                    "takes what 'network.links' says, {between: [virginia, ireland], latency: "
-                    "34ms}, or else twice as long as light in fibre along the great circle; what "
-                    "is measured must not be faster than light. Where neither says anything of "
-                    "any of them they are in one place, as racks are: {rack-1: {}, rack-2: {}}. "
-                    "Results are told apart by the "
-                    "place of the clients",
+     .description =
+         "Named locations of nodes and clients. Latency between two regions comes from "
+         "'network.links', as in {between: [virginia, ireland], latency: 34ms}. Otherwise it is "
+         "twice the travel time of light in fiber along the great circle. A configured latency "
+         "must not be faster than light. If no region has coordinates or links, all are at one "
+         "site, like racks: {rack-1: {}, rack-2: {}}. Results are broken down by client region",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &network_object,
      .initial = "{}",
-     .description = "links between nodes, and to clients"},
+     .description = "Network links between nodes and to clients"},
     {.name = "disk",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &disk_object,
      .initial = "{}",
-     .description = "disks of hosts"},
+     .description = "Disks of the hosts"},
     {.name = "load",
      .is_usual = true,
      .form = SCHEMA_MAP,
      .object = &load_object,
-     .description = "what clients do, by name",
+     .description = "Named loads that clients generate",
      .example = "{steady: {rate: 200/s}}"},
     {.name = "client",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .initial = "{}",
-     .description = "policy of all clients: time-outs, routing, retries"},
+     .description = "Default client policy: timeouts, routing and retries"},
     {.name = "presets",
      .type = SCHEMA_CHOICE,
      .choices = "1|2",
      .initial = "2",
-     .description = "version of the language whose retry presets are meant: in 1 the AWS SDKs have "
-                    "their numbers of 2020, and what is retried is nearly the same for all; see "
-                    "'preset'",
+     .description =
+         "Version of the retry presets. In version 1, the AWS presets have their 2020 values, and "
+         "nearly all presets retry the same errors. See 'squall explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
      .form = SCHEMA_LIST,
      .object = &fault_object,
-     .description = "what goes wrong"},
+     .description = "Faults to inject"},
     {.name = "swarm",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_BOOLEAN,
      .object = &swarm_object,
      .initial = "false",
-     .description = "for each seed a coin decides which faults are on; 'squall replay' says what a "
-                    "seed has drawn",
+     .description = "Swarm testing: each seed enables random faults. 'squall replay' shows the "
+                    "faults that a seed enabled",
      .example = "{faults: [kill, partition, loss], quorum: true}"},
     {.name = "checks",
      .is_usual = true,
      .form = SCHEMA_LIST,
      .object = &check_object,
-     .description = "what must hold",
+     .description = "Checks that the runs must pass",
      .example = "[{always: {consistency: linearizable}}]"},
     {.name = "expect",
      .form = SCHEMA_EITHER,
@@ -190,81 +187,84 @@ static const struct schema_key root_keys[] = {
      .choices = "pass",
      .object = &expect_object,
      .initial = "pass",
-     .description = "what the campaign should find",
+     .description = "Expected result of the campaign",
      .example = "{violated: [no-lost-acked-write]}"},
     {.name = "knownDefects",
      .form = SCHEMA_LIST,
      .object = &known_object,
-     .description = "violations that are counted apart and do not fail the run"},
+     .description = "Known bugs. Their violations are counted separately and do not fail the run"},
     {.name = "accept",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .has_pairs = true,
-     .description = "requests that may go unmet without making the campaign unknown; the summary "
-                    "still lists them. An entry is KIND or 'KIND: SUBJECT', and a subject may "
-                    "contain '*'. Kinds and their subjects"
-#define UNMET(kind, word, description) "; " word ": " description
+     .description = "Unmet requests to tolerate. They do not make the campaign unknown, but the "
+                    "summary still lists them. An entry is KIND or 'KIND: SUBJECT', and a subject "
+                    "may contain '*'. The kinds follow, with their subjects in parentheses"
+#define UNMET(kind, word, description) ".\n      " word ": " description
 #include "sim/spec/unmet.def"
      ,
      .example = "[refused-lookup, \"past-end: load.replay\"]"},
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
-     .description = "run four arms on every seed and judge whether the system comes back by "
-                    "itself; what does not violates the check metastable, permanent, degraded or "
-                    "unstable",
+     .description = "Recovery test for metastable failures. It runs four variants of every seed to "
+                    "determine whether the system recovers without mitigation. A system that does "
+                    "not recover violates the check metastable, permanent, degraded or unstable",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
      .object = &availability_object,
      .initial = "{}",
-     .description = "when the system counts as up"},
+     .description = "Definition and estimation of availability"},
     {.name = "thresholds",
      .is_usual = true,
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "limits of metrics, as in k6; 'squall list metrics' says what each is and how it is "
-         "asked. 'failures' is the share of operations that were not answered, as "
-         "http_req_failed, and failures{status:timeout} that of those which ended with this error "
-         "('squall list errors'); 'violations' is the share of seeds that violate a check. '@ "
-         "95%' judges the end of the interval. The tag {cell:TEXT} limits a threshold to cells "
-         "whose label contains the text, and {cell:TEXT,than:TEXT} judges what those have more "
-         "than another cell on the same seeds, of availability, unavailability and downtime "
-         "(\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\"). "
-         "{region:ireland} is what clients there saw. "
-         "What a model shows is gauge{name:x} or counter{name:x}, with node:, from: and until: to "
-         "look closer; estimates of the fleet are unavailability{service:x} and "
-         "downtime{service:x}, with machines:, cell:, method: and against:exact, and "
-         "loss{service:x} that of a placement",
+         "Pass/fail limits on metrics, as in k6. 'squall list metrics' describes each metric and "
+         "its syntax. Examples:\n"
+         "      failures: percentage of failed operations, like http_req_failed. "
+         "failures{status:timeout} counts one error ('squall list errors').\n"
+         "      violations: percentage of seeds that violate a check.\n"
+         "      @ 95%: test the bound of the 95% confidence interval.\n"
+         "      {cell:TEXT}: apply only to cells whose label contains TEXT.\n"
+         "      {cell:TEXT,than:TEXT}: test the first cell minus the second on the same seeds, for "
+         "availability, unavailability and downtime "
+         "(\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\").\n"
+         "      {region:ireland}: count only the clients in that region.\n"
+         "      gauge{name:x}, counter{name:x}: values that a model reports, with the optional "
+         "tags node:, from: and until:.\n"
+         "      unavailability{service:x}, downtime{service:x}: availability estimates, with the "
+         "optional tags machines:, cell:, method: and against:exact.\n"
+         "      loss{service:x}: probability of data loss of a placement",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
      .object = &baseline_object,
-     .description =
-         "how much worse than an earlier campaign ('--baseline') measured values may be; "
-         "checks may not be violated more often at all",
+     .description = "Allowed regressions from a baseline ('--baseline'). Checks may never fail "
+                    "more often than in the baseline",
      .example = "{latency: 5%, recovery: any}"},
     {.name = "seeds",
      .is_usual = true,
      .form = SCHEMA_EITHER,
      .type = SCHEMA_SEEDS,
      .object = &seeds_object,
-     .description = "seeds to run: '42', '1..1000', '1000@1' (count@first), lists with commas; "
-                    "1..100 when absent",
+     .description = "Seeds to run. Write '42', '1..1000', '1000@1' (count@first) or a "
+                    "comma-separated list. Default: 1..100",
      .example = "1..1000"},
     {.name = "sweep",
      .form = SCHEMA_SWEEP,
      .type = SCHEMA_TEXT,
-     .description = "paths of keys, each with values to try; every combination is a cell; labels "
-                    "show the end of the path, or of WORDS in 'WORDS=PATH'",
+     .description =
+         "Parameter sweep: key paths, each with values to try. Every combination is one "
+         "configuration (cell). Cell labels show the end of the path, or of WORDS in 'WORDS=PATH'",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "names for paths of the sweep that go hand in hand: their first values "
-                    "together, their second values together, and so on; a key of 'labels' among "
-                    "them names the cells",
+     .description = "Named groups of sweep paths that vary together. Their first values form one "
+                    "configuration, their second values the next, and so on. A key of 'labels' in "
+                    "the group names the cells",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);
@@ -286,7 +286,7 @@ static void build_time(struct build *build)
     spec->event_limit = (uint64_t)view_number(time, "eventLimit", 0);
     spec->window_ns = view_number(time, "window", 0);
     if (spec->warmup_ns >= spec->limit_ns) {
-        build_complain(build, time, "warmup", "the warm-up is not shorter than the run");
+        build_complain(build, time, "warmup", "the warm-up must be shorter than the run");
     }
     if (spec->limit_ns / spec->window_ns > 10000000) {
         build_complain(build, time, "window", "the window is too short: more than 10000000 bins");

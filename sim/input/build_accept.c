@@ -24,7 +24,7 @@ static bool read_entry(struct build *build, const struct yaml_node *node, struct
             *entry = (struct spec_accept){(enum spec_unmet_kind)kind, subject};
             return *subject != '\0' ||
                    diag_error(build->diag, node->place, node->width,
-                              "accept: '%s' has no subject: write one, or remove the colon", word);
+                              "accept: '%s' has no subject: add one, or remove the colon", word);
         }
     }
     const char *nearest = text_nearest(word, words, ARRAY_COUNT(words));

@@ -14,7 +14,7 @@
 static const struct schema_key always_keys[] = {
     {.name = "invariant",
      .type = SCHEMA_TEXT,
-     .description = "name of a check, or of all of a kind: 'raft.*'; 'squall list checks'",
+     .description = "Name of a check, or a pattern such as 'raft.*'. See 'squall list checks'",
      .example = "raft.election-safety"},
     {.name = "consistency",
      .type = SCHEMA_CHOICE,
@@ -22,68 +22,69 @@ static const struct schema_key always_keys[] = {
                 "read-committed|read-uncommitted|sequential|causal|causal-convergence|"
                 "causal-memory|pram|read-your-writes|monotonic-reads|monotonic-writes|"
                 "writes-follow-reads",
-     .description = "consistency model of the clients' history: of each key by itself, of "
-                    "transactions, or what a client must know when it reads; 'squall list checks' "
-                    "says what each means",
+     .description =
+         "Consistency model that the client history must satisfy. There are per-key models, "
+         "transaction isolation levels and session guarantees. 'squall list checks' describes each",
      .example = "linearizable"},
     {.name = "sql",
      .type = SCHEMA_TEXT,
      .description =
-         "a question to the SQLite database of each node: SELECT, WITH, VALUES, or a PRAGMA that "
-         "only looks (integrity_check, foreign_key_check). It sees what is committed, as the next "
-         "process would find it if the node's were killed at that moment; the run does not notice",
+         "SQL query to run on each node's SQLite database. It can be SELECT, WITH, VALUES or a "
+         "read-only PRAGMA (integrity_check, foreign_key_check). It sees committed data, as a new "
+         "process would if the node were killed at that moment. It does not affect the run",
      .example = "SELECT key FROM kv WHERE value < 0"},
     {.name = "returns",
      .type = SCHEMA_CHOICE,
      .choices = "nothing",
-     .description = "sql: there is no row; the same as when nothing is demanded",
+     .description = "Require that the query returns no rows (sql). This is the default",
      .example = "nothing"},
     {.name = "equals",
      .type = SCHEMA_TEXT,
-     .description = "sql: there are rows, and the first column of each is this number or text",
+     .description = "Required value of the first column (sql). The query must return rows, and "
+                    "each must have this number or text",
      .example = "0"},
     {.name = "atMost",
      .type = SCHEMA_TEXT,
-     .description = "sql: there are rows, and the first column of each is no larger number",
+     .description =
+         "Maximum value of the first column (sql). The query must return at least one row",
      .example = "100"},
     {.name = "atLeast",
      .type = SCHEMA_TEXT,
-     .description = "sql: there are rows, and the first column of each is no smaller number",
+     .description =
+         "Minimum value of the first column (sql). The query must return at least one row",
      .example = "1"},
     {.name = "database",
      .type = SCHEMA_TEXT,
-     .description = "sql: name of the file, for nodes that have several databases",
+     .description = "Database file name, for nodes with several databases (sql)",
      .example = "store.db"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "sql: whose databases; those of all nodes when absent",
+     .description = "Nodes whose databases are queried (sql). Default: all nodes",
      .example = "{group: store}"},
     {.name = "every",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = 365 * DAY,
-     .description =
-         "sql: ask so often, and not only at the end of the run; a node that has no such "
-         "table yet is left out",
+     .description = "Interval between queries (sql). The query also runs at the end of the run. A "
+                    "node that does not have the table yet is skipped",
      .example = "500ms"},
     {.name = "afterRestart",
      .type = SCHEMA_BOOLEAN,
-     .description = "sql: ask a node also each time that it has started again",
+     .description = "Also query a node after each restart (sql)",
      .example = "true"},
     {.name = "plugin",
      .type = SCHEMA_TEXT,
-     .description = "a checker of your own, a shared object relative to the scenario; "
-                    "squall_check.h says what it exports and sees",
+     .description = "Path of a custom checker. It is a shared object, relative to the scenario. "
+                    "squall_check.h describes its interface",
      .example = "./late.so"},
     {.name = "options",
      .type = SCHEMA_TEXT,
-     .description = "plugin: a text for it",
+     .description = "Text passed to the checker plugin",
      .example = "250"},
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "sql, plugin: name of the check; 'sql', or that of the plug-in's file, when "
-                    "absent",
+     .description = "Name of the check (sql, plugin). Default: 'sql', or the plugin's file name",
      .example = "no-negative-value"},
 };
 const struct schema_object always_object = OBJECT_SHORT("always", always_keys, "invariant");
@@ -121,14 +122,14 @@ static void read_wanted(struct build *build, struct view view, struct spec_sql *
     }
     if (count > 1) {
         build_complain(build, view, keys[sql->wanted],
-                       "a statement has one of 'returns', 'equals', 'atMost' and 'atLeast'");
+                       "a query can have only one of 'returns', 'equals', 'atMost' and 'atLeast'");
     }
     if (sql->wanted == SPEC_SQL_NOTHING) {
         return;
     }
     sql->value = view_text(view, keys[sql->wanted]);
     if (sql->wanted != SPEC_SQL_EQUALS && !is_number(sql->value)) {
-        build_complain(build, view, keys[sql->wanted], "'%s' is no number", sql->value);
+        build_complain(build, view, keys[sql->wanted], "'%s' is not a number", sql->value);
     }
 }
 
@@ -138,9 +139,9 @@ static void read_nodes(struct build *build, struct view view, struct spec_sql *s
     build_selector(build, view, &selector);
     sql->nodes = selector.nodes;
     if (selector.role != SQ_ROLE_NONE || view_has(view, "as")) {
-        build_complain(build, view, NULL,
-                       "'role' and 'as' are for faults: a database belongs to "
-                       "a node");
+        build_complain(
+            build, view, NULL,
+            "'role' and 'as' apply only to faults: select databases by node, zone or group");
     }
 }
 
@@ -161,7 +162,7 @@ static void refuse_others(struct build *build, struct view view)
         const bool has_word = view_has(view, rows[i].word) ||
                               (rows[i].other != NULL && view_has(view, rows[i].other));
         if (view_has(view, rows[i].key) && !has_word) {
-            build_complain(build, view, rows[i].key, "'%s' belongs to '%s'", rows[i].key,
+            build_complain(build, view, rows[i].key, "'%s' requires '%s'", rows[i].key,
                            rows[i].word);
         }
     }
@@ -184,12 +185,14 @@ static void name_check(struct build *build, struct view view, const char *usual,
     const char *const *known = build->catalog->check_names;
     check->name = name != NULL ? name : usual;
     if (count_own(build->spec) == SPEC_OWN_CHECKS_MAX) {
-        build_complain(build, view, NULL, "a scenario may have %d checks of its own",
+        build_complain(build, view, NULL, "a scenario can have at most %d custom checks",
                        SPEC_OWN_CHECKS_MAX);
     }
     for (uint32_t i = 0; known != NULL && known[i] != NULL; i++) {
         if (strcmp(known[i], check->name) == 0) {
-            build_complain(build, view, "name", "squall has a check '%s' of its own", check->name);
+            build_complain(build, view, "name",
+                           "'%s' is the name of a built-in check: choose another name",
+                           check->name);
         }
     }
 }
@@ -237,7 +240,7 @@ static void read_plugin(struct build *build, struct view view, struct spec_check
     name_check(build, view, name_of_file(build, path), check);
     const bool is_found = build->catalog->find_checker != NULL
                               ? build->catalog->find_checker(checker, path, build->folder, &err)
-                              : err_set(&err, ERR_INPUT, "nobody opens plug-ins here");
+                              : err_set(&err, ERR_INPUT, "this command cannot load plugins");
     if (is_found) {
         check->checker = checker;
     } else {

@@ -28,7 +28,7 @@ static const struct schema_key sometimes_keys[] = {
     {.name = "probe",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "must be seen in at least one seed",
+     .description = "Coverage probe that at least one seed must reach",
      .example = "raft.leader-changed"},
 };
 static const struct schema_object sometimes_object = OBJECT("sometimes", sometimes_keys);
@@ -37,38 +37,38 @@ static const struct schema_key eventually_keys[] = {
     {.name = "predicate",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "what must hold until the end: the share of what clients ask that is answered, "
-                    "against that before the first fault",
+     .description = "Recovery condition, which must hold until the end. It compares the success "
+                    "rate with that before the first fault",
      .example = "goodput >= 0.9 * baseline"},
     {.name = "after",
      .type = SCHEMA_CHOICE,
      .choices = "last-fault",
      .initial = "last-fault",
-     .description = "when the time begins to count",
+     .description = "Event from which the time limit counts",
      .example = "last-fault"},
     {.name = "within",
      .type = SCHEMA_DURATION,
      .initial = "10s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "how long it may take; what is lost again later is not back",
+     .description = "Time limit for recovery. A system that degrades again later has not recovered",
      .example = "10s"},
     {.name = "for",
      .type = SCHEMA_DURATION,
      .max = DAY,
-     .description = "how long it must last to count as back, within that time; an availability "
-                    "window when it is not given",
+     .description = "Time for which the condition must hold. It must fit in 'within'. Default: one "
+                    "availability window",
      .example = "5s"},
     {.name = "minBaseline",
      .type = SCHEMA_PERCENT,
      .initial = "90%",
-     .description = "share of the operations that must have been answered before the first fault: "
-                    "a system that was ill by then tells nothing, and the check is unknown",
+     .description = "Minimum success rate before the first fault. Below it the system was already "
+                    "unhealthy, and the result of the check is unknown",
      .example = "90%"},
     {.name = "name",
      .type = SCHEMA_NAME,
      .initial = "recovers",
-     .description = "name of the check",
+     .description = "Name of the check",
      .example = "recovers"},
 };
 static const struct schema_object eventually_object = OBJECT("eventually", eventually_keys);
@@ -78,18 +78,19 @@ static const struct schema_key check_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_TEXT,
      .object = &always_object,
-     .description = "holds at every moment; a name alone is that of the check, as in 'always: "
-                    "bank'",
+     .description = "Invariant that must hold at all times. A plain name selects that check, as in "
+                    "'always: bank'",
      .example = "{invariant: raft.election-safety}"},
     {.name = "sometimes",
      .form = SCHEMA_OBJECT,
      .object = &sometimes_object,
-     .description = "happens in at least one seed of the campaign",
+     .description = "Coverage check. At least one seed of the campaign must reach the probe",
      .example = "{probe: raft.leader-changed}"},
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
      .object = &eventually_object,
-     .description = "holds again some time after the last fault, and then until the end",
+     .description = "Liveness check. The condition must hold again after the last fault, and then "
+                    "until the end",
      .example = "{predicate: goodput >= 0.9 * baseline, within: 10s}"},
 };
 const struct schema_object check_object = OBJECT("check", check_keys);
@@ -102,23 +103,23 @@ const struct schema_object check_object = OBJECT("check", check_keys);
 
 static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
-                  "cells whose runs come back by themselves: each text is part of a "
-                  "cell's label, 'all' means every cell that is not named here",
+                  "Configurations that must recover without mitigation. Each text matches part of "
+                  "a cell label. 'all' matches every configuration that is not named here",
                   "[maxAttempts=1]"),
-    VERDICT_CELLS("metastable", "cells whose runs come back when relieved, and only then",
+    VERDICT_CELLS("metastable", "Configurations that must recover only with mitigation",
                   "[rate=280/s maxAttempts=2]"),
-    VERDICT_CELLS("unstable", "cells whose load is not served even without the trigger", "all"),
-    VERDICT_CELLS("permanent", "cells whose runs do not come back when relieved either",
+    VERDICT_CELLS("unstable", "Configurations that are overloaded without the trigger", "all"),
+    VERDICT_CELLS("permanent", "Configurations that do not recover even with mitigation",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
-                  "cells whose runs come back only in part: they stay between half of the goodput "
-                  "without the trigger and all of it",
+                  "Configurations that recover only in part. Their goodput stays between 50% and "
+                  "100% of the control run's",
                   "[replicas=3]"),
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "share of the seeds of each of these cells that must have a verdict that is "
-                    "expected of it; a cell may be named under several",
+     .description = "Percentage of seeds that must have an expected verdict. It applies to each "
+                    "configuration. A configuration can be listed under several verdicts",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -127,37 +128,38 @@ static const struct schema_key expect_keys[] = {
     {.name = "verdict",
      .type = SCHEMA_CHOICE,
      .choices = "pass",
-     .description = "every check holds",
+     .description = "Expect every check to pass",
      .example = "pass"},
     {.name = "violated",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description =
-         "some seed must violate one of these checks, and no other check may be violated",
+     .description = "Checks that are expected to fail. At least one seed must violate one of them, "
+                    "and no other check may fail",
      .example = "[no-lost-acked-write]"},
     {.name = "cells",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description =
-         "only in cells of the sweep whose label contains one of these texts; the others must pass",
+     .description = "Configurations in which the failure is expected. Each text matches part of a "
+                    "cell label. The other configurations must pass",
      .example = "[maxAttempts=unlimited]"},
     {.name = "verdicts",
      .form = SCHEMA_OBJECT,
      .object = &verdicts_object,
-     .description = "with 'metastability': the verdict that the runs of a cell must have; a run "
-                    "with another violates the check verdict, cells that are not named must be "
-                    "stable",
+     .description =
+         "Expected verdicts of the recovery test ('metastability'). A run with another verdict "
+         "violates the check 'verdict'. Configurations that are not named must be stable",
      .example = "{metastable: [preset=naive], stable: all}"},
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "sentences that say what decides verdicts, each with the cells that it is "
-                    "about (a part of their label); they stand beside the verdicts. The longest "
-                    "part wins, and a cell without any has the sentence of its preset",
+     .description = "Explanations shown next to the verdicts. Each sentence maps to parts of the "
+                    "cell labels that it applies to. The longest match wins. A configuration "
+                    "without a match shows the explanation of its retry preset",
      .example = "{who has no leader refuses all: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description = "only for versions of the model that contain this text; skipped for others",
+     .description =
+         "Text that the model's version must contain. The scenario is skipped for other versions",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -166,17 +168,17 @@ static const struct schema_key known_keys[] = {
     {.name = "check",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "check that sees the defect",
+     .description = "Check that detects the bug",
      .example = "raft.log-matching"},
     {.name = "library",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "only for versions of the model that contain this text",
+     .description = "Text that the model's version must contain",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "what the defect is, and where it is reported",
+     .description = "Description of the bug, and where it is reported",
      .example = "a snapshot forgets the vote"},
 };
 const struct schema_object known_object = OBJECT("knownDefect", known_keys);
@@ -186,23 +188,26 @@ static const struct schema_key probe_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "retries-off|shed|restart|none",
      .initial = "retries-off",
-     .description = "retries-off: every operation is sent once; shed: only a share of the "
-                    "operations is started; restart: every node is killed and started again; none: "
-                    "no probe, so a run that does not recover fails as did-not-recover",
+     .description =
+         "Type of mitigation. Values:\n"
+         "      retries-off: disable retries.\n"
+         "      shed: start only a fraction of the operations.\n"
+         "      restart: kill and restart every node.\n"
+         "      none: no mitigation, so a run that does not recover fails as did-not-recover",
      .example = "shed"},
     {.name = "to",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description = "shed: share of the operations that is still started; choose it below the "
-                    "hidden capacity",
+     .description =
+         "Percentage of the load that is kept (shed). Choose a value below the hidden capacity",
      .example = "30%"},
     {.name = "for",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "how long the mitigation lasts; an inconclusive probe is rerun 4 and then 16 "
-                    "times as long; a restart has no duration",
+     .description = "Duration of the mitigation. An inconclusive one is rerun 4 and then 16 times "
+                    "as long. A restart has no duration",
      .example = "30s"},
 };
 static const struct schema_object probe_object = OBJECT_SHORT("probe", probe_keys, "kind");
@@ -211,17 +216,18 @@ static const struct schema_key gate_keys[] = {
     {.name = "accept",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "share of stuck runs that is fine",
+     .description = "Acceptable percentage of runs that do not recover",
      .example = "1%"},
     {.name = "reject",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "share of stuck runs that is not; larger than 'accept'",
+     .description =
+         "Unacceptable percentage of runs that do not recover. It must be greater than 'accept'",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "chance that either decision is wrong",
+     .description = "Probability of a wrong decision, in either direction",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -230,9 +236,8 @@ static const struct schema_key metastability_keys[] = {
     {.name = "trigger",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "names of the faults and loads that are the trigger: the control arm does "
-                    "without them; all faults, and all loads that begin and end within the run, "
-                    "when absent",
+     .description = "Faults and loads that form the trigger. The control run omits them. Default: "
+                    "all faults, and all loads that start and end within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",
      .form = SCHEMA_EITHER,
@@ -240,41 +245,42 @@ static const struct schema_key metastability_keys[] = {
      .choices = "retries-off|shed|restart|none",
      .object = &probe_object,
      .initial = "retries-off",
-     .description = "what relieves a run that is stuck: what comes back when it is over was held "
-                    "down by nothing but itself",
+     .description =
+         "Mitigation applied to a run that does not recover. If the system stays healthy after the "
+         "mitigation ends, the overload was self-sustaining (metastable)",
      .example = "{kind: shed, to: 30%}"},
     {.name = "recovered",
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
-     .description = "when it is back: the share of operations that are answered within one "
-                    "time-out",
+     .description =
+         "Goodput condition for recovery. It counts the operations that succeed within one timeout",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "and at most this share of the attempts times out",
+     .description = "Maximum timeout rate of attempts in a recovered system",
      .example = "1%"},
     {.name = "for",
      .type = SCHEMA_DURATION,
      .initial = "5s",
      .min = 1,
      .max = DAY,
-     .description = "and it lasts so long",
+     .description = "Time for which the recovery conditions must hold",
      .example = "5s"},
     {.name = "within",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "how long it may take after the trigger, or after the relief; what is not "
-                    "back by then is run for twice as long before it is called stuck",
+     .description = "Time limit for recovery after the trigger or mitigation. A run that misses it "
+                    "continues for twice as long before it counts as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,
      .object = &gate_object,
-     .description = "judge the cells that must be stable by the share of their stuck runs instead "
-                    "of by each run: a sequential test (Wald's SPRT) asks for seeds until it "
-                    "accepts or rejects; 'seeds' is the most",
+     .description = "Sequential test of the non-recovery rate (Wald's SPRT). Configurations that "
+                    "must be stable are evaluated by that rate instead of run by run. The test "
+                    "adds seeds until it accepts or rejects, up to 'seeds'",
      .example = "{accept: 1%, reject: 10%, error: 1%}"},
 };
 const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);
@@ -323,7 +329,8 @@ static void build_check(struct build *build, struct view view, struct spec_check
                      (view_has(view, "eventually") ? 1 : 0);
     *check = (struct spec_check){.name = "", .place = view.node->place};
     if (words != 1) {
-        build_complain(build, view, NULL, "a check is one of always, sometimes and eventually");
+        build_complain(build, view, NULL,
+                       "a check needs exactly one of always, sometimes and eventually");
         return;
     }
     if (view_has(view, "always")) {
@@ -351,8 +358,8 @@ static void add_others(struct build *build, struct view view, const struct spec_
         build_complain(build, view, "invariant", "unknown check '%s'; did you mean '%s'?",
                        check->name, nearest);
     } else {
-        build_complain(build, view, "invariant",
-                       "unknown check '%s': 'squall list checks' shows all", check->name);
+        build_complain(build, view, "invariant", "unknown check '%s': see 'squall list checks'",
+                       check->name);
     }
 }
 
@@ -363,7 +370,7 @@ static void add_check(struct build *build, struct view view, const struct spec_c
         const struct spec_check *other = &spec->checks[before];
         if (other->word == check->word && check->name[0] != '\0' &&
             strcmp(other->name, check->name) == 0) {
-            build_complain(build, view, NULL, "the check '%s' is already in line %" PRIu32,
+            build_complain(build, view, NULL, "the check '%s' is already defined in line %" PRIu32,
                            check->name, other->place.line);
             break;
         }
@@ -452,7 +459,7 @@ static void check_violated(struct build *build, const struct yaml_node *node)
     }
     if (has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
         diag_error(build->diag, node->place, node->width,
-                   "'%s' is a verdict of the four arms: add 'metastability'", node->text);
+                   "'%s' is a verdict of the recovery test: add 'metastability'", node->text);
     } else {
         diag_error(build->diag, node->place, node->width,
                    "'%s' is not among this scenario's checks, so it is never violated: add it to "
@@ -484,12 +491,13 @@ static void read_verdicts(struct build *build, struct view view)
         return;
     }
     if (!spec->metastability.is_asked) {
-        build_complain(build, view, NULL, "verdicts are of scenarios with 'metastability'");
+        build_complain(build, view, NULL, "verdicts require 'metastability'");
     } else if (!has_any) {
         build_complain(build, view, NULL,
-                       "which cells must be stable, metastable, unstable, permanent or degraded?");
+                       "'verdicts' is empty: list configurations under stable, metastable, "
+                       "unstable, permanent or degraded");
     } else if (spec->expect_share == 0) {
-        build_complain(build, view, "share", "a share of 0%% expects nothing");
+        build_complain(build, view, "share", "a share of 0%% cannot fail: use a higher one");
     }
 }
 
@@ -513,7 +521,7 @@ static void read_because(struct build *build, struct view view)
         }
     }
     if (spec->because_count > 0 && !spec->metastability.is_asked) {
-        build_complain(build, view, "because", "verdicts are of scenarios with 'metastability'");
+        build_complain(build, view, "because", "verdicts require 'metastability'");
     }
 }
 
@@ -523,7 +531,8 @@ static void check_gate(struct build *build, const struct yaml_node *node)
     if (build->spec->metastability.has_gate &&
         has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
         diag_error(build->diag, node->place, node->width,
-                   "with metastability.gate say in 'verdicts' which cells are not stable");
+                   "with metastability.gate, list the configurations that are not stable under "
+                   "'verdicts'");
     }
 }
 
@@ -546,10 +555,11 @@ static void read_expect(struct build *build, struct view view)
         return;
     }
     if (view_has(view, "verdict")) {
-        build_complain(build, view, "verdict", "a run cannot pass and violate a check");
+        build_complain(build, view, "verdict", "'verdict: pass' and 'violated' cannot be combined");
     }
     if (count == 0) {
-        build_complain(build, view, "violated", "which check must be violated?");
+        build_complain(build, view, "violated",
+                       "'violated' is empty: name the check that must fail");
     }
     spec->expect = SPEC_EXPECT_VIOLATED;
     spec->expect_checks = arena_alloc_array(build->arena, count + 1, sizeof(*spec->expect_checks));
@@ -620,8 +630,8 @@ static void mark_named(struct build *build, const struct yaml_node *node)
         load->is_trigger = true;
         if (!is_surge(spec, load)) {
             diag_error(build->diag, node->place, node->width,
-                       "the load '%s' is no trigger: one begins during the run, beside another "
-                       "load, and ends before the run does",
+                       "the load '%s' cannot be a trigger: a trigger starts during the run, on top "
+                       "of another load, and ends before the run does",
                        node->text);
         }
         return;
@@ -647,12 +657,11 @@ static void read_gate(struct build *build, struct view view, struct spec_metasta
     int64_t reject = view_number(view, "reject", 0);
     int64_t error = view_number(view, "error", 0);
     if (accept <= 0 || accept >= reject || reject >= whole) {
-        build_complain(
-            build, view, NULL,
-            "a gate tells a small share from a larger one: 0%% < accept < reject < 100%%");
+        build_complain(build, view, NULL, "the gate needs 0%% < accept < reject < 100%%");
     }
     if (error <= 0 || error >= half) {
-        build_complain(build, view, "error", "the chance of an error is above 0%% and below 50%%");
+        build_complain(build, view, "error",
+                       "the error probability must be above 0%% and below 50%%");
     }
     asked->has_gate = true;
     asked->gate_accept = (uint64_t)accept;
@@ -724,9 +733,9 @@ static void read_metastability(struct build *build)
         has_any |= spec->loads[index].is_trigger;
     }
     if (!has_any) {
-        build_complain(build, view, NULL,
-                       "there is no trigger: no fault, and no load that begins and ends within "
-                       "the run");
+        build_complain(
+            build, view, NULL,
+            "there is no trigger: add a fault, or a load that starts and ends within the run");
     }
     if (view_has(view, "within") && asked->within_ns != WITHIN_NS_USUAL) {
         asked->within_place = view_node(view, "within")->place;

@@ -96,10 +96,10 @@ static const struct schema_key breaker_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "retried|final",
      .initial = "retried",
-     .description =
-         "Handling of a blocked attempt\n"
-         "retried: it is retried after a backoff, like 'temporarily-unavailable' (resilience4j)\n"
-         "final: the operation fails (.NET)",
+     .description = "Handling of a blocked attempt. Values:\n"
+                    "      retried: it is retried after a backoff, like 'temporarily-unavailable' "
+                    "(resilience4j).\n"
+                    "      final: the operation fails (.NET)",
      .example = "final"},
     {.name = "slidingWindowType",
      .type = SCHEMA_CHOICE,
@@ -209,11 +209,11 @@ static const struct schema_key pacing_keys[] = {
      .choices = "none|adaptive|throttling",
      .initial = "none",
      .description =
-         "Client-side rate limiter for all attempts, including first attempts\n"
-         "adaptive: the AWS SDKs' token bucket with CUBIC, activated by the first 'overloaded' "
-         "response\n"
-         "throttling: adaptive throttling (Google's SRE book, chapter 21), which rejects a request "
-         "locally with probability (requests - multiplier x accepts) / (requests + 1)",
+         "Client-side rate limiter for all attempts, including first attempts. Values:\n"
+         "      adaptive: the AWS SDKs' token bucket with CUBIC, activated by the first "
+         "'overloaded' response.\n"
+         "      throttling: adaptive throttling (Google's SRE book, chapter 21), which rejects a "
+         "request locally with probability (requests - multiplier x accepts) / (requests + 1)",
      .example = "adaptive"},
     {.name = "multiplier",
      .type = SCHEMA_DECIMAL,
@@ -393,16 +393,16 @@ static const struct schema_key client_keys[] = {
      .synonyms = "round_robin|round-robin|least_request|least-requests|pick_first|pick-first",
      .initial = "leader",
      .description =
-         "Load-balancing policy that picks the node for an attempt\n"
-         "leader: the node that the client believes to be the leader\n"
-         "random: a random node\n"
-         "first: the first node, then the next one after a failure\n"
-         "round-robin: each node in turn\n"
-         "least-requests: of choiceCount random nodes, the one with the fewest in-flight attempts "
-         "from this client (gRPC A48, Envoy)\n"
-         "pick-first: the first node that accepts a connection, until the connection closes "
-         "(gRPC)\n"
-         "nearest: a node with the lowest network latency, then the next one after a failure",
+         "Load-balancing policy that picks the node for an attempt. Values:\n"
+         "      leader: the node that the client believes to be the leader.\n"
+         "      random: a random node.\n"
+         "      first: the first node, then the next one after a failure.\n"
+         "      round-robin: each node in turn.\n"
+         "      least-requests: of choiceCount random nodes, the one with the fewest in-flight "
+         "attempts from this client (gRPC A48, Envoy).\n"
+         "      pick-first: the first node that accepts a connection, until the connection closes "
+         "(gRPC).\n"
+         "      nearest: a node with the lowest network latency, then the next one after a failure",
      .example = "random"},
     {.name = "choiceCount",
      .type = SCHEMA_COUNT,
@@ -426,9 +426,9 @@ static const struct schema_key client_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "accept|ignore",
      .initial = "ignore",
-     .description = "Handling of a response that arrives after its attempt timed out\n"
-                    "accept: it completes the operation, if that is still in progress\n"
-                    "ignore: it is discarded, as if the connection had been closed",
+     .description = "Handling of a response that arrives after its attempt timed out. Values:\n"
+                    "      accept: it completes the operation, if that is still in progress.\n"
+                    "      ignore: it is discarded, as if the connection had been closed",
      .example = "accept"},
     {.name = "retry",
      .form = SCHEMA_OBJECT,
@@ -454,9 +454,9 @@ static const struct schema_key client_keys[] = {
      .choices = "failed|unsent",
      .initial = "unsent",
      .description =
-         "Accounting of open-loop operations dropped by a full queue. They send nothing\n"
-         "failed: they count as failed operations\n"
-         "unsent: they are counted separately, not as operations (k6: dropped_iterations)",
+         "Accounting of open-loop operations dropped by a full queue. They send nothing. Values:\n"
+         "      failed: they count as failed operations.\n"
+         "      unsent: they are counted separately, not as operations (k6: dropped_iterations)",
      .example = "failed"},
 };
 const struct schema_object client_object = OBJECT("client", client_keys);

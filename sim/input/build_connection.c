@@ -10,8 +10,8 @@ static const struct schema_key connection_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "a client makes a connection to a node before it sends anything there, and again when the "
-         "process has died; false: there always is one",
+         "Simulate connection setup. A client connects to a node before sending, and reconnects "
+         "after the node's process dies. With false, a connection always exists",
      .example = "true"},
     {.name = "roundTrips",
      .type = SCHEMA_COUNT,
@@ -19,51 +19,51 @@ static const struct schema_key connection_keys[] = {
      .min = 1,
      .max = SPEC_ROUND_TRIPS_MAX,
      .description =
-         "messages there and back before the first request: 1 for TCP (RFC 9293), 2 with TLS 1.3 "
-         "(RFC 8446), 3 with TLS 1.2 (RFC 5246); the last one costs the node cpu.perConnection",
+         "Handshake round trips before the first request. Use 1 for TCP (RFC 9293), 2 with TLS 1.3 "
+         "(RFC 8446) and 3 with TLS 1.2 (RFC 5246). The last one costs the node cpu.perConnection",
      .example = "2"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "a try takes no longer, unless the next one is due later (gRPC, "
-                    "connection-backoff.md: MIN_CONNECT_TIMEOUT, 20s)",
+     .description = "Timeout of a connection attempt. It is extended if the next attempt is due "
+                    "later (gRPC, connection-backoff.md: MIN_CONNECT_TIMEOUT, 20s)",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .min = 1,
      .max = HOUR,
-     .description = "from the start of a try that fails to that of the next (gRPC: "
-                    "INITIAL_BACKOFF, 1s)",
+     .description = "Initial reconnect backoff. It counts from the start of the failed attempt "
+                    "(gRPC: INITIAL_BACKOFF, 1s)",
      .example = "100ms"},
     {.name = "backoffMultiplier",
      .type = SCHEMA_DECIMAL,
      .initial = "1.6",
      .min = 1000,
      .max = 100000,
-     .description = "growth of that time from try to try (gRPC: MULTIPLIER, 1.6)",
+     .description = "Growth factor of the reconnect backoff (gRPC: MULTIPLIER, 1.6)",
      .example = "2"},
     {.name = "maxBackoff",
      .type = SCHEMA_DURATION,
      .initial = "2m",
      .min = 1,
      .max = DAY,
-     .description = "the longest, before jitter (gRPC: MAX_BACKOFF, 120s)",
+     .description = "Maximum reconnect backoff, before jitter (gRPC: MAX_BACKOFF, 120s)",
      .example = "5s"},
     {.name = "jitter",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "it is longer or shorter by up to this share (gRPC: JITTER, 0.2)",
+     .description = "Maximum random deviation of the backoff (gRPC: JITTER, 0.2)",
      .example = "0%"},
     {.name = "waitForReady",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "attempts wait until there is a connection; false: they end with "
-         "'temporarily-unavailable' when it could not be made, and at once until the next try "
-         "(gRPC, wait-for-ready.md); retryOn: [connection-refused] means these, too",
+         "Make attempts wait for a connection (gRPC, wait-for-ready.md). With false, they fail "
+         "with 'temporarily-unavailable' when connecting fails, and fail immediately until the "
+         "next connection attempt. retryOn: [connection-refused] also matches these failures",
      .example = "true"},
 };
 const struct schema_object connection_object = OBJECT("connection", connection_keys);

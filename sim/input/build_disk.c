@@ -20,7 +20,7 @@
      .initial = "100us",                                                                           \
      .max = DAY,                                                                                   \
      .example = "100us",                                                                           \
-     .description = "latency of a read that misses the page cache"},                               \
+     .description = "Latency of a read that misses the page cache"},                               \
         {.name = "write",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \
@@ -28,7 +28,7 @@
          .initial = "2us",                                                                         \
          .max = DAY,                                                                               \
          .example = "2us",                                                                         \
-         .description = "latency of a write into the page cache"},                                 \
+         .description = "Latency of a write to the page cache"},                                   \
         {.name = "fsync",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \
@@ -36,14 +36,14 @@
          .initial = "{median: 800us, p99: 6ms}",                                                   \
          .max = DAY,                                                                               \
          .example = "{latency: 800us, p99: 6ms}",                                                  \
-         .description = "latency of a flush, on top of moving the bytes"},                         \
+         .description = "Latency of a flush, excluding the transfer time"},                        \
         {.name = "readBandwidth",                                                                  \
          .type = SCHEMA_BANDWIDTH,                                                                 \
          .word = "unlimited",                                                                      \
          .initial = "2GB/s",                                                                       \
          .min = 1,                                                                                 \
          .max = INT64_MAX - 1,                                                                     \
-         .description = "of reads",                                                                \
+         .description = "Read bandwidth of the device",                                            \
          .example = "500MB/s"},                                                                    \
         {.name = "writeBandwidth",                                                                 \
          .type = SCHEMA_BANDWIDTH,                                                                 \
@@ -51,7 +51,7 @@
          .initial = "1GB/s",                                                                       \
          .min = 1,                                                                                 \
          .max = INT64_MAX - 1,                                                                     \
-         .description = "of flushes",                                                              \
+         .description = "Write bandwidth of the device, used by flushes",                          \
          .example = "200MB/s"},                                                                    \
         {.name = "iops",                                                                           \
          .type = SCHEMA_COUNT,                                                                     \
@@ -59,7 +59,7 @@
          .initial = "unlimited",                                                                   \
          .min = 1,                                                                                 \
          .max = 1000000000,                                                                        \
-         .description = "device operations a second",                                              \
+         .description = "Maximum device operations per second",                                    \
          .example = "3000"},                                                                       \
         {.name = "capacity",                                                                       \
          .type = SCHEMA_SIZE,                                                                      \
@@ -67,35 +67,37 @@
          .initial = "unlimited",                                                                   \
          .min = 1,                                                                                 \
          .max = INT64_MAX - 1,                                                                     \
-         .description = "room; what does not fit fails with ENOSPC",                               \
+         .description = "Disk capacity. A write that does not fit fails with ENOSPC",              \
          .example = "1GiB"},                                                                       \
         {.name = "filesystem",                                                                     \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
-         .description =                                                                            \
-             "decides what a power loss finds on the disk after a failed fsync, a rename, a new "  \
-             "name, and 30 s without an fsync; see 'filesystem'",                                  \
+         .description = "File system profile. It determines which data survives a power loss "     \
+                        "after a failed fsync, a rename, a file creation, or 30s without fsync. "  \
+                        "See 'squall explain filesystem'",                                         \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "filesystem|strict|ordered",                                                   \
          .initial = "filesystem",                                                                  \
          .description =                                                                            \
-             "when names become durable: as the file system has it, after a sync of the "          \
-             "directory (POSIX), or with the next sync of any file (ordered journal)",             \
+             "Durability of directory entries. Values:\n"                                          \
+             "      filesystem: as in the file system profile.\n"                                  \
+             "      strict: durable after an fsync of the directory (POSIX).\n"                    \
+             "      ordered: durable after the next fsync of any file (ordered journal)",          \
          .example = "strict"},                                                                     \
         {.name = "failedSync",                                                                     \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "clean|dirty",                                                                 \
          .initial = "clean",                                                                       \
-         .description =                                                                            \
-             "what a failed fsync makes of the data: clean pages, which are lost (Linux), or "     \
-             "dirty ones for the next fsync (FreeBSD)",                                            \
+         .description = "State of the pages after a failed fsync. Values:\n"                       \
+                        "      clean: marked clean, so their data is lost (Linux).\n"              \
+                        "      dirty: left dirty for the next fsync (FreeBSD)",                    \
          .example = "dirty"},                                                                      \
     {                                                                                              \
         .name = "sector", .type = SCHEMA_SIZE, .initial = "512B", .min = 512, .max = 4096,         \
-        .description = "unit of torn writes: 512B or 4KiB", .example = "4KiB"                      \
+        .description = "Sector size, the unit of torn writes: 512B or 4KiB", .example = "4KiB"     \
     }
 
 static const struct schema_key device_keys[] = {DEVICE_KEYS};
@@ -106,7 +108,7 @@ static const struct schema_key rule_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "whose disks, each node=, zone= or group=",
+     .description = "Hosts that the rule applies to, as node=, zone= or group=",
      .example = "node=n3"},
     DEVICE_KEYS,
 };
@@ -117,12 +119,12 @@ static const struct schema_key disk_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &device_object,
      .initial = "{}",
-     .description = "disk of every host"},
+     .description = "Default disk of every host"},
     {.name = "rules",
      .form = SCHEMA_LIST,
      .object = &rule_object,
      .is_inherited = true,
-     .description = "disks that differ from 'default'; the last one that matches wins",
+     .description = "Overrides of 'default' for some hosts. The last matching rule wins",
      .example = "[{hosts: node=n3, capacity: 1GiB}]"},
 };
 const struct schema_object disk_object = OBJECT("disk", disk_keys);
@@ -160,8 +162,8 @@ static void build_device(struct build *build, struct view view, struct spec_disk
         .sector_bytes = (uint32_t)sector,
     };
     if (sector != 512 && sector != 4096) {
-        build_complain(build, view, "sector", "a sector has 512B or 4KiB, not %" PRId64 "B",
-                       sector);
+        build_complain(build, view, "sector",
+                       "the sector size must be 512B or 4KiB, not %" PRId64 "B", sector);
     }
     build_filesystem(view, disk);
     build_law(build, view, "read", 0, &disk->read);
@@ -179,7 +181,7 @@ void build_disk(struct build *build)
     build_device(build, view_at(disk, "default"), &spec->disk);
     uint32_t count = view_count(disk, "rules");
     if (count > DISK_RULES_MAX) {
-        build_complain(build, disk, "rules", "more than %d disks", DISK_RULES_MAX);
+        build_complain(build, disk, "rules", "more than %d disk rules", DISK_RULES_MAX);
         return;
     }
     spec->disk_rules = arena_alloc_array(build->arena, count + 1, sizeof(*spec->disk_rules));

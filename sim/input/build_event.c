@@ -37,47 +37,50 @@ static const struct schema_key event_keys[] = {
     {.name = "event",
      .type = SCHEMA_CHOICE,
      .choices = event_choices + 1,
-     .description = "a node becomes follower, candidate or leader; has a snapshot on its disk, its "
-                    "own or one that was sent to it; takes entries back from its log; learns of "
-                    "another configuration, or that more is committed; applies an entry; has "
-                    "recovered after a start; as far as its model tells",
+     .description =
+         "Node event to wait for, if the model reports it. A node can become follower, candidate "
+         "or leader, store its own or a received snapshot, truncate its log, learn of a new "
+         "configuration or commit index, apply an entry, or finish recovery after a start",
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
-     .description = "a node reaches this probe of its model; 'squall explain model.NAME' has them",
+     .description =
+         "Coverage probe of the model to wait for. 'squall explain model.NAME' lists the probes",
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,
-     .description = "a node begins to sync a file whose name matches this pattern, with * and ?; "
-                    "an IOChaos without 'after' hits this very call",
+     .description = "Wait for the start of an fsync on a matching file. The pattern supports * and "
+                    "?. An IOChaos fault without 'after' affects this very call",
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,
-     .description = "a node has written, cut, made, renamed or removed a file whose name matches "
-                    "this pattern, or begins to sync it",
+     .description = "Wait for any I/O that changes a matching file. This covers write, truncate, "
+                    "create, rename, remove and the start of an fsync",
      .example = "'*'"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "1",
      .min = 1,
      .max = INT64_MAX - 1,
-     .description = "which of them, counted over all nodes; mode each: of each node by itself",
+     .description = "Occurrence of the event that triggers the fault. Events are counted across "
+                    "all nodes, or per node with 'mode: each'",
      .example = "3"},
     {.name = "after",
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = 365 * DAY,
-     .description = "how long after it the fault strikes",
+     .description = "Delay between the event and the injection",
      .example = "50ms"},
     {.name = "again",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "when the strike is over, the fault waits for the next one, and counts anew",
+     .description =
+         "Repeat the fault. After an injection ends, the count restarts and the fault waits again",
      .example = "true"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "whose events count; those of all nodes when absent",
+     .description = "Nodes whose events are counted. Default: all nodes",
      .example = "{node: n1}"},
 };
 const struct schema_object event_object = OBJECT("when", event_keys);
@@ -102,8 +105,8 @@ static void check_role(struct build *build, struct view view, const char *key,
         name = group->model->name;
     }
     if (name != NULL) {
-        build_report(build, view, key, diag_demand, "no node of the model '%s' is ever a %s", name,
-                     view_text(view, key));
+        build_report(build, view, key, diag_demand,
+                     "nodes of the model '%s' never have the role %s", name, view_text(view, key));
     }
 }
 
@@ -117,8 +120,9 @@ static void check_as(struct build *build, struct view fault, struct view view, c
         is_known = strcmp(name, as) == 0 && strcmp(name, view_text(fault, "name")) != 0;
     }
     if (is_event && !view_has(fault, "when")) {
-        build_complain(build, view, "as",
-                       "'event' is the node that 'when' waited for, and there is no 'when'");
+        build_complain(
+            build, view, "as",
+            "'as: event' selects the node that triggered 'when', but this fault has no 'when'");
     } else if (!is_known) {
         build_complain(build, view, "as", "no other fault has the name '%s'", as);
     }
@@ -144,8 +148,8 @@ static void check_probe(struct build *build, struct view view, const char *name)
     for (uint32_t i = 0; own != NULL && own[i].name != NULL; i++) {
         if (own[i].kind == SQ_NAME_PROBE && strcmp(own[i].name, name) == 0) {
             build_complain(build, view, "probe",
-                           "'%s' is seen by squall and not by a node: a fault waits for probes of "
-                           "models, or for an 'event'",
+                           "'%s' is observed by squall, not by a node: a fault can wait only for a "
+                           "model's probe or for an 'event'",
                            name);
             return;
         }
@@ -175,8 +179,8 @@ void build_event(struct build *build, struct view fault, struct spec_event *even
     }
     if (count != 1) {
         build_complain(build, view, NULL,
-                       "wait for what? write one of 'event: leader', 'probe: NAME' and 'fsync: "
-                       "\"log*\"'");
+                       "'when' needs exactly one condition: write 'event: leader', 'probe: NAME' "
+                       "or 'fsync: \"log*\"'");
         return;
     }
     if (event->kind == SPEC_EVENT_PROBE) {

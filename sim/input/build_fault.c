@@ -22,7 +22,7 @@ static const struct schema_key bandwidth_keys[] = {
      .is_required = true,
      .min = 1,
      .max = INT64_MAX - 1,
-     .description = "what is left of the bandwidth",
+     .description = "Bandwidth limit during the fault",
      .example = "1mbit"},
 };
 static const struct schema_object bandwidth_object =
@@ -38,9 +38,9 @@ static const char fault_actions[] =
 #include "sim/spec/fault.def"
     ;
 static const char fault_actions_by_kind[] =
-#define FAULT_KIND(kind, name, actions, is_usual) name ": " actions "; "
+    "Action of the fault. It can be omitted for clock, cpu and a kind with only one action"
+#define FAULT_KIND(kind, name, actions, is_usual) ".\n      " name ": " actions
 #include "sim/spec/fault.def"
-    "cpu, and what is the only one, may be left out. "
 #define FAULT_HELP(text) text
 #include "sim/spec/fault.def"
     ;
@@ -49,14 +49,14 @@ static const struct schema_key fault_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "name of the fault, unique",
+     .description = "Unique name of the fault",
      .example = "leader-stall"},
     {.name = "kind",
      .type = SCHEMA_CHOICE,
      .is_required = true,
      .example = "NodeChaos",
      .choices = fault_kinds + 1,
-     .description = "what is hit"},
+     .description = "Kind of fault, named as in Chaos Mesh"},
     {.name = "action",
      .type = SCHEMA_CHOICE,
      .example = "pause",
@@ -67,52 +67,53 @@ static const struct schema_key fault_keys[] = {
      .initial = "one",
      .example = "all",
      .choices = "one|all|each|fixed|fixed-percent|random-max-percent|minority|majority|rolling",
-     .description = "how many of the selected nodes; 'each' strikes them one by one, with a timing "
-                    "of its own; 'rolling' all of them, one batch after the other"},
+     .description = "Number of selected nodes to affect. 'each' affects every node on its own "
+                    "schedule. 'rolling' affects all nodes, one batch at a time"},
     {.name = "value",
      .type = SCHEMA_SHARE,
-     .description = "number for mode 'fixed', percentage for the percent modes; AppChaos: what the "
-                    "signal carries, 0 when absent",
+     .description = "Node count for the mode 'fixed', or a percentage for the percent modes. For "
+                    "AppChaos it is the value sent with the signal (default: 0)",
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
-     .description = "AppChaos: number or percentage of the mode",
+     .description = "Node count or percentage for the mode (AppChaos)",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
      .initial = "{}",
-     .description = "which nodes may be hit; all when empty",
+     .description = "Nodes that the fault can affect. Default: all nodes",
      .example = "{role: leader}"},
     {.name = "target",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "NetworkChaos: the other side; everybody else when absent",
+     .description = "Other end of the affected links (NetworkChaos). Default: all other nodes",
      .example = "{zone: c}"},
     {.name = "direction",
      .type = SCHEMA_CHOICE,
      .choices = "both|to|from",
      .description =
-         "NetworkChaos: messages of the selected nodes to the target (when absent, as in "
-         "Chaos Mesh), those from it, or both (when absent with a partition, as a "
-         "connection that is cut one way does not work the other way either)",
+         "Direction of the affected traffic (NetworkChaos). 'to' is from the selected nodes to the "
+         "target, and 'from' is the reverse. Default: to, as in Chaos Mesh. A partition defaults "
+         "to both, because a connection that is cut in one direction fails in both",
      .example = "to"},
     {.name = "shape",
      .type = SCHEMA_CHOICE,
      .choices = "halves|bridge|majorities-ring",
-     .description =
-         "action partition: the selected nodes are cut off from each other, as by Jepsen: into two "
-         "halves; with a bridge, a node that sees both of them; in a ring where each node sees a "
-         "majority, and no two of them the same one",
+     .description = "Partition topology (action partition). It splits the selected nodes, as in "
+                    "Jepsen. Values:\n"
+                    "      halves: two halves.\n"
+                    "      bridge: two halves, with one node that reaches both.\n"
+                    "      majorities-ring: a ring in which each node reaches a different majority",
      .example = "bridge"},
     {.name = "clients",
      .type = SCHEMA_BOOLEAN,
-     .description = "NetworkChaos: links to clients are hit too; false when absent",
+     .description = "Also affect links to clients (NetworkChaos). Default: false",
      .example = "true"},
     {.name = "at",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "strikes once, at this time",
+     .description = "Time of a single injection",
      .example = "30s"},
     {.name = "every",
      .form = SCHEMA_EITHER,
@@ -120,37 +121,41 @@ static const struct schema_key fault_keys[] = {
      .object = &law_object,
      .max = 365 * DAY,
      .example = "{mean: 30s, distribution: exponential}",
-     .description = "strikes again and again, so long after the last time"},
+     .description = "Interval between repeated injections"},
     {.name = "everyFrom",
      .type = SCHEMA_CHOICE,
      .choices = "start|end",
-     .description = "what 'every' counts from: the start of the last strike (of a fixed time, when "
-                    "absent, as Chaos Mesh's schedules do; what comes while it lasts is left out), "
-                    "or its end (of a drawn time: so long is the node well)",
+     .description =
+         "Point from which 'every' counts. Values:\n"
+         "      start: the start of the previous injection. This is the default for a fixed "
+         "interval, as in Chaos Mesh schedules. Injections that would overlap are skipped.\n"
+         "      end: the end of the previous injection. This is the default for a random interval, "
+         "which is then the time that the node stays healthy",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
      .object = &event_object,
-     .description = "strikes when a node does this, once (as the barriers of Turmoil)",
+     .description = "Event that triggers the injection. It triggers once by default, like a "
+                    "barrier in Turmoil",
      .example = "{event: leader, after: 50ms}"},
     {.name = "crashAt",
      .type = SCHEMA_CHOICE,
      .choices = "every-io|every-state",
      .description =
-         "action power-loss: seed by seed after every I/O of the span that 'between' gives; a "
-         "table says how many were survived. every-io: four times each: what was not synced is "
-         "lost, is kept, and is kept in part, sectors torn, twice; each seed has a history of its "
-         "own. every-state: all seeds share the history of seed 1, and leave one state after the "
-         "other that the disk may be in, when at most one write or change of a name fares other "
-         "than the rest; seeds behind the last state see no crash, and so the table says that it "
-         "was all",
+         "Systematic crash testing (action power-loss). Successive seeds lose power after each I/O "
+         "within 'between'. A table shows how many crash points were survived. Values:\n"
+         "      every-io: 4 seeds per I/O. Unsynced data is lost, kept, or (twice) kept in part "
+         "with torn sectors. Each seed has its own history.\n"
+         "      every-state: all seeds share the history of seed 1 and enumerate the disk states "
+         "in which at most one write or directory change differs from the rest. Seeds after the "
+         "last state do not crash, which shows that the enumeration is complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "with 'every': only within this span; with 'when': only events within it; "
-                    "alone: all of this span",
+     .description = "Time range of the fault. It limits the injections of 'every' and the events "
+                    "of 'when'. Used alone, it makes the fault last for the whole range",
      .example = "[40s, 60s]"},
     {.name = "duration",
      .form = SCHEMA_EITHER,
@@ -158,34 +163,34 @@ static const struct schema_key fault_keys[] = {
      .object = &law_object,
      .word = "forever",
      .max = 365 * DAY,
-     .description = "how long each strike lasts",
+     .description = "Duration of each injection",
      .example = "4s"},
     {.name = "delay",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &delay_object,
      .max = HOUR,
-     .description = "actions delay and latency: added time",
+     .description = "Added latency (actions delay and latency)",
      .example = "{latency: 90ms, jitter: 20ms}"},
     {.name = "loss",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &fault_loss_object,
-     .description = "action loss: share of messages that is lost",
+     .description = "Percentage of messages lost (action loss)",
      .example = "10%"},
     {.name = "corrupt",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &corrupt_object,
      .example = "1%",
-     .description = "action corrupt: share of messages in which a bit flips; a checksum finds it, "
-                    "as that of TCP or UDP does, and the message is lost"},
+     .description = "Percentage of messages with a flipped bit (action corrupt). A checksum "
+                    "detects it, as in TCP or UDP, so the message is lost"},
     {.name = "duplicate",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &fault_duplicate_object,
      .example = "5%",
-     .description = "action duplicate: share of messages that arrives twice"},
+     .description = "Percentage of messages duplicated (action duplicate)"},
     {.name = "bandwidth",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_BANDWIDTH,
@@ -193,120 +198,122 @@ static const struct schema_key fault_keys[] = {
      .min = 1,
      .max = INT64_MAX - 1,
      .example = "{rate: 1mbit}",
-     .description = "action bandwidth: what is left of it"},
+     .description = "Bandwidth limit (action bandwidth)"},
     {.name = "methods",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = "read|write|fsync|open|directory",
      .example = "[write, fsync]",
-     .description = "IOChaos: calls that are hit; read, write and fsync when absent"},
+     .description = "Affected I/O calls (IOChaos). Default: read, write and fsync"},
     {.name = "path",
      .type = SCHEMA_TEXT,
-     .description = "IOChaos: pattern of file names, with * and ?; all when absent",
+     .description =
+         "Pattern of the affected file names (IOChaos). It supports * and ?. Default: all files",
      .example = "log*"},
     {.name = "errno",
      .type = SCHEMA_CHOICE,
      .choices = "EIO|ENOSPC",
-     .description = "action fault: the error, EIO when absent",
+     .description = "Error to return (action fault). Default: EIO",
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description =
-         "IOChaos, action malloc: share of the calls that is hit; action reset: share of the "
-         "connections that are closed at once, as by an RST (Toxiproxy: reset_peer, "
-         "toxicity); 100% when absent",
+     .description = "Percentage of calls affected (IOChaos, action malloc). For the action reset, "
+                    "it is the percentage of connections closed as by a TCP RST (Toxiproxy: "
+                    "reset_peer, toxicity). Default: 100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
      .min = -365 * DAY,
      .max = 365 * DAY,
-     .description = "TimeChaos: the clock jumps by this much, and back at the end",
+     .description = "Size of the clock jump (TimeChaos). The clock jumps back when the fault ends",
      .example = "-300ms"},
     {.name = "clockIds",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = "CLOCK_REALTIME|CLOCK_MONOTONIC",
-     .description = "TimeChaos: clocks that jump; CLOCK_REALTIME, the time of day, when absent. "
-                    "Timers and pauses go by CLOCK_MONOTONIC: those that its jump passes are over "
-                    "at once",
+     .description = "Clocks that jump (TimeChaos). Default: CLOCK_REALTIME, the wall clock. Timers "
+                    "and sleeps use CLOCK_MONOTONIC, and expire immediately if it jumps past them",
      .example = "[CLOCK_REALTIME, CLOCK_MONOTONIC]"},
     {.name = "period",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = 365 * DAY,
-     .description = "action strobe: the clock jumps by 'timeOffset', and so much later back, again "
-                    "and again, as Jepsen has it",
+     .description = "Time between clock jumps (action strobe). The clock alternates between "
+                    "jumping by 'timeOffset' and jumping back, as in Jepsen",
      .example = "100ms"},
     {.name = "catchUp",
      .type = SCHEMA_CHOICE,
      .choices = "jump|slew|none",
      .description =
-         "actions suspend and stop: no timer runs while the clocks stand still. The time of day is "
-         "behind then: it jumps (when absent), both clocks run faster by a twelfth until it is "
-         "made up, as with chrony, or it stays behind",
+         "Wall-clock correction (actions suspend and stop). No timer runs while the clocks are "
+         "stopped, and the wall clock is behind afterwards. Values:\n"
+         "      jump: it jumps to the correct time (default).\n"
+         "      slew: both clocks run 1/12 faster until it has caught up, as with chrony.\n"
+         "      none: it stays behind",
      .example = "slew"},
     {.name = "drift",
      .type = SCHEMA_PPM,
      .min = -100000,
      .max = 100000,
-     .description = "TimeChaos: the clock runs faster (or, negative, slower)",
+     .description = "Clock drift (TimeChaos). A positive value makes the clock run faster, and a "
+                    "negative one slower",
      .example = "50ppm"},
     {.name = "slowdown",
      .type = SCHEMA_FACTOR,
      .min = 1001,
      .max = 1000000,
-     .description = "StressChaos: everything takes this many times as long",
+     .description = "Factor by which CPU work takes longer (StressChaos)",
      .example = "3x"},
     {.name = "limit",
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 100000000,
-     .description = "action connections: a node takes no more of them (client.connection) while it "
-                    "has so many",
+     .description = "Maximum number of connections per node (action connections). Further "
+                    "connections (client.connection) are refused",
      .example = "10"},
     {.name = "batch",
      .type = SCHEMA_SHARE,
-     .description = "mode rolling: nodes at a time, or a percentage of the selected ones; 1 when "
-                    "absent",
+     .description = "Batch size, in nodes or as a percentage (mode rolling). Default: 1",
      .example = "25%"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "mode rolling: from the end of one batch to the beginning of the next",
+     .description = "Pause between batches (mode rolling)",
      .example = "5s"},
     {.name = "factor",
      .type = SCHEMA_RATIO,
      .max = 100000000,
-     .description = "action capacity: what is left of the processors' speed, also for what is in "
-                    "service; action scale: operations, as a share of those without it",
+     .description = "Scale factor (actions capacity and scale). For capacity, it is the remaining "
+                    "CPU speed, which also affects work in progress. For scale, it is the offered "
+                    "load relative to normal",
      .example = "20%"},
     {.name = "loads",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
-     .description = "LoadChaos, ClientChaos: names of the loads; all when absent (of ClientChaos: "
-                    "when 'groups' is too)",
+     .description = "Affected loads (LoadChaos, ClientChaos). Default: all loads, unless a "
+                    "ClientChaos fault sets 'groups'",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
-     .description = "ClientChaos: names of groups whose calls it is about",
+     .description = "Groups whose outgoing calls are affected (ClientChaos)",
      .example = "[web]"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .is_overlay = true,
-     .description = "ClientChaos: the policy; what is not written stays as it is",
+     .description = "Client policy during the fault (ClientChaos). Omitted keys keep their values",
      .example = "{retry: {preset: aws-standard}}"},
     {.name = "signal",
      .type = SCHEMA_NAME,
-     .description = "AppChaos: what the models of the struck nodes are told",
+     .description = "Signal sent to the model on the affected nodes (AppChaos)",
      .example = "flush"},
 #define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
 #include "sim/spec/fault.def"
     {.name = "swarm",
      .type = SCHEMA_BOOLEAN,
-     .description = "a coin of the seed decides whether the fault is on; as the file's 'swarm' "
-                    "when absent",
+     .description =
+         "Enable this fault at random for each seed. Default: the top-level 'swarm' setting",
      .example = "false"},
 };
 const struct schema_object fault_object = OBJECT("fault", fault_keys);
@@ -406,7 +413,7 @@ static void check_action_keys(struct build *build, struct view view, const struc
         const char *key = view.object->keys[index].name;
         bool is_there = view_has(view, key);
         if (is_there && is_of_action(key) && !has_word(row->allowed, key)) {
-            build_complain(build, view, key, "'%s' does not belong to the action '%s'", key,
+            build_complain(build, view, key, "'%s' is not valid for the action '%s'", key,
                            row->name);
         }
         if (!is_there && has_word(row->needed, key)) {
@@ -431,7 +438,7 @@ static void read_mode(struct build *build, struct view view, const char *key,
     const char *mode = view_text(view, "mode");
     if (!is_number && !is_percent) {
         if (value != NULL) {
-            build_complain(build, view, key, "the mode '%s' has no %s", mode, key);
+            build_complain(build, view, key, "the mode '%s' takes no %s", mode, key);
         }
         return;
     }
@@ -452,7 +459,7 @@ static void read_mode(struct build *build, struct view view, const char *key,
         fault->mode_value = (uint32_t)(millionths / 10000);
     } else {
         build_complain(build, view, key, "the mode '%s' needs %s, such as %s", mode,
-                       is_number ? "a number of nodes" : "a whole percentage from 1% to 100%",
+                       is_number ? "a number of nodes" : "an integer percentage from 1% to 100%",
                        example);
     }
 }
@@ -475,7 +482,7 @@ static void read_batch(struct build *build, struct view view, struct spec_fault 
         fault->is_batch_percent = true;
     } else {
         build_complain(build, view, "batch",
-                       "a batch is 1 to %d nodes, or a whole percentage from 1%% to 100%%",
+                       "a batch must be 1 to %d nodes, or an integer percentage from 1%% to 100%%",
                        NODE_SET_MAX);
     }
 }
@@ -493,7 +500,7 @@ static void read_rolling(struct build *build, struct view view, struct spec_faul
     bool is_rolling = fault->mode == SPEC_MODE_ROLLING;
     for (uint32_t index = 0; index < ARRAY_COUNT(keys) && !is_rolling; index++) {
         if (view_has(view, keys[index])) {
-            build_complain(build, view, keys[index], "'%s' goes with 'mode: rolling'", keys[index]);
+            build_complain(build, view, keys[index], "'%s' requires 'mode: rolling'", keys[index]);
         }
     }
     if (!is_rolling) {
@@ -502,16 +509,18 @@ static void read_rolling(struct build *build, struct view view, struct spec_faul
     read_batch(build, view, fault);
     fault->interval_ns = view_number(view, "interval", 0);
     if (fault->kind != SPEC_NODE_CHAOS && fault->kind != SPEC_APP_CHAOS) {
-        build_complain(build, view, "mode", "the mode 'rolling' is for NodeChaos and AppChaos");
+        build_complain(build, view, "mode",
+                       "the mode 'rolling' applies only to NodeChaos and AppChaos");
     } else if (!view_has(view, "interval")) {
         build_complain(build, view, "mode",
                        "the mode 'rolling' needs the time between batches: write 'interval: 5s'");
     } else if (fault->has_no_end) {
-        build_complain(build, view, "duration", "the first batch would never end");
+        build_complain(build, view, "duration",
+                       "the first batch would never end: write a finite 'duration'");
     } else if (is_span(view)) {
         build_complain(build, view, "between",
-                       "the mode 'rolling' lasts as long as it takes: write 'at' or 'every', and "
-                       "for a batch a 'duration'");
+                       "the mode 'rolling' cannot fill a time range: write 'at' or 'every', and a "
+                       "'duration' for each batch");
     }
 }
 
@@ -524,17 +533,17 @@ static bool read_between(struct build *build, struct view view, struct spec_faul
     }
     if (view_count(view, "between") != 2) {
         build_complain(build, view, "between",
-                       "write the beginning and the end: 'between: [40s, 60s]'");
+                       "'between' needs a start and an end: write 'between: [40s, 60s]'");
         return false;
     }
     fault->from_ns = view_item_number(view, "between", 0);
     fault->until_ns = view_item_number(view, "between", 1);
     if (fault->from_ns >= fault->until_ns) {
-        build_complain(build, view, "between", "the end must come after the beginning");
+        build_complain(build, view, "between", "the end must be after the start");
         return false;
     }
     if (fault->from_ns >= build->spec->limit_ns) {
-        build_complain(build, view, "between", "the fault begins after the end of the run");
+        build_complain(build, view, "between", "the fault starts after the end of the run");
         return false;
     }
     return true;
@@ -548,10 +557,11 @@ static void read_once(struct build *build, struct view view, struct spec_fault *
     if (view_has(view, "at")) {
         fault->at_ns = view_number(view, "at", 0);
         if (view_has(view, "between")) {
-            build_complain(build, view, "between", "'between' goes with 'every', not with 'at'");
+            build_complain(build, view, "between",
+                           "'between' can be combined with 'every', but not with 'at'");
         }
         if (fault->at_ns >= build->spec->limit_ns) {
-            build_complain(build, view, "at", "the fault strikes after the end of the run");
+            build_complain(build, view, "at", "the fault is injected after the end of the run");
         }
     } else if (view_has(view, "between")) {
         fault->at_ns = fault->from_ns;
@@ -559,13 +569,13 @@ static void read_once(struct build *build, struct view view, struct spec_fault *
             (struct dist){.kind = DIST_CONSTANT, .a = fault->until_ns - fault->from_ns};
         if (has_duration) {
             build_complain(build, view, "duration",
-                           "'between' without 'every' lasts its whole span: remove 'duration', "
-                           "or write 'at'");
+                           "'between' without 'every' lasts for the whole range: remove "
+                           "'duration', or write 'at'");
         }
     } else {
         build_complain(build, view, NULL,
-                       "when? write 'at: 30s', 'every: {mean: 30s}', 'between: [40s, 60s]' or "
-                       "'when: {event: leader}'");
+                       "the fault has no schedule: write 'at: 30s', 'every: {mean: 30s}', "
+                       "'between: [40s, 60s]' or 'when: {event: leader}'");
     }
 }
 
@@ -583,10 +593,12 @@ static void read_repeatedly(struct build *build, struct view view, struct spec_f
         return;
     }
     if (fault->every.a == 0) {
-        build_complain(build, view, "every", "the pause between strikes must be longer than 0");
+        build_complain(build, view, "every",
+                       "the interval between injections must be longer than 0");
     } else if (fault->every.a >= until_ns - fault->from_ns) {
-        build_report(build, view, "every", diag_demand,
-                     "the fault never strikes: its time is over before the first pause is");
+        build_report(
+            build, view, "every", diag_demand,
+            "the fault is never injected: its time range ends before the first interval does");
     }
 }
 
@@ -616,11 +628,13 @@ static void read_when(struct build *build, struct view view, const struct action
     bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
-                       is_reset ? "the action 'reset' takes no time: write 'every' to repeat it"
-                                : "the action 'restart' takes no time: use 'kill' with a duration");
+                       is_reset
+                           ? "the action 'reset' has no duration: write 'every' to repeat it"
+                           : "the action 'restart' has no duration: use 'kill' with a duration");
     } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
-        build_complain(build, view, NULL,
-                       "how long? write for example 'duration: 10s', or 'duration: forever'");
+        build_complain(
+            build, view, NULL,
+            "the fault has no duration: write for example 'duration: 10s', or 'duration: forever'");
     }
     if (!read_between(build, view, fault)) {
         return;
@@ -639,7 +653,7 @@ static void read_when(struct build *build, struct view view, const struct action
         read_once(build, view, fault);
     }
     if (view_has(view, "everyFrom") && !view_has(view, "every")) {
-        build_complain(build, view, "everyFrom", "'everyFrom' goes with 'every'");
+        build_complain(build, view, "everyFrom", "'everyFrom' requires 'every'");
     }
 }
 
@@ -659,8 +673,8 @@ static void check_links(struct build *build, struct view view, const struct node
     }
     if (spec->node_count == 1) {
         build_report(build, view, NULL, diag_demand,
-                     "with one node there is no link between nodes: 'clients: true' means its "
-                     "links to clients");
+                     "a single node has no links to other nodes: write 'clients: true' to affect "
+                     "its links to clients");
     } else {
         build_report(build, view, "target", diag_demand, "%s has no link to itself",
                      build->node_names[node_set_first(&here)]);
@@ -674,18 +688,17 @@ static void read_shape(struct build *build, struct view view, const struct node_
     static const uint32_t least[] = {
         [SPEC_SHAPE_HALVES] = 2, [SPEC_SHAPE_BRIDGE] = 3, [SPEC_SHAPE_RING] = 4};
     if (fault->has_target) {
-        build_complain(build, view, "target",
-                       "the shape says who is cut off from whom: select the nodes, without a "
-                       "'target'");
+        build_complain(
+            build, view, "target",
+            "'shape' and 'target' cannot be combined: the shape partitions the selected nodes");
     }
     if (fault->mode != SPEC_MODE_ONE && fault->mode != SPEC_MODE_ALL) {
-        build_complain(build, view, "mode",
-                       "all selected nodes have a place in a shape: leave out the 'mode'");
+        build_complain(build, view, "mode", "a shape includes all selected nodes: remove 'mode'");
     }
     struct node_set selected = fault->selector.nodes;
     node_set_keep(&selected, all);
     if (node_set_count(&selected) < least[fault->shape]) {
-        build_report(build, view, "shape", diag_useless, "this shape takes at least %u nodes",
+        build_report(build, view, "shape", diag_useless, "this shape needs at least %u nodes",
                      least[fault->shape]);
     }
     fault->mode = SPEC_MODE_ALL;
@@ -707,8 +720,8 @@ static void check_sides(struct build *build, struct view view, struct spec_fault
     if (fault->action == SPEC_ACTION_PARTITION && is_everybody && !fault->has_target &&
         !fault->targets_clients && !build_meets_clients(build->spec, fault)) {
         build_report(build, view, "mode", diag_useless,
-                     "a partition of all nodes cuts nobody off: select some of them, or write a "
-                     "'target'");
+                     "a partition of all nodes isolates none of them: select fewer nodes, or write "
+                     "a 'target'");
     }
 }
 
@@ -720,8 +733,9 @@ static void read_network(struct build *build, struct view view, struct spec_faul
     }
     fault->targets_clients = view_number(view, "clients", 0) == 1;
     if (fault->action == SPEC_ACTION_CLOG && fault->has_no_end) {
-        build_complain(build, view, "duration",
-                       "what waits for ever is lost: write a duration, or 'action: partition'");
+        build_complain(
+            build, view, "duration",
+            "a clog that never ends is a partition: write a duration, or 'action: partition'");
     }
     const bool is_both =
         fault->action == SPEC_ACTION_PARTITION || fault->action == SPEC_ACTION_RESET;
@@ -765,7 +779,7 @@ static void check_listener(struct build *build, struct view view, const struct s
 {
     const struct sq_model *model = group->model;
     if (model->signal == NULL) {
-        build_complain(build, view, "signal", "the model '%s' takes no signals%s",
+        build_complain(build, view, "signal", "the model '%s' accepts no signals%s",
                        group->model_name,
                        build->spec->group_count > 1 ? ": select a group that does" : "");
         return;
@@ -776,7 +790,7 @@ static void check_listener(struct build *build, struct view view, const struct s
     const struct sq_signal *idle = spec_signal(model, signal);
     if (idle != NULL) {
         build_report(build, view, "signal", diag_demand,
-                     "the signal '%s' does nothing to the model '%s' without '%s: %s'", signal,
+                     "the signal '%s' has no effect on the model '%s' without '%s: %s'", signal,
                      group->model_name, idle->option, idle->choice);
         return;
     }
@@ -798,12 +812,13 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
     uint64_t number = 0;
     if (value != NULL && !(units_u64(value, &number, NULL) && number < INT64_MAX)) {
         build_complain(build, view, "value",
-                       "the value of a signal is a whole number, such as 1000");
+                       "the value of a signal must be an integer, such as 1000");
     }
     fault->signal_value = (int64_t)number;
     fault->has_end_value = view_has(view, "endValue");
     if (fault->has_end_value && !view_has(view, "duration") && !is_span(view)) {
-        build_complain(build, view, "endValue", "'endValue' is sent when the 'duration' is over");
+        build_complain(build, view, "endValue",
+                       "'endValue' needs a 'duration': it is sent when the fault ends");
     }
     for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
@@ -825,7 +840,7 @@ static void read_others(struct build *build, struct view view, struct spec_fault
     } else if (fault->action == SPEC_ACTION_POLICY) {
         build_policy(build, view, fault);
     } else if (fault->action == SPEC_ACTION_CAPACITY && fault->factor > RATIO_ONE) {
-        build_complain(build, view, "factor", "a fault leaves at most 100%% of the capacity");
+        build_complain(build, view, "factor", "the remaining capacity must be at most 100%%");
     }
 }
 
@@ -863,7 +878,8 @@ static void build_fault(struct build *build, struct view view, struct spec_fault
     build_victims(build, view, view_at(view, "selector"), &fault->selector);
     if (node_set_is_empty(&fault->selector.nodes) && fault->selector.regions != 0 && row != NULL &&
         row->kind != SPEC_NETWORK_CHAOS) {
-        build_report(build, view, "selector", diag_useless, "no node stands there");
+        build_report(build, view, "selector", diag_useless,
+                     "the selected regions contain no nodes");
     }
     read_when(build, view, row, fault);
     read_rolling(build, view, fault);

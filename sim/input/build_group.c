@@ -134,7 +134,7 @@ static void read_options(struct build *build, struct view view, struct spec_grou
         if (!option_read(&model->options[index], node, build->folder, build->arena,
                          &values[index])) {
             build_complain(build, view, "options",
-                           "the model '%s' has a bad default for its option '%s'", model->name,
+                           "the model '%s' has an invalid default for its option '%s'", model->name,
                            key.name);
         }
         if (key.type == SCHEMA_RATE && values[index].number < 0) {
@@ -170,16 +170,15 @@ static void check_calls(struct build *build, struct view view, const struct sq_m
         return;
     }
     if (model->abi_version < SPEC_MODEL_HOSTED) {
-        diag_warn(
-            build->diag, name->place, name->width,
-            "the plug-in calls %s on the real machine, as it was built with an older squall.h; "
-            "with this one files, memory and waiting are simulated",
-            list);
+        diag_warn(build->diag, name->place, name->width,
+                  "the plugin calls %s on the real machine, because it was built with an older "
+                  "squall.h; rebuild it to simulate files, memory and sleeping",
+                  list);
         return;
     }
     build_complain(build, view, "model",
-                   "the plug-in calls what is not simulated: %s; 'allowCalls: [%s]' beside 'model' "
-                   "lets it happen on the real machine",
+                   "the plugin calls functions that are not simulated: %s; to run them on the real "
+                   "machine, write 'allowCalls: [%s]' next to 'model'",
                    list, list);
 }
 
@@ -189,8 +188,8 @@ static void check_size(struct build *build, struct view view, const struct spec_
         build->catalog->group_limit != NULL ? build->catalog->group_limit(group->model) : 0;
     if (limit > 0 && group->count > limit) {
         build_complain(build, view, "nodes",
-                       "the model '%s' takes at most %" PRIu32 " nodes in a group: write several "
-                       "groups",
+                       "the model '%s' supports at most %" PRIu32
+                       " nodes per group: use several groups",
                        group->model_name, limit);
     }
 }
@@ -208,7 +207,7 @@ static void build_group(struct build *build, struct view view, const char *name,
         .nodes_per_host = (uint32_t)view_number(view, "nodesPerHost", 1),
     };
     if (build->spec->node_count + count > NODE_SET_MAX) {
-        build_complain(build, view, "nodes", "more than %d nodes in all", NODE_SET_MAX);
+        build_complain(build, view, "nodes", "more than %d nodes in total", NODE_SET_MAX);
         group->count = 0;
     }
     build->spec->node_count += group->count;
@@ -279,7 +278,7 @@ static uint32_t read_entries(struct build *build, struct view system)
         };
         if (node_count + (uint64_t)entry->count * nodes > NODE_SET_MAX && entry->count > 1) {
             build_complain(build, view, "copies",
-                           "%" PRIu32 " copies of %" PRIu32 " node%s: more than %d nodes in all",
+                           "%" PRIu32 " copies of %" PRIu32 " node%s: more than %d nodes in total",
                            entry->count, nodes, nodes == 1 ? "" : "s", NODE_SET_MAX);
             entry->count = node_count + nodes < NODE_SET_MAX /* as many as there is room for */
                                ? (uint32_t)(NODE_SET_MAX - node_count) / nodes
@@ -368,7 +367,7 @@ static void build_group_client(struct build *build, struct view view,
     struct spec_client *client = &group->clients[group->client_count];
     build_client(build, view, client);
     if (!view_has(view, "target")) {
-        build_complain(build, view, NULL, "'target' is missing: which group is called?");
+        build_complain(build, view, NULL, "'target' is missing: name the group to call");
         return;
     }
     const struct build_entry target = build_find_groups(build, view, "target");
@@ -380,7 +379,7 @@ static void build_group_client(struct build *build, struct view view,
     client->copies = target.has_copies ? target.count : 0;
     if (target.first < entry->first + entry->count && entry->first < target.first + target.count) {
         build_complain(build, view, "target", "a group cannot call itself%s",
-                       entry->count > 1 ? ", nor its copies" : "");
+                       entry->count > 1 ? " or its copies" : "");
         return;
     }
     for (uint32_t i = 0; i < group->client_count; i++) {
@@ -403,7 +402,7 @@ static void build_group_clients(struct build *build, struct view view,
     struct spec_group *first = &build->spec->groups[entry->first];
     first->clients = arena_alloc_array(build->arena, count + 1, sizeof(struct spec_client));
     if (view_has(view, "client") && view_has(view, "clients")) {
-        build_complain(build, view, "clients", "'client' and 'clients' say the same: write one");
+        build_complain(build, view, "clients", "write 'client' or 'clients', not both");
         return;
     }
     if (view_has(view, "client")) {
@@ -453,7 +452,8 @@ static void build_several(struct build *build, struct view system)
     for (uint32_t index = 0; index < ARRAY_COUNT(alone); index++) {
         if (view_has(system, alone[index])) {
             build_complain(build, system, alone[index],
-                           "'%s' belongs to each group, not to a system with groups", alone[index]);
+                           "'%s' must be set in each group when the system has 'groups'",
+                           alone[index]);
         }
     }
     build->entry_count = view_count(system, "groups");

@@ -32,8 +32,8 @@ static void check_slowdown(struct build *build, struct view view,
     }
     if (idle != NULL) {
         build_report(build, view, "slowdown", diag_demand,
-                     "what '%s' serves takes time and no processor, so it is not slowed down: "
-                     "write 'uses: processor' there, or 'action: capacity, factor: 25%%'",
+                     "'slowdown' has no effect on '%s', whose service time uses no CPU: write "
+                     "'uses: processor' there, or 'action: capacity, factor: 25%%'",
                      idle->name);
     }
 }
@@ -50,7 +50,7 @@ static void read_clocks(struct build *build, struct view view, struct spec_fault
         fault->jumps_monotonic = fault->jumps_monotonic || id == MONOTONIC;
     }
     if (count > 0 && !view_has(view, "timeOffset")) {
-        build_complain(build, view, "clockIds", "'clockIds' goes with 'timeOffset'");
+        build_complain(build, view, "clockIds", "'clockIds' requires 'timeOffset'");
     }
 }
 

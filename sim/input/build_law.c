@@ -17,13 +17,13 @@ static const struct schema_key point_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .example = "99%",
-     .description = "share of the values that are at most 'value'"},
+     .description = "Quantile: the percentage of values at or below 'value'"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "duration at this quantile"},
+     .description = "Duration at this quantile"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 
@@ -32,64 +32,66 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_CHOICE,
      .example = "lognormal",
      .choices = "constant|uniform|exponential|lognormal|pareto|empirical|weibull|gamma",
-     .description = "shape; without it the other keys decide: p99 lognormal, min and max uniform, "
-                    "mean exponential, points empirical"},
+     .description = "Type of distribution. If omitted, it is inferred: p99 means lognormal, min "
+                    "and max mean uniform, mean means exponential, and points means empirical"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "5ms",
-     .description = "constant: the duration itself"},
+     .description = "Fixed duration (constant)"},
     {.name = "latency",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "another word for median, or without p99 for value"},
+     .description = "Alias of 'median', or of 'value' when there is no p99"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "lognormal: half of the values are below"},
+     .description = "Median (lognormal)"},
     {.name = "mean",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "30s",
-     .description = "exponential, weibull, gamma, or lognormal with p99: the mean"},
+     .description = "Mean (exponential, weibull, gamma, lognormal with p99)"},
     {.name = "min",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "1ms",
-     .description = "uniform and pareto: the least value"},
+     .description = "Minimum (uniform, pareto)"},
     {.name = "max",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "10ms",
-     .description = "uniform: the largest value; pareto: where the tail is cut"},
+     .description = "Maximum (uniform), or cap on the tail (pareto)"},
     {.name = "p99",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "6ms",
-     .description = "lognormal: 99 % of the values are below"},
+     .description = "99th percentile (lognormal)"},
     {.name = "shape",
      .type = SCHEMA_DECIMAL,
      .min = 100,
      .max = 100000,
      .example = "1.5",
-     .description = "pareto: exponent of the tail, 1.5 when absent; weibull and gamma: the shape"},
+     .description = "Shape parameter (pareto, weibull, gamma). For pareto it is the tail exponent "
+                    "(default: 1.5)"},
     {.name = "points",
      .form = SCHEMA_LIST,
      .object = &point_object,
      .example = "[{at: 0%, value: 1ms}, {at: 100%, value: 9ms}]",
-     .description = "empirical: quantiles from 0% to 100%, joined by straight lines"},
+     .description =
+         "Quantiles from 0% to 100% (empirical). Values between them are interpolated linearly"},
     {.name = "samples",
      .type = SCHEMA_TEXT,
      .example = "ping.csv",
-     .description = "instead of points: a table with a column of measured times (CSV), relative to "
-                    "this file; their unit stands behind them or in the header, as in 'rtt_ms'"},
+     .description = "CSV file of measured times, used instead of 'points'. The path is relative to "
+                    "this file. Give the unit after each value or in the header, as in 'rtt_ms'"},
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "latency of a link only: the times are there and back, as ping has them; each "
-                    "way takes half of one"},
+     .description = "Treat the values as round-trip times, as ping reports. Each direction takes "
+                    "half. Valid only for the latency of a link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 
@@ -161,10 +163,10 @@ static bool check_law_keys(const struct law_reader *reader)
         if (!belongs && view_has(law, key)) {
             build_complain(
                 reader->build, law, key,
-                is_way ? "'%s' belongs to the latency of a link"
+                is_way ? "'%s' is valid only for the latency of a link"
                 : strcmp(key, "samples") == 0
-                    ? "'%s' cannot be set alone: set the whole law, '{samples: ping.csv}'"
-                    : "'%s' does not belong to a law that is %s",
+                    ? "'%s' cannot be set alone: set the whole distribution, '{samples: ping.csv}'"
+                    : "'%s' is not valid for the %s distribution",
                 key, reader->row->name);
             return false;
         }
@@ -179,12 +181,11 @@ static int64_t need_either(struct law_reader *reader, const char *first, const c
     bool has_both = strcmp(first, second) != 0 && view_has(law, first) && view_has(law, second);
     const char *key = view_has(law, first) ? first : second;
     if (!view_has(law, key)) {
-        build_complain(reader->build, law, NULL, "a law that is %s needs '%s'", reader->row->name,
-                       first);
+        build_complain(reader->build, law, NULL, "the %s distribution needs '%s'",
+                       reader->row->name, first);
         reader->has_failed = true;
     } else if (has_both) {
-        build_complain(reader->build, law, second, "'%s' and '%s' say the same: write one", first,
-                       second);
+        build_complain(reader->build, law, second, "write '%s' or '%s', not both", first, second);
         reader->has_failed = true;
     }
     return view_number(law, key, 0);
@@ -329,7 +330,7 @@ void build_jitter(struct build *build, struct view view, int64_t *latency_ns, st
     }
     switch (kind) {
     case JITTER_NONE:
-        build_complain(build, view, "jitter", "a jitter needs a distribution other than none");
+        build_complain(build, view, "jitter", "'jitter' needs a distribution other than none");
         return;
     case JITTER_UNIFORM:
         *latency_ns = latency > size ? latency - size : 0;
@@ -381,8 +382,7 @@ static void read_measured(struct build *build, struct view view, int64_t floor_n
     }
     if (view_number(view, "jitter", 0) != 0) {
         build_complain(build, view, "jitter",
-                       "the law of 'latency' has all of it: leave 'jitter' "
-                       "out");
+                       "'latency' is already a distribution: remove 'jitter'");
     }
     if (view_number(reader.law, "roundTrip", 0) == 1) {
         halve(build->arena, &law);
@@ -411,8 +411,8 @@ void build_latency(struct build *build, struct view view, int64_t floor_ns, stru
         link->latency_ns = 2 * floor_ns;
         if (floor_ns == 0) {
             build_complain(build, view, "latency",
-                           "nothing says how far it is: write a latency, or where both regions are "
-                           "('regions.NAME.at')");
+                           "the distance is unknown: write a latency, or the coordinates of both "
+                           "regions ('regions.NAME.at')");
         }
     }
     build_jitter(build, view, &link->latency_ns, &link->jitter);

@@ -45,7 +45,7 @@ static const char workload_meanings[] =
     "Workload type. Default: register. Every other type needs a model that supports its steps. An "
     "operation whose precondition fails counts as a successful response and is not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
-    "\n" word " (check " check "): " description
+    ".\n      " word " (check " check "): " description
 #include "sim/spec/workload.def"
     ;
 
@@ -192,13 +192,13 @@ static const struct schema_key load_keys[] = {
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
      .description = "Load generator. If omitted, it is inferred from 'stages', 'vus', 'operations' "
-                    "or 'replay'\n"
-                    "constant-arrival-rate: open loop at a constant rate\n"
-                    "ramping-arrival-rate: open loop at a changing rate\n"
-                    "constant-vus: closed loop with a constant number of virtual users\n"
-                    "ramping-vus: closed loop with a changing number of virtual users\n"
-                    "burst: all operations start at the same instant\n"
-                    "replay: the requests of an access log",
+                    "or 'replay'. Values:\n"
+                    "      constant-arrival-rate: open loop at a constant rate.\n"
+                    "      ramping-arrival-rate: open loop at a changing rate.\n"
+                    "      constant-vus: closed loop with a constant number of virtual users.\n"
+                    "      ramping-vus: closed loop with a changing number of virtual users.\n"
+                    "      burst: all operations start at the same instant.\n"
+                    "      replay: the requests of an access log",
      .example = "ramping-arrival-rate"},
     {.name = "rate",
      .type = SCHEMA_RATE,

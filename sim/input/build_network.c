@@ -16,7 +16,7 @@ static const struct schema_key loss_keys[] = {
     {.name = "loss",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "probability of losing a message",
+     .description = "Probability that a message is lost",
      .example = "1%"},
 };
 static const struct schema_object loss_object = OBJECT_SHORT("loss", loss_keys, "loss");
@@ -25,22 +25,24 @@ static const struct schema_key duplicate_keys[] = {
     {.name = "duplicate",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "probability of a second copy of a message",
+     .description = "Probability that a message is duplicated",
      .example = "1%"},
 };
 static const struct schema_object duplicate_object =
     OBJECT_SHORT("duplicate", duplicate_keys, "duplicate");
 
 #define TRANSPORT_TEXT                                                                             \
-    "datagram: what is lost stays lost. tcp: a connection delivers in order and once; what is "    \
-    "lost or cut off is sent again by a timer that doubles from 200ms to 120s (RFC 6298, Linux's " \
-    "limits) or after three later messages (RFC 5681), and all behind it waits; given up after "   \
-    "924s (tcp_retries2). A process that dies closes its connections at once, a machine without "  \
-    "power says nothing. Requests of clients do not wait for each other"
+    "Transport protocol. Values:\n"                                                                \
+    "      datagram: lost messages are not retransmitted.\n"                                       \
+    "      tcp: messages are delivered once and in order. Lost data is retransmitted after a "     \
+    "timeout that doubles from 200ms to 120s (RFC 6298, Linux limits), or after three later "      \
+    "messages (RFC 5681). Later messages wait for it. The connection is dropped after 924s "       \
+    "(tcp_retries2). A process that dies closes its connections immediately, but a host that "     \
+    "loses power sends nothing. Client requests do not block each other"
 
 #define RETRIES_TEXT                                                                               \
-    "time-outs after which TCP gives up a connection, so that a new one is made: "                 \
-    "net.ipv4.tcp_retries2. 15 are 924s, 5 (which Elasticsearch advises) 12.6s"
+    "Retransmission timeouts before TCP drops a connection. A new connection is then made. As "    \
+    "with net.ipv4.tcp_retries2, 15 means 924s, and 5 (recommended by Elasticsearch) means 12.6s"
 
 #define LINK_KEYS                                                                                  \
     {.name = "latency",                                                                            \
@@ -50,31 +52,32 @@ static const struct schema_object duplicate_object =
      .word = "distance",                                                                           \
      .initial = "500us",                                                                           \
      .max = HOUR,                                                                                  \
-     .description = "time of a message on its way, one way: a duration with 'jitter', or a law, "  \
-                    "such as {median: 76ms, p99: 90ms, roundTrip: true}; distance: between two "   \
-                    "regions, twice as long as light in fibre",                                    \
+     .description = "One-way latency. Give a duration, optionally with 'jitter', or a "            \
+                    "distribution such as {median: 76ms, p99: 90ms, roundTrip: true}. Between "    \
+                    "two regions, 'distance' means twice the travel time of light in fiber",       \
      .example = "1ms"},                                                                            \
         {.name = "jitter",                                                                         \
          .type = SCHEMA_DURATION,                                                                  \
          .initial = "0s",                                                                          \
          .max = HOUR,                                                                              \
-         .description = "size of the random part of the latency",                                  \
+         .description = "Size of the random part of the latency",                                  \
          .example = "100us"},                                                                      \
         {.name = "distribution",                                                                   \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = JITTER_DISTRIBUTIONS,                                                          \
          .initial = "uniform",                                                                     \
          .example = "lognormal",                                                                   \
-         .description =                                                                            \
-             "shape for a jitter J: uniform latency +- J, exponential latency + Exp(mean "         \
-             "J), lognormal latency + (median J, p99 4 J), pareto latency + (min J/2, "            \
-             "shape 1.5, at most 100 J)"},                                                         \
+         .description = "Distribution of the jitter J. Values:\n"                                  \
+                        "      uniform: latency +- J.\n"                                           \
+                        "      exponential: latency + Exp(mean J).\n"                              \
+                        "      lognormal: latency + (median J, p99 4 J).\n"                        \
+                        "      pareto: latency + (min J/2, shape 1.5, at most 100 J)"},            \
         {.name = "loss",                                                                           \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_PERCENT,                                                                   \
          .object = &loss_object,                                                                   \
          .initial = "0%",                                                                          \
-         .description = "probability of losing a message",                                         \
+         .description = "Probability that a message is lost",                                      \
          .example = "0.01%"},                                                                      \
         {.name = "duplicate",                                                                      \
          .form = SCHEMA_EITHER,                                                                    \
@@ -82,14 +85,14 @@ static const struct schema_object duplicate_object =
          .object = &duplicate_object,                                                              \
          .initial = "0%",                                                                          \
          .example = "0.01%",                                                                       \
-         .description = "probability of a second copy of a message"},                              \
+         .description = "Probability that a message is duplicated"},                               \
         {.name = "bandwidth",                                                                      \
          .type = SCHEMA_BANDWIDTH,                                                                 \
          .word = "unlimited",                                                                      \
          .initial = "10gbit",                                                                      \
          .min = 1,                                                                                 \
          .max = INT64_MAX - 1,                                                                     \
-         .description = "of each direction between two nodes",                                     \
+         .description = "Bandwidth between two nodes, per direction",                              \
          .example = "100mbit"},                                                                    \
         {.name = "transport",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -106,7 +109,8 @@ static const struct schema_object duplicate_object =
          .example = "5"},                                                                          \
     {                                                                                              \
         .name = "order", .type = SCHEMA_CHOICE, .choices = "fifo|any", .initial = "fifo",          \
-        .description = "do messages between two nodes keep their order? any: they are datagrams",  \
+        .description = "Message ordering between two nodes. 'fifo' keeps the order. With 'any', "  \
+                       "messages are datagrams and can be reordered",                              \
         .example = "any"                                                                           \
     }
 
@@ -118,8 +122,9 @@ static const struct schema_key rule_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "the two ends, each node=, zone=, group= or region=, or the name of a region "
-                    "alone; both directions. Clients that stand in a region have its links, too",
+     .description =
+         "Both ends of the link. Each is node=, zone=, group=, region= or a plain region name. The "
+         "rule applies in both directions. Clients in a region also use its links",
      .example = "[zone=a, zone=b]"},
     LINK_KEYS,
 };
@@ -132,7 +137,7 @@ static const struct schema_key network_queue_keys[] = {
      .initial = "10000",
      .min = 1,
      .max = 1000000000,
-     .description = "messages that may wait for the wire between two nodes",
+     .description = "Maximum number of messages queued between two nodes",
      .example = "1000"},
 };
 static const struct schema_object network_queue_object = OBJECT("networkQueue", network_queue_keys);
@@ -142,24 +147,24 @@ static const struct schema_key network_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &link_object,
      .initial = "{}",
-     .description = "link between any two nodes"},
+     .description = "Default link between two nodes"},
     {.name = "clients",
      .form = SCHEMA_OBJECT,
      .object = &link_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "link between loads and nodes; what is not written is as in 'default'"},
+     .description = "Link between clients and nodes. Omitted keys are inherited from 'default'"},
     {.name = "links",
      .form = SCHEMA_LIST,
      .object = &rule_object,
      .is_inherited = true,
-     .description = "links that differ from 'default'; the last one that matches wins",
+     .description = "Overrides of 'default' for some links. The last matching rule wins",
      .example = "[{between: [zone=a, zone=b], latency: 12ms}]"},
     {.name = "queue",
      .form = SCHEMA_OBJECT,
      .object = &network_queue_object,
      .initial = "{}",
-     .description = "what waits for the wire"},
+     .description = "Transmit queue of each link"},
 };
 const struct schema_object network_object = OBJECT("network", network_keys);
 
@@ -224,7 +229,8 @@ static void check_floor(struct build *build, struct view view, const struct span
         link->latency_ns + (is_spread ? link->jitter.a : dist_quantile(&link->jitter, 0));
     if (least_ns < span->floor_ns) {
         build_complain(build, view, "latency",
-                       "this takes %.8g ms one way, and light in fibre takes %.8g ms from %s to %s",
+                       "a one-way latency of %.8g ms is impossible: light in fiber takes %.8g ms "
+                       "from %s to %s",
                        (double)least_ns / NS_PER_MS, (double)span->floor_ns / NS_PER_MS,
                        spec->regions[span->one].name, spec->regions[span->other].name);
     }
@@ -233,7 +239,7 @@ static void check_floor(struct build *build, struct view view, const struct span
 static void build_rule(struct build *build, struct view view, struct spec_link_rule *rule)
 {
     if (view_count(view, "between") != 2) {
-        build_complain(build, view, "between", "a link is between two ends, not %" PRIu32,
+        build_complain(build, view, "between", "a link needs two ends, not %" PRIu32,
                        view_count(view, "between"));
         build_link(build, view, 0, &rule->link);
         return;
@@ -287,10 +293,11 @@ static void check_places(struct build *build, uint32_t one, uint32_t other)
     for (uint32_t i = 0; i < ARRAY_COUNT(both); i++) {
         const struct view region = view_item(build->root, "regions", both[i]);
         if (build->places[both[i]] == NULL && !view_has(region, "at")) {
-            build_complain(build, region, NULL,
-                           "nothing says how far '%s' is from other regions: write 'at', such as "
-                           "'{at: [53.3, -6.3]}', or links between them in 'network.links'",
-                           build->spec->regions[both[i]].name);
+            build_complain(
+                build, region, NULL,
+                "the distance from '%s' to other regions is unknown: write its coordinates, such "
+                "as '{at: [53.3, -6.3]}', or add links in 'network.links'",
+                build->spec->regions[both[i]].name);
         }
     }
 }

@@ -9,21 +9,22 @@
 #define CORRELATION                                                                                \
     {                                                                                              \
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
-        .description = "how much each draw hangs on the last one of its link, as netem has it: "   \
-                       "hits come together, and a small share is met less often than it says"      \
+        .description =                                                                             \
+            "Correlation with the link's previous message, as in netem. Affected messages "        \
+            "cluster, and a small percentage occurs less often than configured"                    \
     }
 
 static const struct schema_key reorder_keys[] = {
     {.name = "reorder",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "share of the messages that is not delayed",
+     .description = "Percentage of messages that skip the delay",
      .example = "25%"},
     {.name = "gap",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000,
-     .description = "at most one in so many; 1 when absent",
+     .description = "Reorder at most one in this many messages. Default: 1",
      .example = "5"},
     CORRELATION,
 };
@@ -34,27 +35,27 @@ static const struct schema_key delay_keys[] = {
      .type = SCHEMA_DURATION,
      .is_required = true,
      .max = HOUR,
-     .description = "added time",
+     .description = "Added latency",
      .example = "90ms"},
     {.name = "jitter",
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "size of its random part",
+     .description = "Size of the random part of the added latency",
      .example = "20ms"},
     {.name = "distribution",
      .type = SCHEMA_CHOICE,
      .choices = JITTER_DISTRIBUTIONS,
      .initial = "uniform",
-     .description = "shape, as in 'network.default.distribution'",
+     .description = "Distribution of the jitter. See 'network.default.distribution'",
      .example = "exponential"},
     CORRELATION,
     {.name = "reorder",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &reorder_object,
-     .description = "action delay: these messages are not delayed and overtake the others, on "
-                    "links that keep no order ('order: any')",
+     .description = "Messages that skip the delay (action delay). They overtake other messages on "
+                    "links with 'order: any'",
      .example = "{reorder: 25%, gap: 5}"},
 };
 const struct schema_object delay_object = OBJECT_SHORT("delay", delay_keys, "latency");
@@ -63,22 +64,22 @@ static const struct schema_key bursts_keys[] = {
     {.name = "pg",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "chance that a good link turns bad, for each message",
+     .description = "Probability per message that a good link turns bad",
      .example = "1%"},
     {.name = "pb",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "chance that a bad link turns good, for each message",
+     .description = "Probability per message that a bad link turns good",
      .example = "20%"},
     {.name = "oneH",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "share that is lost while it is bad",
+     .description = "Loss rate in the bad state",
      .example = "70%"},
     {.name = "oneK",
      .type = SCHEMA_PERCENT,
      .initial = "0%",
-     .description = "share that is lost while it is good",
+     .description = "Loss rate in the good state",
      .example = "0.1%"},
 };
 static const struct schema_object bursts_object = OBJECT("gemodel", bursts_keys);
@@ -86,14 +87,15 @@ static const struct schema_object bursts_object = OBJECT("gemodel", bursts_keys)
 static const struct schema_key fault_loss_keys[] = {
     {.name = "loss",
      .type = SCHEMA_PERCENT,
-     .description = "share of messages that is lost",
+     .description = "Percentage of messages lost",
      .example = "10%"},
     CORRELATION,
     {.name = "gemodel",
      .form = SCHEMA_OBJECT,
      .object = &bursts_object,
-     .description = "in bursts instead, by Gilbert and Elliott: 'loss-gemodel' of pumba, 'loss "
-                    "gemodel' of netem. With pg 1% and pb 20% bursts are 5 messages long",
+     .description =
+         "Burst loss by the Gilbert-Elliott model, instead of 'loss'. It matches 'loss-gemodel' of "
+         "pumba and 'loss gemodel' of netem. With pg 1% and pb 20%, bursts average 5 messages",
      .example = "{pg: 1%, pb: 20%}"},
 };
 const struct schema_object fault_loss_object = OBJECT_SHORT("faultLoss", fault_loss_keys, "loss");
@@ -102,7 +104,7 @@ static const struct schema_key corrupt_keys[] = {
     {.name = "corrupt",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "share of messages in which a bit flips",
+     .description = "Percentage of messages with a flipped bit",
      .example = "1%"},
     CORRELATION,
 };
@@ -112,7 +114,7 @@ static const struct schema_key fault_duplicate_keys[] = {
     {.name = "duplicate",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "share of messages that arrives twice",
+     .description = "Percentage of messages duplicated",
      .example = "1%"},
     CORRELATION,
 };
@@ -126,16 +128,17 @@ static void read_loss(struct build *build, struct view view, struct spec_fault *
     struct view bursts = view_at(view, "gemodel");
     if (view_has(view, "loss") == (bursts.node != NULL)) {
         build_complain(build, view, NULL,
-                       "write the share that is lost, or 'gemodel' for bursts: 'loss: {gemodel: "
-                       "{pg: 1%%, pb: 20%%}}'");
+                       "write either a loss percentage or 'gemodel' for burst loss: 'loss: "
+                       "{gemodel: {pg: 1%%, pb: 20%%}}'");
         return;
     }
     if (bursts.node == NULL) {
         return;
     }
     if (view_has(view, "correlation")) {
-        build_complain(build, view, "correlation",
-                       "bursts have 'pg' and 'pb', and no correlation beside them");
+        build_complain(
+            build, view, "correlation",
+            "'correlation' cannot be combined with 'gemodel': 'pg' and 'pb' define the bursts");
     }
     fault->bursts = (struct spec_bursts){
         .to_bad = (uint64_t)view_number(bursts, "pg", 0),
@@ -144,7 +147,7 @@ static void read_loss(struct build *build, struct view view, struct spec_fault *
         .loss_good = (uint64_t)view_number(bursts, "oneK", 0),
     };
     if (fault->bursts.loss_bad == 0) {
-        build_complain(build, bursts, "oneH", "a bad link loses something");
+        build_complain(build, bursts, "oneH", "the loss rate in the bad state must be above 0%%");
     }
 }
 
@@ -163,7 +166,7 @@ void build_delayed(struct build *build, struct view view, struct spec_fault *fau
     if (fault->action != SPEC_ACTION_DELAY &&
         (view_has(delay, "correlation") || reorder.node != NULL)) {
         build_complain(build, delay, reorder.node != NULL ? "reorder" : "correlation",
-                       "only messages are reordered, and have a correlation");
+                       "'reorder' and 'correlation' apply only to network messages");
         return;
     }
     fault->correlation = (uint64_t)view_number(delay, "correlation", 0);

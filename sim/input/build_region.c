@@ -23,7 +23,7 @@ static const struct schema_key region_keys[] = {
     {.name = "at",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "latitude and longitude in degrees, north and east positive",
+     .description = "Latitude and longitude in degrees. North and east are positive",
      .example = "[53.3, -6.3]"},
 };
 const struct schema_object region_object = OBJECT("region", region_keys);
@@ -64,7 +64,7 @@ static const struct globe_point *read_place(struct build *build, struct view reg
         !read_degrees(view_item_text(region, "at", 0), 90 * DEGREE, &place->latitude) ||
         !read_degrees(view_item_text(region, "at", 1), 180 * DEGREE, &place->longitude)) {
         build_complain(build, region, "at",
-                       "a place is a latitude within 90 and a longitude within 180 degrees: write "
+                       "expected a latitude from -90 to 90 and a longitude from -180 to 180: write "
                        "for example '[53.3, -6.3]'");
         return NULL;
     }
@@ -112,7 +112,7 @@ static uint32_t find_region(struct build *build, const struct yaml_node *node)
     const char *nearest = text_nearest(node->text, names, spec->region_count);
     diag_error(build->diag, node->place, node->width,
                nearest != NULL           ? "unknown region '%s'; did you mean '%s'?"
-               : spec->region_count == 0 ? "unknown region '%s': 'regions' has none"
+               : spec->region_count == 0 ? "unknown region '%s': the scenario defines no 'regions'"
                                          : "unknown region '%s'",
                node->text, nearest);
     return UINT32_MAX;

@@ -10,22 +10,23 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "never|on-failure",
      .initial = "on-failure",
-     .description = "'never' switches off, for one group, what 'system.host' has for all",
+     .description = "Restart policy. Use 'never' in a group to turn off the restarts configured in "
+                    "'system.host'",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,
      .initial = "100ms",
      .min = 1,
      .max = DAY,
-     .description = "from the death of a process to its next start (systemd: RestartSec=)",
+     .description = "Delay before a dead process is restarted (systemd: RestartSec=)",
      .example = "10s"},
     {.name = "maxDelay",
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = DAY,
-     .description =
-         "the delay doubles with each restart up to this, and begins anew with a process that has "
-         "run for twice as long, as in Kubernetes (10 s to 5 min); when absent it stays the same",
+     .description = "Maximum restart delay. If set, the delay doubles with each restart up to this "
+                    "value, and resets once a process has run for twice this long, as in "
+                    "Kubernetes (10s to 5m). Default: a constant delay",
      .example = "5m"},
     {.name = "limit",
      .type = SCHEMA_COUNT,
@@ -33,15 +34,17 @@ static const struct schema_key restart_keys[] = {
      .initial = "5",
      .min = 1,
      .max = 1000000,
-     .description = "starts of a process in an interval, the first one and those after faults with "
-                    "them; one more, and it is given up (systemd: StartLimitBurst=)",
+     .description =
+         "Maximum number of starts per 'interval'. The first start and restarts after faults "
+         "count. Beyond the limit the process stays down (systemd: StartLimitBurst=)",
      .example = "unlimited"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "for 'limit'; it begins with a start (systemd: StartLimitIntervalSec=)",
+     .description =
+         "Window for 'limit'. It opens when the process starts (systemd: StartLimitIntervalSec=)",
      .example = "30s"},
 };
 const struct schema_object restart_object = OBJECT("restart", restart_keys);

@@ -28,11 +28,11 @@ static const struct schema_key budget_keys[] = {
      .initial = "none",
      .description =
          "Type of the retry budget, which limits a client's retries and hedges. If omitted, it is "
-         "inferred from the other keys\n"
-         "token-bucket: retries cost tokens (AWS)\n"
-         "grpc: failures cost tokens and successes earn them (gRPC's retryThrottling)\n"
-         "concurrency: a percentage of the in-flight attempts (Envoy's retry_budget)\n"
-         "ratio: a percentage of recent calls, plus a minimum per second (Finagle, Linkerd)",
+         "inferred from the other keys. Values:\n"
+         "      token-bucket: retries cost tokens (AWS).\n"
+         "      grpc: failures cost tokens and successes earn them (gRPC's retryThrottling).\n"
+         "      concurrency: a percentage of the in-flight attempts (Envoy's retry_budget).\n"
+         "      ratio: a percentage of recent calls, plus a minimum per second (Finagle, Linkerd)",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
@@ -132,10 +132,10 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "calls|answers",
      .initial = "calls",
-     .description = "Events that fill the budget (ratio)\n"
-                    "calls: every call that starts (Finagle)\n"
-                    "answers: every attempt that gets a response and is not retried, so failures "
-                    "earn nothing (Linkerd)",
+     .description = "Events that fill the budget (ratio). Values:\n"
+                    "      calls: every call that starts (Finagle).\n"
+                    "      answers: every attempt that gets a response and is not retried, so "
+                    "failures earn nothing (Linkerd)",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -189,24 +189,25 @@ static const struct schema_key retry_keys[] = {
     {.name = "jitter",
      .type = SCHEMA_JITTER,
      .choices = "none|full|equal|decorrelated|decorrelated-v2|proportional(20%)",
-     .description = "Randomization of the backoff c. U(a, b) is a uniform random value\n"
-                    "full: U(0, c)\n"
-                    "equal: c/2 + U(0, c/2)\n"
-                    "decorrelated: U(initial, 3 x previous)\n"
-                    "decorrelated-v2: the smoother formula of Polly and .NET\n"
-                    "proportional(x): c x U(1 - x, 1 + x)",
+     .description = "Randomization of the backoff c. U(a, b) is a uniform random value. Values:\n"
+                    "      full: U(0, c).\n"
+                    "      equal: c/2 + U(0, c/2).\n"
+                    "      decorrelated: U(initial, 3 x previous).\n"
+                    "      decorrelated-v2: the smoother formula of Polly and .NET.\n"
+                    "      proportional(x): c x U(1 - x, 1 + x)",
      .example = "full"},
     {.name = "pushback",
      .type = SCHEMA_CHOICE,
      .choices = "ignore|exact|bounded|replace",
      .initial = "ignore",
      .description =
-         "Handling of a retry delay that the server requests (Retry-After)\n"
-         "ignore: use the normal backoff\n"
-         "exact: wait exactly that long, or stop if the server forbids a retry, and reset the "
-         "backoff (gRPC)\n"
-         "bounded: wait that long, but at least the backoff and at most pushbackMax longer (AWS)\n"
-         "replace: wait that long instead of the backoff, which keeps growing (.NET)",
+         "Handling of a retry delay that the server requests (Retry-After). Values:\n"
+         "      ignore: use the normal backoff.\n"
+         "      exact: wait exactly that long, or stop if the server forbids a retry, and reset "
+         "the backoff (gRPC).\n"
+         "      bounded: wait that long, but at least the backoff and at most pushbackMax longer "
+         "(AWS).\n"
+         "      replace: wait that long instead of the backoff, which keeps growing (.NET)",
      .example = "exact"},
     {.name = "pushbackMax",
      .type = SCHEMA_DURATION,

@@ -39,33 +39,34 @@ static const struct schema_key swarm_keys[] = {
     {.name = "coin",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description = "for each seed a coin decides which of the scenario's faults are on",
+     .description = "Enable a random subset of the faults for each seed",
      .example = "true"},
     {.name = "faults",
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = SWARM_WORDS,
-     .description = "adds these, each under its name with 'swarm-' before it and with a coin of "
-                    "its own: one node at a time, at random times. Loss and duplicates are at most "
-                    "30% and 50%, as those of TigerBeetle's VOPR",
+     .description = "Built-in random faults to add. Each is named 'swarm-NAME', is enabled at "
+                    "random for each seed, and affects one node at a time at random times. Loss is "
+                    "at most 30% and duplication at most 50%, as in TigerBeetle's VOPR",
      .example = "[kill, partition, loss]"},
     {.name = "strength",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "how hard those are at most, which the seed draws for each: how often they "
-                    "strike, and the share or time that they are about",
+     .description = "Maximum intensity of the added faults. Each seed picks an intensity for each "
+                    "fault, which scales its frequency and its percentage or time",
      .example = "50%"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "they strike only within this span; from the warm-up to the end when absent",
+     .description = "Time range of the added faults. Default: from the end of the warm-up to the "
+                    "end of the run",
      .example = "[10s, 40s]"},
     {.name = "quorum",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "a majority of each group, drawn by the seed, is spared by all faults that "
-                    "have a coin",
+     .description = "Keep a quorum healthy. Each seed picks a majority of each group that no "
+                    "randomly enabled fault affects",
      .example = "true"},
 };
 const struct schema_object swarm_object = OBJECT_SHORT("swarm", swarm_keys, "coin");
@@ -83,7 +84,7 @@ static void read_span(struct build *build, struct view view, int64_t *from_ns, i
     }
     if (view_count(view, "between") != 2 || *from_ns >= *until_ns) {
         build_complain(build, view, "between",
-                       "write the beginning and the end: 'between: [10s, 40s]'");
+                       "'between' needs a start and an end: write 'between: [10s, 40s]'");
     }
 }
 
@@ -101,7 +102,7 @@ static void check_name(struct build *build, struct view view, const struct spec_
         is_taken |= strcmp(other, name) == 0;
     }
     if (is_taken) {
-        build_complain(build, view, "faults", "there are two faults of the name '%s'", name);
+        build_complain(build, view, "faults", "two faults have the name '%s'", name);
     }
 }
 
@@ -118,7 +119,7 @@ void build_swarm(struct build *build, struct spec_fault *faults)
     int64_t until_ns;
     read_span(build, view, &from_ns, &until_ns);
     if (view_number(view, "strength", 1) == 0) {
-        build_complain(build, view, "strength", "faults without any strength are none");
+        build_complain(build, view, "strength", "'strength' must be above 0%%");
     }
     build->spec->is_quorum_spared = view_number(view, "quorum", 0) == 1;
     for (uint32_t i = 0; i < build_swarm_size(build); i++) {

@@ -76,13 +76,14 @@ static const struct schema_key host_queue_keys[] = {
      .initial = "1000",
      .min = 1,
      .max = 1000000000,
-     .description = "messages, requests and timers that may wait for a node",
+     .description = "Maximum number of queued messages, requests and timers",
      .example = "20000"},
     {.name = "onFull",
      .type = SCHEMA_CHOICE,
      .choices = "drop|reject",
      .initial = "drop",
-     .description = "what happens to a request that does not fit: lost, or answered 'overloaded'",
+     .description = "Handling of a request when the queue is full. 'drop' discards it, and "
+                    "'reject' responds with 'overloaded'",
      .example = "reject"},
 };
 static const struct schema_object host_queue_object = OBJECT("hostQueue", host_queue_keys);
@@ -92,33 +93,32 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "10us",
      .max = HOUR,
-     .description = "processor time to handle one message or request",
+     .description = "CPU time per message or request",
      .example = "200us"},
     {.name = "perByte",
      .type = SCHEMA_FINE,
      .initial = "1ns",
      .max = 1000000000,
-     .description = "processor time for each byte of it; picoseconds count",
+     .description = "CPU time per byte of a message, with picosecond precision",
      .example = "250ps"},
     {.name = "perOperation",
      .type = SCHEMA_DURATION,
      .initial = "20us",
      .max = HOUR,
-     .description = "processor time that a model charges for one operation of its store",
+     .description = "CPU time that a model charges per storage operation",
      .example = "100us"},
     {.name = "perTimer",
      .type = SCHEMA_DURATION,
      .initial = "1us",
      .max = HOUR,
-     .description = "processor time to handle one timer",
+     .description = "CPU time per timer",
      .example = "5us"},
     {.name = "perConnection",
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description =
-         "processor time to take a connection that a client makes (client.connection), as for the "
-         "handshake of TLS, in turn with messages and requests",
+     .description = "CPU time to accept a client connection. It models work such as a TLS "
+                    "handshake (client.connection), and is queued with messages and requests",
      .example = "1ms"},
 };
 static const struct schema_object cpu_object = OBJECT("cpu", cpu_keys);
@@ -128,14 +128,14 @@ static const struct schema_key clock_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = 365 * DAY,
-     .description = "time of day of a node differs by up to this much, either way",
+     .description = "Maximum wall-clock offset of a node, in either direction",
      .example = "10ms"},
     {.name = "drift",
      .type = SCHEMA_PPM,
      .initial = "0ppm",
      .min = 0,
      .max = 100000,
-     .description = "clock of a node runs faster or slower by up to this much",
+     .description = "Maximum clock drift of a node, in either direction",
      .example = "50ppm"},
 };
 static const struct schema_object clock_object = OBJECT("clock", clock_keys);
@@ -146,13 +146,13 @@ static const struct schema_key host_keys[] = {
      .initial = "1",
      .min = 1,
      .max = 1024,
-     .description = "processors of a host",
+     .description = "Number of CPU cores per host",
      .example = "4"},
     {.name = "queue",
      .form = SCHEMA_OBJECT,
      .object = &host_queue_object,
      .initial = "{}",
-     .description = "inbox of a node"},
+     .description = "Input queue of each node"},
     {.name = "connections",
      .type = SCHEMA_COUNT,
      .word = "unlimited",
@@ -160,50 +160,52 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "of clients (client.connection) that a node has at one time; one more is refused when its "
-         "handshake is done, as by PostgreSQL (max_connections; nginx closes what exceeds "
-         "worker_connections before)",
+         "Maximum number of client connections per node. Further connections (client.connection) "
+         "are refused after the handshake, as with PostgreSQL's max_connections. In contrast, "
+         "nginx closes those above worker_connections before it",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
      .initial = "4GiB",
      .min = INT64_C(1) << 20,
      .max = INT64_C(4) << 30,
-     .description = "of a process; one that allocates more is killed, as by the kernel's "
-                    "OOM killer. The gauge 'process.memory' shows it in steps of a 64th",
+     .description =
+         "Memory limit per process. A process that allocates more is killed, as by the OOM killer. "
+         "The gauge 'process.memory' shows usage in steps of 1/64 of the limit",
      .example = "512MiB"},
     {.name = "outOfMemory",
      .type = SCHEMA_CHOICE,
      .initial = "kill",
      .choices = "kill|fail",
-     .description = "what happens to a process that needs more than its 'memory'. fail: malloc "
-                    "returns NULL (ENOMEM), as with ulimit -v or vm.overcommit_memory=2, and so do "
-                    "the allocators of libraft and SQLite; code that cannot be told is killed",
+     .description =
+         "Behavior when a process exceeds 'memory'. Values:\n"
+         "      kill: the process is killed.\n"
+         "      fail: malloc returns NULL (ENOMEM), as with ulimit -v or vm.overcommit_memory=2. "
+         "So do the allocators of libraft and SQLite. Code that cannot receive the error is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
      .object = &cpu_object,
      .initial = "{}",
-     .description = "what work costs"},
+     .description = "CPU cost of each kind of work"},
     {.name = "clock",
      .form = SCHEMA_OBJECT,
      .object = &clock_object,
      .initial = "{}",
-     .description = "how wrong the clocks are"},
+     .description = "Clock skew and drift"},
     {.name = "restart",
      .form = SCHEMA_OBJECT,
      .object = &restart_object,
-     .description =
-         "a supervisor: it starts a process again that has ended by itself, by a crash, by "
-         "exit(), or as it could not boot; without it that process stays down"},
+     .description = "Process supervisor. It restarts a process that crashed, called exit() or "
+                    "failed to boot. Without it, such a process stays down"},
 };
 static const struct schema_object host_object = OBJECT("host", host_keys);
 
 #define REGION_KEY                                                                                 \
     {                                                                                              \
         .name = "region", .form = SCHEMA_ONE_OR_MANY, .type = SCHEMA_NAME,                         \
-        .description = "where the nodes stand: one of 'regions', or several that share them "      \
-                       "evenly, the first nodes in the first; all when absent",                    \
+        .description = "Regions of the nodes, from 'regions'. With several, the nodes are split "  \
+                       "evenly among them, in order. Default: all regions",                        \
         .example = "[virginia, ireland]"                                                           \
     }
 
@@ -211,68 +213,69 @@ static const struct schema_key group_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "name of the group, unique",
+     .description = "Unique name of the group",
      .example = "store"},
     {.name = "model",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "built-in model, or path of a plug-in, whose code runs as soon as the scenario "
-                    "is read, by 'squall check' too; --no-plugins refuses it",
+     .description = "Built-in model, or path of a plugin. A plugin's code runs as soon as the "
+                    "scenario is read, even by 'squall check'. --no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
      .is_required = true,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "nodes of the group",
+     .description = "Number of nodes in the group",
      .example = "3"},
     {.name = "copies",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
      .description =
-         "so many groups like this one, the shards of a store: store-1 with the nodes store-1-1, "
-         "store-1-2, ..., store-2, ... 'store' means all of them, 'store-2' one. Each key belongs "
-         "to one, of 10 copies store-1 has the keys 0, 10, 20, ...: loads and groups with the "
-         "target 'store' call the one that has what they ask for, and the rate of a load is that "
-         "of all together. For each copy a caller has connections, a retry budget, a breaker and "
-         "limits of its own",
+         "Number of shards, each a copy of this group. The group 'store' becomes store-1 (nodes "
+         "store-1-1, store-1-2, ...), store-2, and so on. 'store' names all copies, and 'store-2' "
+         "names one. Each key belongs to one copy: with 10 copies, store-1 owns the keys 0, 10, "
+         "20, ... Loads and groups that target 'store' call the copy that owns the key. The rate "
+         "of a load is the total over all copies. A client has separate connections, retry budget, "
+         "circuit breaker and limits for each copy",
      .example = "333"},
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
      .initial = "1",
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "nodes that share a host, its processors and its power",
+     .description = "Number of nodes per host. They share its CPU and power supply",
      .example = "1"},
     REGION_KEY,
     {.name = "options",
      .form = SCHEMA_OPTIONS,
      .initial = "{}",
-     .description = "options of the model",
+     .description = "Options of the model",
      .example = "{electionTimeout: 1s}"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "calls of a plug-in that are not simulated, and may happen on the real machine",
+     .description = "Unsimulated functions that a plugin may call. They run on the real machine",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "host of these nodes; what is not written is as in 'system.host'"},
+     .description = "Host settings of this group. Omitted keys are inherited from 'system.host'"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .is_inherited = true,
-     .description = "policy of the calls that these nodes make to the group 'target'; what is not "
-                    "written is as in 'client'"},
+     .description = "Client policy for calls to the group 'target'. Omitted keys are inherited "
+                    "from the top-level 'client'"},
     {.name = "clients",
      .form = SCHEMA_LIST,
      .object = &client_object,
      .is_inherited = true,
-     .description = "instead of 'client', for nodes that call several groups: one policy for each",
+     .description = "Client policies for a group that calls several groups. Write one for each "
+                    "target, instead of 'client'",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
 };
 static const struct schema_object group_object = OBJECT("group", group_keys);
@@ -281,14 +284,14 @@ static const struct schema_key zone_keys[] = {
     {.name = "name",
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "name of the zone, unique",
+     .description = "Unique name of the zone",
      .example = "a"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "nodes of the zone, in the order of nodes; zones without it share the rest "
-                    "evenly",
+     .description = "Number of nodes in the zone, assigned in node order. Zones without this key "
+                    "split the remaining nodes evenly",
      .example = "2"},
 };
 static const struct schema_object zone_object = OBJECT("zone", zone_keys);
@@ -297,47 +300,46 @@ static const struct schema_key system_keys[] = {
     {.name = "model",
      .type = SCHEMA_TEXT,
      .description =
-         "built-in model, or path of a plug-in ('./mine.so'), whose code runs as soon as "
-         "the scenario is read, by 'squall check' too; --no-plugins refuses it",
+         "Built-in model, or path of a plugin ('./mine.so'). A plugin's code runs as soon as the "
+         "scenario is read, even by 'squall check'. --no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "nodes, named n1, n2, ...; 3 when absent",
+     .description = "Number of nodes, named n1, n2, and so on. Default: 3",
      .example = "5"},
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "nodes that share a host, its processors and its power; 1 when absent",
+     .description = "Number of nodes per host. They share its CPU and power supply. Default: 1",
      .example = "1"},
     REGION_KEY,
     {.name = "options",
      .form = SCHEMA_OPTIONS,
-     .description = "options of the model; 'squall explain model.NAME' lists them",
+     .description = "Options of the model. 'squall explain model.NAME' lists them",
      .example = "{electionTimeout: 1s}"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,
-     .description = "several groups of nodes instead of one model; nodes are named store-1, "
-                    "store-2, ... after their group"},
+     .description = "Groups of nodes, each with its own model. Use it instead of 'model'. Nodes "
+                    "are named after their group: store-1, store-2, and so on"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "calls of a plug-in that are not simulated, and may happen on the real machine",
+     .description = "Unsimulated functions that a plugin may call. They run on the real machine",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,
      .initial = "{}",
-     .description = "hosts of all nodes"},
+     .description = "Host settings for all nodes"},
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description =
-         "runs of nodes that selectors can name. Of a group with 'copies' a zone has whole "
-         "shards: racks that share out the nodes of each are 'regions'",
+     .description = "Zones: named ranges of consecutive nodes, for selectors. With 'copies', a "
+                    "zone contains whole shards. To spread each shard over racks, use 'regions'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
@@ -346,33 +348,33 @@ static const struct schema_key selector_keys[] = {
     {.name = "node",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "names of nodes",
+     .description = "Node names",
      .example = "n1"},
     {.name = "zone",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "names of zones",
+     .description = "Zone names",
      .example = "a"},
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "names of regions; alone, to a NetworkChaos that strikes all nodes there, a "
-                    "region is also the clients in it",
+     .description = "Region names. A NetworkChaos fault that selects only by region, and affects "
+                    "all nodes there, also affects the region's clients",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "names of groups",
+     .description = "Group names",
      .example = "store"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
      .choices = "follower|candidate|leader",
-     .description = "role at the time when the fault strikes",
+     .description = "Role of the node at the time of injection",
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "only the nodes that the fault of this name struck last; 'event': the node "
-                    "whose event the fault waited for ('when')",
+     .description = "Select the nodes last affected by the fault of this name. 'event' selects the "
+                    "node that triggered 'when'",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);
@@ -398,9 +400,9 @@ static void build_zones(struct build *build, struct view system)
     bool is_full = open > 0 ? stated + open <= spec->node_count : stated == spec->node_count;
     if (count > 0 && !is_full) {
         build_complain(build, system, "zones",
-                       "the zones have room for %s%" PRIu32 " nodes, the system has %" PRIu32 "%s",
+                       "the zones cover %s%" PRIu32 " nodes, but the system has %" PRIu32 "%s",
                        open > 0 ? "at least " : "", stated + open, spec->node_count,
-                       open > 0 ? "" : "; zones without 'nodes' share what is left");
+                       open > 0 ? "" : "; zones without 'nodes' split the remaining nodes");
         for (uint32_t index = 0; index < count; index++) { /* so that their names are known */
             spec->zones[index] = (struct spec_zone){names[index], 0, spec->node_count};
         }
@@ -530,7 +532,7 @@ static struct node_set find_nodes(struct build *build, struct view view,
     } else {
         diag_useless(build->diag, node->place, node->width, "unknown %s '%s'%s", domains[domain],
                      wanted,
-                     count == 0 && domain == DOMAIN_REGION ? ": 'regions' has none"
+                     count == 0 && domain == DOMAIN_REGION ? ": the scenario defines no 'regions'"
                      : count == 0                          ? ": the system has none"
                                   : schema_name_few(build->arena, names, count));
     }
@@ -563,7 +565,7 @@ void build_selector(struct build *build, struct view view, struct spec_selector 
         selector->regions = 0;
     }
     if (is_found && node_set_is_empty(&selector->nodes) && selector->regions == 0) {
-        build_report(build, view, NULL, diag_useless, "this selects no node");
+        build_report(build, view, NULL, diag_useless, "the selector matches no node");
     }
     int64_t role = view_number(view, "role", -1);
     if (role >= 0) {
@@ -585,7 +587,7 @@ struct node_set build_nodes(struct build *build, struct view view, const char *k
         return find_nodes(build, view, view_node(view, key), DOMAIN_REGION, text);
     }
     build_complain(build, view, key,
-                   "'%s' names no nodes: write for example 'zone=a', 'node=n1' or 'group=store'",
+                   "'%s' matches no nodes: write for example 'zone=a', 'node=n1' or 'group=store'",
                    text);
     return (struct node_set){{0}};
 }

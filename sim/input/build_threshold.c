@@ -39,10 +39,9 @@ static void check_service(struct build *build, const struct yaml_node *metric,
         return;
     }
     diag_error(build->diag, metric->place, metric->width,
-               is_loss ? "%s: there is no placement '%s'; say where replicas are with "
-                         "availability.placement"
-                       : "%s: there is no fleet with a service '%s'; say how long machines live "
-                         "with availability.life",
+               is_loss ? "%s: there is no placement '%s'; define one with availability.placement"
+                       : "%s: there is no fleet with a service '%s'; set the time to failure of "
+                         "machines with availability.life",
                metric->text, asked);
 }
 
@@ -52,8 +51,7 @@ static void check_arms(struct build *build, const struct yaml_node *metric,
 {
     if (!build->spec->metastability.is_asked && strcmp(threshold->metric, "metastable") == 0) {
         diag_error(build->diag, metric->place, metric->width,
-                   "%s: only the four arms tell what is metastable: add 'metastability'",
-                   metric->text);
+                   "%s: this metric needs the recovery test: add 'metastability'", metric->text);
     }
 }
 
@@ -63,7 +61,8 @@ static void check_void(struct build *build, const struct yaml_node *text,
 {
     if (threshold->limit.is_void) {
         diag_demand(build->diag, text->place, text->width,
-                    "%s: '%s' cannot fail: every value keeps it", threshold->metric, text->text);
+                    "%s: '%s' cannot fail: every value satisfies it", threshold->metric,
+                    text->text);
     }
 }
 
@@ -105,14 +104,17 @@ static void check_than(struct build *build, const struct yaml_node *metric,
         return;
     }
     if (threshold->cell == NULL || threshold->cell[0] == '\0' || threshold->than[0] == '\0') {
-        why = "'than:' is the difference of two cells: write '{cell:TEXT,than:TEXT}', the first "
-              "less the second";
+        why = "'than:' compares two cells: write '{cell:TEXT,than:TEXT}' for the first minus the "
+              "second";
     } else if (threshold->estimate.is_ratio) {
-        why = "'than:' is a difference to another cell, 'against:' a ratio to theory: ask for one";
+        why = "'than:' (difference from another cell) and 'against:' (ratio to the exact model) "
+              "cannot be combined";
     } else if (threshold->estimate.service == NULL && build->spec->fleet.is_asked) {
-        why = "the cells of a fleet have no runs to compare: write 'unavailability{service:...}'";
+        why =
+            "an availability estimate has no runs to compare: write 'unavailability{service:...}'";
     } else if (threshold->estimate.service == NULL && build->spec->metastability.is_asked) {
-        why = "runs in arms are not compared: 'than:' is for scenarios without 'metastability'";
+        why = "runs of the recovery test cannot be compared: use 'than:' only without "
+              "'metastability'";
     }
     if (why != NULL) {
         diag_error(build->diag, metric->place, metric->width, "%s: %s", metric->text, why);
@@ -134,12 +136,12 @@ static void check_region(struct build *build, const struct yaml_node *metric,
     if ((told >> threshold->limit.metric & 1) == 0 || threshold->than != NULL ||
         threshold->status != NULL) {
         diag_error(build->diag, metric->place, metric->width,
-                   "%s: told apart by region are latency, recovery, availability, success, "
+                   "%s: 'region:' applies only to latency, recovery, availability, success, "
                    "failures, goodput and amplification",
                    metric->text);
     } else if (!build_has_clients(spec, build_region_bit(spec, threshold->region))) {
         diag_error(build->diag, metric->place, metric->width,
-                   "%s: no load stands in a region '%s' ('load.NAME.region')", metric->text,
+                   "%s: no load is in the region '%s' ('load.NAME.region')", metric->text,
                    threshold->region);
     }
 }

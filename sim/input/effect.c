@@ -296,7 +296,7 @@ static void apply_context(const struct walk *walk, struct position *at)
     } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
         at->why = ": only built-in models and plugins are charged for operations";
     } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
-        at->why = ": no fault is drawn by 'swarm'";
+        at->why = ": no fault is enabled at random by 'swarm'";
     } else if (strcmp(at->path, "system.nodes") == 0 && (walk->campaign & RUNS) == 0 &&
                spec->fleet.machines != spec->groups[0].count) {
         at->why = ": 'availability.machines' sets the size of the fleet";

@@ -30,27 +30,28 @@ struct filesystem {
 #define GUARANTEES                                                                                 \
     "(Mohan, Documenting the crash-recovery guarantees of Linux file systems, linux-fsdevel 2019)"
 #define KEPT_FOR_READERS                                                                           \
-    "the old data; readers see the new ones until the power goes, and the next fsync says OK "     \
-    "without writing them " REBELLO
+    "the old data. Readers see the new data until the power loss, and the next fsync succeeds "    \
+    "without writing it " REBELLO
 #define AFTER_30_S                                                                                 \
-    "what had been dirty for 30 s when the kernel last looked, every 5 s (kernel, sysctl/vm.rst: " \
-    "dirty_expire_centisecs, dirty_writeback_centisecs)"
+    "data that was dirty for 30 s at the last writeback pass, which runs every 5 s (kernel, "      \
+    "sysctl/vm.rst: dirty_expire_centisecs, dirty_writeback_centisecs)"
 
 static const struct filesystem filesystems[] = {
     {.name = "posix",
-     .failed_sync = "the old data, as nothing is promised (IEEE 1003.1, fsync: outstanding "
-                    "operations are not guaranteed to have been completed)",
+     .failed_sync = "the old data, because POSIX gives no guarantee (IEEE 1003.1, fsync: "
+                    "outstanding operations are not guaranteed to have been completed)",
      .rename = "the old name or the new one, and the new file may be empty (IEEE 1003.1, rename: "
-               "atomic for other processes; not a word about the disk)",
-     .new_name = "nothing before an fsync of the directory " GUARANTEES,
-     .old_data = "nothing that no fsync has covered (IEEE 1003.1 has no write-back)",
+               "atomic for other processes, with no guarantee about the disk)",
+     .new_name = "nothing until an fsync of the directory " GUARANTEES,
+     .old_data = "only data covered by an fsync (IEEE 1003.1 specifies no writeback)",
      .directory = SPEC_DIRECTORY_STRICT},
     {.name = "ext4",
      .failed_sync = KEPT_FOR_READERS,
-     .rename = "over an old file: all of the old content or all of the new one (kernel, ext4.rst: "
-               "auto_da_alloc, data=ordered)",
-     .new_name = "the name after 5 s, its data perhaps later (kernel, ext4.rst: commit, delalloc); "
-                 "at once after an fsync of any file, which commits the journal",
+     .rename = "when it replaces a file, either the complete old or the complete new content "
+               "(kernel, ext4.rst: auto_da_alloc, data=ordered)",
+     .new_name =
+         "the name after 5 s, and its data possibly later (kernel, ext4.rst: commit, delalloc). An "
+         "fsync of any file commits the journal and makes the name durable immediately",
      .old_data = AFTER_30_S,
      .directory = SPEC_DIRECTORY_ORDERED,
      .is_replaced_whole = true,
@@ -58,22 +59,21 @@ static const struct filesystem filesystems[] = {
      .name_age_ns = 5 * NS_PER_S},
     {.name = "xfs",
      .failed_sync = KEPT_FOR_READERS,
-     .rename = "over an old file: the new one may be empty, as its data may be written after the "
-               "name (kernel, xfs_rename has nothing like auto_da_alloc)",
-     .new_name =
-         "the name after 30 s (kernel, xfs.rst: xfssyncd_centisecs); at once after an fsync "
-         "of that file, with the names that it depends on " GUARANTEES,
+     .rename = "when it replaces a file, the new file may be empty, because its data may be "
+               "written after the name (kernel, xfs_rename has no equivalent of auto_da_alloc)",
+     .new_name = "the name after 30 s (kernel, xfs.rst: xfssyncd_centisecs). An fsync of the file "
+                 "immediately makes it durable, with the names that it depends on " GUARANTEES,
      .old_data = AFTER_30_S,
      .directory = SPEC_DIRECTORY_OWN,
      .data_age_ns = 30 * NS_PER_S,
      .name_age_ns = 30 * NS_PER_S},
     {.name = "btrfs",
-     .failed_sync = "the old data, and readers see them again at once " REBELLO,
-     .rename = "over an old file: all of the old content or all of the new one, as its data are "
-               "sent to the disk first (kernel, commit 8d875f95da43: best effort, like ext4)",
-     .new_name =
-         "the name after 30 s (btrfs(5): commit); at once after an fsync of that file, with "
-         "the names that it depends on " GUARANTEES,
+     .failed_sync = "the old data, which readers also see again immediately " REBELLO,
+     .rename =
+         "when it replaces a file, either the complete old or the complete new content, because "
+         "the data is flushed first (kernel, commit 8d875f95da43: best effort, like ext4)",
+     .new_name = "the name after 30 s (btrfs(5): commit). An fsync of the file immediately makes "
+                 "it durable, with the names that it depends on " GUARANTEES,
      .old_data = AFTER_30_S,
      .directory = SPEC_DIRECTORY_OWN,
      .when_failed = SPEC_FAILED_REVERTED,
@@ -101,13 +101,11 @@ bool filesystem_explain(const char *name, FILE *out, struct err *err)
         if (name == NULL || text_is_same_word(it->name, name)) {
             is_known = true;
             fprintf(out,
-                    "filesystem.%s: what is on the disk when the power goes\n"
-                    "    failed fsync: %s\n    rename: %s\n    new name: %s\n    after 30 s: %s\n",
+                    "filesystem.%s: disk contents after a power loss\n    failed fsync: %s\n    "
+                    "rename: %s\n    new name: %s\n    after 30 s: %s\n",
                     it->name, it->failed_sync, it->rename, it->new_name, it->old_data);
         }
     }
-    return is_known || err_set(err, ERR_INPUT,
-                               "unknown file system '%s': there are posix, ext4, "
-                               "xfs and btrfs",
-                               name);
+    return is_known ||
+           err_set(err, ERR_INPUT, "unknown file system '%s': use posix, ext4, xfs or btrfs", name);
 }

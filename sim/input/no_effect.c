@@ -158,8 +158,7 @@ void no_effect_check_load(struct build *build, struct view view, const struct sp
             char whole[32];
             build_report(
                 build, stage, NULL, diag_demand,
-                "stage %" PRIu32 " begins at %s, and the run ends at %s: write "
-                "'time: {limit: %s}'",
+                "stage %" PRIu32 " begins at %s, but the run ends at %s: write 'time: {limit: %s}'",
                 index + 1, units_format_duration(start_ns, at, sizeof(at)),
                 units_format_duration(build->spec->limit_ns, end, sizeof(end)),
                 units_format_duration(load->start_ns + load->duration_ns, whole, sizeof(whole)));
@@ -232,7 +231,7 @@ static void check_host(struct build *build, struct view host, bool is_needed)
     struct diag_thing *outer = diag_begin(build->diag, view_node(view, key)->place);
     if (!is_needed) {
         build_report(build, view, key, diag_useless,
-                     "nobody makes connections: write 'client: {connection: {enabled: true}}'");
+                     "no client opens connections: write 'client: {connection: {enabled: true}}'");
     }
     diag_end(build->diag, outer);
 }
@@ -295,7 +294,7 @@ void no_effect_check_groups(struct build *build)
         struct diag_thing *outer = diag_begin(build->diag, group.node->place);
         if (spec->load_count > 0 && spec->groups[entry->first].client_count == 0 &&
             !is_called(spec, entry, false)) {
-            build_report(build, group, "name", diag_demand, "nobody calls the group '%s'",
+            build_report(build, group, "name", diag_demand, "no load or group calls the group '%s'",
                          entry->name);
         }
         diag_end(build->diag, outer);

@@ -148,7 +148,8 @@ static bool read_limit(const struct subject *subject, const char *text, struct l
             const bool is_group = other->type == SQ_OPTION_GROUP;
             const struct sq_value *value = &group->options[index];
             limit->value = is_group ? size_of(subject->build, value->text) : value->number;
-            limit->of = arena_printf(subject->build->arena, is_group ? "the nodes of '%s'" : "'%s'",
+            limit->of = arena_printf(subject->build->arena,
+                                     is_group ? "the number of nodes in '%s'" : "'%s'",
                                      is_group ? value->text : other->name);
             return limit->value != 0;
         }
@@ -238,7 +239,7 @@ static void check_target(const struct subject *subject)
     }
     if (*target == '\0') {
         build_report(build, subject->view, name, diag_demand,
-                     "%s: '%s' has a client for '%s' and never calls it: write 'options: {%s: %s}'",
+                     "%s: '%s' has a client for '%s' but never calls it: write 'options: {%s: %s}'",
                      name, group->name, nearest, name, nearest);
     } else if (nearest != NULL) {
         build_report(build, subject->view, name, diag_demand,
@@ -247,7 +248,7 @@ static void check_target(const struct subject *subject)
     } else {
         build_report(build, subject->view, name, diag_demand, "%s: '%s' has no client for '%s'%s",
                      name, group->name, target,
-                     size_of(build, target) == 0 ? ", which is no group" : "");
+                     size_of(build, target) == 0 ? ", which is not a group" : "");
     }
 }
 
@@ -300,11 +301,11 @@ static void check_queue(const struct subject *subject, const char *name)
     }
     if (index < ARRAY_COUNT(heeding) && has_no_queue(group) &&
         number_of(group, heeding[index].size) >= servers) {
-        build_report(subject->build, subject->view, name, diag_demand,
-                     "%s: services keep all processors busy, so requests wait for one before they "
-                     "are in the server, and it has no queue: write 'host: {cores: %lld}' or "
-                     "'uses: time'",
-                     name, (long long)servers + 1);
+        build_report(
+            subject->build, subject->view, name, diag_demand,
+            "%s: requests in service occupy every core, so new requests wait for a CPU instead of "
+            "in the server's queue: write 'host: {cores: %lld}' or 'uses: time'",
+            name, (long long)servers + 1);
     }
 }
 
@@ -365,10 +366,10 @@ static void check_file_names(const struct subject *subject)
     for (uint32_t i = 0; i < files->count; i++) {
         const struct yaml_node *name = files->keys[i];
         if (strstr(arena_printf(build->arena, "/%s/", name->text), "/../") != NULL) {
-            diag_error(build->diag, name->place, 1,
-                       "files: '%s' could lead out of the node's directory; write a name without "
-                       "'..'",
-                       name->text);
+            diag_error(
+                build->diag, name->place, 1,
+                "files: '%s' could point outside the node's directory; write a name without '..'",
+                name->text);
         } else if (name->text[0] == '/') {
             diag_warn(build->diag, name->place, 1,
                       "files: the program cannot read '%s', because files are created in the "

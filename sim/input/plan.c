@@ -218,7 +218,7 @@ static bool make_grid(struct plan *plan, const struct plan_options *options, str
         cells *= grid->leaders[index] == index ? axis->value_count : 1;
         if (cells > PLAN_CELLS_MAX) {
             return diag_error(diag, axis->place, (uint32_t)strlen(axis->path),
-                              "there are more than %d cells", PLAN_CELLS_MAX);
+                              "the sweep has more than %d configurations", PLAN_CELLS_MAX);
         }
     }
     plan->cell_count = (uint32_t)cells;
@@ -473,8 +473,8 @@ static void check_machines(const struct plan *plan, const struct spec_threshold 
         is_found = plan->cells[cell].spec.fleet.machines == machines;
     }
     if (!is_found) {
-        diag_error(diag, threshold->place, 1, "no cell of the sweep has %" PRIu32 " machines",
-                   machines);
+        diag_error(diag, threshold->place, 1,
+                   "no configuration of the sweep has %" PRIu32 " machines", machines);
     }
 }
 
@@ -548,8 +548,8 @@ static void check_latencies(const struct plan *plan, struct diag *diag)
         if (longest_ns < INT64_MAX && threshold->limit.value > (double)longest_ns) {
             char longest[32];
             diag_demand(diag, threshold->place, (uint32_t)strlen(threshold->expression),
-                        "latency: '%s' cannot fail: it is that of answers, and clients hang up "
-                        "after %s; 'failures' limits what was not answered",
+                        "latency: '%s' cannot fail: latency covers only successful operations, and "
+                        "clients time out after %s; use 'failures' to limit failed operations",
                         threshold->expression,
                         units_format_duration(longest_ns, longest, sizeof(longest)));
         }
@@ -601,16 +601,16 @@ static void find_other(const struct plan *plan, const struct cell *cell,
     }
     if (strstr(cell->label, threshold->than) != NULL) {
         diag_error(diag, threshold->place, 1,
-                   "the cell '%s' has both '%s' and '%s' in its label: nothing tells which is less "
-                   "which",
+                   "the cell '%s' has both '%s' and '%s' in its label: use texts that match "
+                   "different cells",
                    cell->label, threshold->cell, threshold->than);
     } else if (ties[0] == NULL && is_whole) {
         diag_error(diag, threshold->place, 1, "no other cell of the sweep has '%s' in its label",
                    threshold->than);
     } else if (ties[0] != NULL && ties[1] != NULL) {
         diag_error(diag, threshold->place, 1,
-                   "the cell '%s' may be held against '%s' or '%s': write more of the label after "
-                   "'than:'",
+                   "the cell '%s' could be compared with '%s' or '%s': write more of the label "
+                   "after 'than:'",
                    cell->label, ties[0]->label, ties[1]->label);
     } else if (ties[0] != NULL && !has_common_seeds(cell, ties[0])) {
         diag_error(diag, threshold->place, 1,
@@ -646,9 +646,9 @@ static void check_episodes(const struct plan *plan, struct diag *diag)
         episodes = episodes.line > 0 ? episodes : fleet->episodes.place;
         validate = validate.line > 0 ? validate : fleet->episodes.validate_place;
     }
-    static const char text[] = "'%s' is heeded by the estimator 'decompose' only, and %s";
-    const char *why =
-        plan->cell_count > 1 ? "no cell of the sweep has it" : "this fleet is asked by another";
+    static const char text[] = "'%s' applies only to the estimator 'decompose', and %s";
+    const char *why = plan->cell_count > 1 ? "no configuration of the sweep uses it"
+                                           : "this scenario uses another estimator";
     if (episodes.line > 0) {
         diag_error(diag, episodes, 1, text, "episodes", why);
     }
@@ -669,8 +669,9 @@ static void check_precision(const struct plan *plan, struct diag *diag)
         place = place.line > 0 ? place : fleet->precision_place;
     }
     if (place.line > 0) {
-        diag_error(diag, place, 1,
-                   "'precision' is of estimates, and the estimator 'exact' has no chance in it");
+        diag_error(
+            diag, place, 1,
+            "'precision' has no effect with the estimator 'exact', which has no sampling error");
     }
 }
 
@@ -699,7 +700,7 @@ static void check_pushback(const struct plan *plan, struct diag *diag)
         for (uint32_t load = 0; load < spec->load_count; load++) {
             const struct spec_place place = spec->loads[load].client.pushback_max_place;
             if (place.line > 0 && !diag_has(diag, place) && !is_bound_heeded(plan, &place)) {
-                diag_error(diag, place, 1, "'pushbackMax' is heeded with 'pushback: bounded' only");
+                diag_error(diag, place, 1, "'pushbackMax' requires 'pushback: bounded'");
             }
         }
     }
@@ -715,8 +716,8 @@ static void check_within(const struct plan *plan, struct diag *diag)
         if (asked->is_asked && asked->within_place.line > 0 && asked->left_ns > 0 &&
             asked->within_ns > asked->left_ns && !diag_has(diag, asked->within_place)) {
             diag_error(diag, asked->within_place, 1,
-                       "only %s are left of time.limit after the trigger, so nothing can take "
-                       "that long",
+                       "only %s of time.limit remain after the trigger: shorten 'within', or raise "
+                       "'time.limit'",
                        units_format_duration(asked->left_ns, left, sizeof(left)));
         }
     }
@@ -736,7 +737,7 @@ static bool check_new(const struct plan *plan, const struct grid *grid, uint32_t
     const struct cell *first = &plan->cells[*found];
     return strcmp(first->spec.canonical, cell->spec.canonical) != 0 ||
            diag_error(diag, grid->axes[0].place, (uint32_t)strlen(grid->axes[0].path),
-                      "the cells '%s' and '%s' are the same", first->label, cell->label);
+                      "the cells '%s' and '%s' are identical", first->label, cell->label);
 }
 
 /* Moves to the next cell. */

@@ -120,11 +120,11 @@ static bool read_goodput(const char *text, const char *whole, int64_t *ratio_mil
                                                     : read_millionths(token, ratio_millionths));
         if (is_ratio && take(&at, "*") && take(&at, whole) && is_at_end(at)) {
             return *ratio_millionths > 0 ||
-                   err_set(err, ERR_INPUT, "'%s' holds always: the share must be above 0", text);
+                   err_set(err, ERR_INPUT, "'%s' is always true: the factor must be above 0", text);
         }
     }
-    return err_set(err, ERR_INPUT,
-                   "'%s' is not understood: write for example 'goodput >= 0.9 * %s'", text, whole);
+    return err_set(err, ERR_INPUT, "cannot parse '%s': write for example 'goodput >= 0.9 * %s'",
+                   text, whole);
 }
 
 bool predicate_recovery(const char *text, int64_t *ratio_millionths, struct err *err)
@@ -170,14 +170,15 @@ bool predicate_up(const char *text, struct spec_availability *availability, stru
     bool has_p99 = false;
     do {
         if (!read_up_term(&at, availability, &has_rate, &has_p99)) {
-            return err_set(err, ERR_INPUT,
-                           "'%s' is not understood: write for example 'success_rate >= 99%% and "
-                           "p(99) <= 500ms'",
-                           text);
+            return err_set(
+                err, ERR_INPUT,
+                "cannot parse '%s': write for example 'success_rate >= 99%% and p(99) <= 500ms'",
+                text);
         }
     } while (take(&at, "and"));
     return is_at_end(at) ||
-           err_set(err, ERR_INPUT, "'%s' goes on where it should end: join parts with 'and'", text);
+           err_set(err, ERR_INPUT,
+                   "'%s' has unexpected text at the end: join conditions with 'and'", text);
 }
 
 /* ------------------------------------------------------------------------- keys of thresholds */
@@ -201,7 +202,7 @@ static bool read_tag(struct arena *arena, const char *tag, size_t length, struct
         return units_duration_like("10s", value, &gauge->until_ns, err);
     } else {
         return err_set(err, ERR_INPUT,
-                       "'%s' is no tag: write name:, node:, from: or until:, with a value",
+                       "'%s' is not a valid tag: write name:, node:, from: or until:, with a value",
                        written);
     }
     return true;
@@ -232,7 +233,7 @@ static bool read_estimate_tag(struct arena *arena, const char *tag, size_t lengt
         estimate->machines = (uint32_t)machines;
         const uint64_t machines_max = strcmp(threshold->metric, "loss") == 0 ? 100000 : 64;
         return (machines >= 1 && machines <= machines_max) ||
-               err_set(err, ERR_INPUT, "'%s': a fleet has 1 to %d machines", written,
+               err_set(err, ERR_INPUT, "'%s': a fleet must have 1 to %d machines", written,
                        (int)machines_max);
     }
     if (strcmp(key, "against") == 0 && strcmp(value, "exact") == 0 &&
@@ -242,7 +243,7 @@ static bool read_estimate_tag(struct arena *arena, const char *tag, size_t lengt
     }
     if (strcmp(key, "against") == 0) {
         return err_set(err, ERR_INPUT,
-                       "'%s': the ratio to the exact model is asked of unavailability, as in "
+                       "'%s': the ratio to the exact model applies only to unavailability, as in "
                        "'unavailability{service:x,against:exact}'",
                        written);
     }
@@ -251,14 +252,12 @@ static bool read_estimate_tag(struct arena *arena, const char *tag, size_t lengt
     }
     estimate->method = value;
     return (strcmp(key, "method") == 0 && is_known) ||
-           err_set(
-               err, ERR_INPUT,
-               "'%s' is no tag: write service:, machines:, cell:, than: or method: (%s), with a "
-               "value, "
-               "or against:exact for the ratio of unavailabilities",
-               written,
-               "exact, binomial, beta-binomial, crude, is, restart, decompose, trials or "
-               "copysets");
+           err_set(err, ERR_INPUT,
+                   "'%s' is not a valid tag: write service:, machines:, cell:, than: or method: "
+                   "(%s), with a value, or against:exact for the ratio of unavailabilities",
+                   written,
+                   "exact, binomial, beta-binomial, crude, is, restart, decompose, trials or "
+                   "copysets");
 }
 
 /* "mcr{window:1m}" */
@@ -271,12 +270,12 @@ static bool read_window(const char *text, const char *tags, struct spec_threshol
     const bool is_tagged = strncmp(tags, head, sizeof(head) - 1) == 0 && tags[length - 1] == '}' &&
                            length - sizeof(head) < sizeof(window);
     if (!is_tagged) {
-        return err_set(err, ERR_INPUT, "'%s' is not understood: write 'mcr{window:1m}'", text);
+        return err_set(err, ERR_INPUT, "cannot parse '%s': write 'mcr{window:1m}'", text);
     }
     snprintf(window, sizeof(window), "%.*s", (int)(length - sizeof(head)), tags + sizeof(head) - 1);
     return units_duration(window + strspn(window, " "), &threshold->window_ns, err) &&
            (threshold->window_ns > 0 ||
-            err_set(err, ERR_INPUT, "'%s' looks at windows without any time", text));
+            err_set(err, ERR_INPUT, "'%s' has a window of length 0", text));
 }
 
 /* "failures{status:timeout}" */
@@ -290,8 +289,7 @@ static bool read_status(struct arena *arena, const char *text, const char *tags,
         return true;
     }
     if (strncmp(tags, head, sizeof(head) - 1) != 0 || tags[length - 1] != '}') {
-        return err_set(err, ERR_INPUT, "'%s' is not understood: write 'failures{status:timeout}'",
-                       text);
+        return err_set(err, ERR_INPUT, "cannot parse '%s': write 'failures{status:timeout}'", text);
     }
     const char *from = tags + sizeof(head) - 1;
     from += strspn(from, " ");
@@ -304,11 +302,10 @@ static bool read_status(struct arena *arena, const char *text, const char *tags,
     }
     const char *nearest = text_nearest(threshold->status, names, ARRAY_COUNT(names));
     if (nearest != NULL) {
-        return err_set(err, ERR_INPUT, "no operation fails with '%s'; did you mean '%s'?",
+        return err_set(err, ERR_INPUT, "unknown error status '%s'; did you mean '%s'?",
                        threshold->status, nearest);
     }
-    return err_set(err, ERR_INPUT,
-                   "no operation fails with '%s': `squall list errors` shows how they do",
+    return err_set(err, ERR_INPUT, "unknown error status '%s': see `squall list errors`",
                    threshold->status);
 }
 
@@ -333,16 +330,16 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
     }
     if (strcmp(threshold->metric, "violations") == 0 && strncmp(at, "{status:", 8) == 0) {
         return err_set(err, ERR_INPUT,
-                       "a share of seeds has no errors: from 'squall: 2' on "
-                       "'failures%s' is the share of operations that failed so",
+                       "this metric counts seeds and has no error status: with 'squall: 2', "
+                       "'failures%s' is the percentage of operations that failed with that status",
                        at);
     }
     if (!is_shown && !is_estimate) {
         return *at == '\0' ? true
                            : err_set(err, ERR_INPUT,
-                                     "'%s' takes no tags but cell:, than: and region:, which "
-                                     "also tells loads apart; only gauge, counter, failures, mcr, "
-                                     "unavailability, downtime and loss do",
+                                     "'%s' accepts only the tags cell:, than: and region: (which "
+                                     "also separates loads); other tags apply to gauge, counter, "
+                                     "failures, mcr, unavailability, downtime and loss",
                                      threshold->metric);
     }
     while (*at == '{' || *at == ',') {
@@ -357,9 +354,10 @@ bool predicate_metric(struct arena *arena, const char *text, struct spec_thresho
     }
     const char *needed = is_estimate ? threshold->estimate.service : threshold->gauge.name;
     if (strcmp(at, "}") != 0 || needed == NULL) {
-        return err_set(err, ERR_INPUT, "'%s' is not understood: write '%s{%s:...}'", text,
+        return err_set(err, ERR_INPUT, "cannot parse '%s': write '%s{%s:...}'", text,
                        threshold->metric, is_estimate ? "service" : "name");
     }
     return is_estimate || threshold->gauge.from_ns < threshold->gauge.until_ns ||
-           err_set(err, ERR_INPUT, "'%s' looks at no time: 'from' is not before 'until'", text);
+           err_set(err, ERR_INPUT, "'%s' has an empty time range: 'from' must be before 'until'",
+                   text);
 }

@@ -51,8 +51,8 @@ static bool find_separator(struct table *table, const char *row, struct arena *a
     return table->separator != ',' ||
            table_read_time(table_next_field(&whole, '\n'), 0, ';') == TABLE_NO_TIME ||
            diag_error(diag, table->place, 1,
-                      "'%s' is one number or two columns: write '.' for the comma, or name the "
-                      "columns in the first line",
+                      "'%s' could be one number or two columns: use '.' as the decimal separator, "
+                      "or add a header line",
                       row);
 }
 
@@ -87,12 +87,11 @@ static bool find_column(struct table *table, const char *row, struct arena *aren
         table->column = time >= 0 ? column : table->column;
         found += time >= 0 ? 1 : 0;
     }
-    return found == 1 ||
-           diag_error(diag, table->place, 1,
-                      found > 1    ? "more than one column has times: leave one"
-                      : has_number ? "the times have no unit: write it behind them, '38.2ms', or "
-                                     "into the first line, 'rtt_ms'"
-                                   : "no column has times such as '38.2ms'");
+    return found == 1 || diag_error(diag, table->place, 1,
+                                    found > 1 ? "more than one column contains times: keep only one"
+                                    : has_number ? "the times have no unit: add it to each value "
+                                                   "('38.2ms') or to the header ('rtt_ms')"
+                                                 : "no column has times such as '38.2ms'");
 }
 
 static bool read_row(struct table *table, const char *row, struct arena *arena, struct diag *diag)
@@ -103,8 +102,8 @@ static bool read_row(struct table *table, const char *row, struct arena *arena, 
     if (table->separator == ',' && strpbrk(row, "\"'") == NULL &&
         count_of(row, ',') > table->separators) {
         return diag_error(diag, table->place, 1,
-                          "'%s' has more columns than the first line: write '.' for a comma in a "
-                          "number, or ';' between columns",
+                          "'%s' has more columns than the first line: use '.' as the decimal "
+                          "separator, or ';' between columns",
                           row);
     }
     char *rest = arena_strdup(arena, row);
@@ -114,8 +113,8 @@ static bool read_row(struct table *table, const char *row, struct arena *arena, 
     }
     const int64_t time = table_read_time(field, table->units[table->column], table->separator);
     if (time < 0) {
-        return diag_error(diag, table->place, 1, "'%s' is no time such as '38.2ms'%s", field,
-                          *field == '\0' ? ": take the line out" : "");
+        return diag_error(diag, table->place, 1, "'%s' is not a time such as '38.2ms'%s", field,
+                          *field == '\0' ? ": remove the line" : "");
     }
     vec_append(&table->times, &time);
     return true;
@@ -196,7 +195,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
         is_fine = diag_error(diag, table.place, 1, "the file has no times");
     }
     if (!is_fine) {
-        diag_error(diag, name->place, name->width, "cannot take samples from '%s'", path);
+        diag_error(diag, name->place, name->width, "cannot read samples from '%s'", path);
         vec_clear(&table.times);
         vec_append(&table.times, &hour_ns);
     }
@@ -234,8 +233,7 @@ const struct yaml_node *samples_take(const struct yaml_node *tree, const char *f
         return tree;
     }
     if (yaml_find(tree, "points") != NULL) {
-        diag_error(diag, name->place, name->width,
-                   "'samples' and 'points' say the same: write one");
+        diag_error(diag, name->place, name->width, "write 'samples' or 'points', not both");
     }
     const struct yaml_node *points = load(name, folder, arena, diag);
     tree = yaml_with(arena, tree, yaml_find_key(tree, "samples"), NULL);

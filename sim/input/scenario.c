@@ -106,7 +106,7 @@ static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
     const struct yaml_node *second = yaml_find(base, "extends");
     if (second != NULL) {
         return diag_error(diag, second->place, second->width,
-                          "a scenario that is extended cannot extend another one");
+                          "a base scenario cannot itself use 'extends'");
     }
     *loaded = base;
     return true;
@@ -127,7 +127,7 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     }
     if (own == 0 && below == 0) {
         diag_error(diag, tree->place, tree->width,
-                   "'squall' is missing, the version of the language: write 'squall: %d'",
+                   "the key 'squall' (the scenario format version) is missing: write 'squall: %d'",
                    VERSION_NEWEST);
     }
     below = below != 0 ? below : own != 0 ? own : VERSION_NEWEST;
@@ -233,8 +233,8 @@ static struct scenario_axis *find_axis(struct scenario *scenario, const struct y
     }
     const char *nearest = text_nearest(path->text, names, scenario->axis_count);
     diag_error(diag, path->place, path->width,
-               nearest != NULL ? "'%s' is no axis of the sweep; did you mean '%s'?"
-                               : "'%s' is no axis of the sweep",
+               nearest != NULL ? "'%s' is not an axis of the sweep; did you mean '%s'?"
+                               : "'%s' is not an axis of the sweep",
                path->text, nearest);
     return NULL;
 }
@@ -261,8 +261,8 @@ static void read_zip(struct scenario *scenario, const struct yaml_node *paths, u
         first = first == NULL ? axis : first;
         if (axis->value_count != first->value_count) {
             diag_error(diag, path->place, path->width,
-                       "'%s' has %" PRIu32 " values and '%s' %" PRIu32
-                       ": what is zipped needs as many",
+                       "'%s' has %" PRIu32 " values but '%s' has %" PRIu32
+                       ": zipped axes need the same number",
                        axis->path, axis->value_count, first->path, first->value_count);
         }
     }
@@ -329,10 +329,10 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
         const struct yaml_node *next = NULL;
         if (is_fixed(setting->path)) {
             err_set(&err, ERR_INPUT, "'%s' cannot be set%s", setting->path,
-                    strcmp(setting->path, "seeds") == 0   ? ": write '--seeds 1..20'"
-                    : strcmp(setting->path, "sweep") == 0 ? ": set a key that it names, which "
-                                                            "picks its cells"
-                                                          : "");
+                    strcmp(setting->path, "seeds") == 0 ? ": write '--seeds 1..20'"
+                    : strcmp(setting->path, "sweep") == 0
+                        ? ": set one of the swept keys to select its configurations"
+                        : "");
         } else {
             next = schema_set(setting->path, tree, setting->value, arena, &err);
         }
@@ -837,7 +837,7 @@ bool scenario_setting_parse(const struct scenario *scenario, const char *text, s
     struct spec_place place = {file, 1, 1};
     const char *equals = strchr(text, '=');
     if (equals == NULL || equals == text) {
-        return diag_error(diag, place, 1, "'%s' is no override: write PATH=VALUE", text);
+        return diag_error(diag, place, 1, "'%s' is not an override: write PATH=VALUE", text);
     }
     size_t path_size = (size_t)(equals - text);
     place.column = (uint32_t)path_size + 2;

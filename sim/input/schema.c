@@ -103,9 +103,10 @@ static bool read_name(const char *text, struct err *err)
     if (length == 0 || strspn(text, first) == 0 || strspn(text, rest) != length) {
         char name[SCHEMA_NAME_BYTES];
         schema_make_name(text, name);
-        return err_set(err, ERR_INPUT,
-                       "'%s' is not a name of lower-case letters, digits and hyphens: write %s'%s'",
-                       text, *name != '\0' ? "" : "for example ", *name != '\0' ? name : "a-1");
+        return err_set(
+            err, ERR_INPUT,
+            "'%s' is not a valid name (lowercase letters, digits and hyphens): write %s'%s'", text,
+            *name != '\0' ? "" : "for example ", *name != '\0' ? name : "a-1");
     }
     return length < SCHEMA_NAME_BYTES ||
            err_set(err, ERR_INPUT, "the name '%s' is longer than %d bytes", text,
@@ -170,7 +171,7 @@ static bool read_choice(const struct schema_key *key, const char *text, int64_t 
     }
     const char *nearest = text_nearest(text, words, count);
     if (nearest != NULL) {
-        return err_set(err, ERR_INPUT, "unknown word '%s'; did you mean '%s'?", text, nearest);
+        return err_set(err, ERR_INPUT, "unknown value '%s'; did you mean '%s'?", text, nearest);
     }
     struct text list;
     text_init(&list);
@@ -181,7 +182,7 @@ static bool read_choice(const struct schema_key *key, const char *text, int64_t 
                                          : ", ",
                     words[index]);
     }
-    err_set(err, ERR_INPUT, "unknown word '%s': write %s", text, text_of(&list));
+    err_set(err, ERR_INPUT, "unknown value '%s': write %s", text, text_of(&list));
     text_release(&list);
     return false;
 }
@@ -211,7 +212,8 @@ static bool read_jitter(const char *text, char *plain, struct err *err)
         return true;
     }
     if (text_is_same_word(text, "proportional")) {
-        return err_set(err, ERR_INPUT, "'proportional' has no share: write 'proportional(20%%)'");
+        return err_set(err, ERR_INPUT,
+                       "'proportional' needs a percentage: write 'proportional(20%%)'");
     }
     return read_choice(&key, text, &number, plain, err);
 }
@@ -415,7 +417,8 @@ static const struct yaml_node *wrong_shape(const struct completion *completion,
                                 node->items[0]->kind == YAML_SCALAR && key->form == SCHEMA_ONE &&
                                 key->type != SCHEMA_TEXT;
         diag_error(completion->diag, node->place, node->width, "'%s' must be %s, such as '%s'%s",
-                   path, wanted, key->example, are_values ? "; 'sweep' tries several" : "");
+                   path, wanted, key->example,
+                   are_values ? "; use 'sweep' to try several values" : "");
     } else {
         diag_error(completion->diag, node->place, node->width, "'%s' must be %s", path, wanted);
     }
@@ -799,7 +802,7 @@ static bool report_unknown_keys(const struct completion *completion,
                        "unknown key '%s'%s; did you mean '%s'?", key->text, inside, nearest);
         } else {
             diag_error(completion->diag, key->place, key->width,
-                       "unknown key '%s'%s: 'squall explain%s%s' tells more", key->text, inside,
+                       "unknown key '%s'%s: see 'squall explain%s%s'", key->text, inside,
                        path[0] == '\0' ? "" : " ", without_places(completion, path));
         }
     }

@@ -86,10 +86,11 @@ const char *schema_meant(const struct schema_object *object, const char *word)
     const char *meant = NULL;
     const size_t length = strlen(word);
     for (uint32_t index = 0; index < object->key_count && length > 0; index++) {
-        const char *of = object->keys[index].description;
-        const char *end = strncmp(of, "action", 6) == 0 ? strchr(of, ':') : NULL;
-        for (const char *at = of; end != NULL && at < end; at += strcspn(at, " ,:") + 1) {
-            if (strcspn(at, " ,:") == length && memcmp(at, word, length) == 0) {
+        /* A description names its actions as "(action loss)" or "(actions delay and latency)". */
+        const char *of = strstr(object->keys[index].description, "(action");
+        const char *end = of != NULL ? strchr(of, ')') : NULL;
+        for (const char *at = of; end != NULL && at < end; at += strcspn(at, " ,)") + 1) {
+            if (strcspn(at, " ,)") == length && memcmp(at, word, length) == 0) {
                 if (meant != NULL) {
                     return NULL;
                 }

@@ -52,7 +52,7 @@ static bool parse_range(char *part, struct seed_range *range, const char *text, 
     if (cut != at) {
         if (right < left) {
             return err_set(err, ERR_INPUT,
-                           "seeds '%" PRIu64 "..%" PRIu64 "' run backwards: write '%" PRIu64
+                           "the seed range '%" PRIu64 "..%" PRIu64 "' is reversed: write '%" PRIu64
                            "..%" PRIu64 "'",
                            left, right, right, left);
         }
@@ -82,7 +82,7 @@ static bool add_range(struct seed_range *ranges, uint32_t *count, struct seed_ra
     for (uint32_t index = 0; index < *count; index++) {
         if (overlap(&ranges[index], &range)) {
             uint64_t twice = range.first > ranges[index].first ? range.first : ranges[index].first;
-            return err_set(err, ERR_INPUT, "seed %" PRIu64 " is named twice", twice);
+            return err_set(err, ERR_INPUT, "seed %" PRIu64 " is listed twice", twice);
         }
     }
     if (range.count > INT64_MAX - *total) {
@@ -173,7 +173,8 @@ enum seeds_doubt seeds_doubt(const char *text, struct err *err)
         respell(text, "", count);
         respell(text, ", ", list);
         err_set(err, ERR_INPUT,
-                "'%s' is read as a list of seeds: write '%s%s' for so many, or '%s' for these",
+                "'%s' is read as a list of seeds: write '%s%s' for that many seeds, or '%s' for "
+                "the list",
                 text, strstr(text, "..") == NULL ? "1.." : "", count, list);
         return SEEDS_GROUPED;
     }
@@ -182,8 +183,8 @@ enum seeds_doubt seeds_doubt(const char *text, struct err *err)
         return SEEDS_CLEAR;
     }
     err_set(err, ERR_INPUT,
-            "this is one seed, number %" PRIu64 ": write '1..%" PRIu64 "' for so many, or '%" PRIu64
-            "..%" PRIu64 "' for this one",
+            "this is the single seed %" PRIu64 ": write '1..%" PRIu64
+            "' for that many seeds, or '%" PRIu64 "..%" PRIu64 "' for this one",
             only, only, only, only);
     return SEEDS_LONE;
 }

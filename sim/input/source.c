@@ -57,14 +57,15 @@ static bool decode_utf16(const char *file, struct source *source, bool is_little
             at += 2;
         }
         if (code >= 0xd800 && code < 0xe000) {
-            return diag_error(diag, place, 1, "half a character of UTF-16: save the file as UTF-8");
+            return diag_error(diag, place, 1,
+                              "incomplete UTF-16 character: save the file as UTF-8");
         }
         length += at == 2 && code == BYTE_ORDER_MARK ? 0 : character_encode(code, text + length);
         place.line += code == '\n' ? 1 : 0;
         place.column = code == '\n' ? 1 : place.column + 1;
     }
     if (at < source->size) {
-        return diag_error(diag, place, 1, "half a character of UTF-16: save the file as UTF-8");
+        return diag_error(diag, place, 1, "incomplete UTF-16 character: save the file as UTF-8");
     }
     source->text = text;
     source->size = length;
@@ -108,8 +109,9 @@ static bool check_characters(const char *file, const struct source *source, stru
     }
     if (anchors > SOURCE_ANCHORS_MAX) {
         place.line = 0;
-        return diag_error(diag, place, 1, "the file has %" PRIu32 " '&', more than %d", anchors,
-                          SOURCE_ANCHORS_MAX);
+        return diag_error(diag, place, 1,
+                          "the file has %" PRIu32 " '&' characters (YAML anchors); the limit is %d",
+                          anchors, SOURCE_ANCHORS_MAX);
     }
     return true;
 }
@@ -184,16 +186,16 @@ static bool load(FILE *in, struct spec_place place, size_t limit, struct text *c
     }
     if (ferror(in) && errno == EISDIR) {
         return diag_error(diag, place, 1,
-                          "this is a folder; `squall gate`, `report`, `trace` and `shrink` take "
-                          "results");
+                          "this is a directory, not a file; to read results, use `squall gate`, "
+                          "`report`, `trace` or `shrink`");
     }
     if (ferror(in)) {
         return diag_error(diag, place, 1, "cannot read the file: %s", strerror(errno));
     }
     if (strncmp(text_of(content), "SQLite format 3", 15) == 0) {
         return diag_error(diag, place, 1,
-                          "this is a database, not a text; `squall gate`, `report`, `trace` and "
-                          "`shrink` take results");
+                          "this is a database, not a text file; to read results, use `squall "
+                          "gate`, `report`, `trace` or `shrink`");
     }
     return content->length <= limit ||
            diag_error(diag, place, 1, "the file has more than %zu bytes", limit);
@@ -251,9 +253,9 @@ static bool report(struct spec_place place, const struct lookalike *found, struc
     const bool is_vowel = strchr("aeiou", found->name[0]) != NULL;
     diag_error(diag, place, 1, "%s %s (U+%04" PRIX32 "): %s%s%s", is_vowel ? "an" : "a",
                found->name, found->code,
-               *ascii == '\0'  ? "take it out"
+               *ascii == '\0'  ? "remove it"
                : *ascii == ' ' ? "write a plain space"
-               : is_quote      ? "write a plain one"
+               : is_quote      ? "write an ASCII one"
                                : "write '",
                is_sign ? ascii : "", is_sign ? "'" : "");
     return true;
@@ -265,7 +267,7 @@ static bool explain_indentation(const char *line, size_t size, struct spec_place
     for (size_t at = 0; at < size && (line[at] == ' ' || line[at] == '\t'); at++) {
         if (line[at] == '\t') {
             place.column = (uint32_t)at + 1;
-            diag_error(diag, place, 1, "a tab indents this line: write spaces");
+            diag_error(diag, place, 1, "this line is indented with a tab: use spaces");
             return true;
         }
     }
@@ -318,7 +320,7 @@ static bool explain_line(const char *line, size_t size, struct spec_place place,
             return false;
         }
         if (character == ':' && at + 1 < size && strchr("{[", line[at + 1]) != NULL) {
-            diag_error(diag, place, 1, "write a blank behind the colon");
+            diag_error(diag, place, 1, "add a space after the colon");
             return true;
         }
         if (may_begin && (character == '"' || character == '\'')) {
@@ -350,7 +352,7 @@ static bool explain_colon(const char *line, size_t size, struct spec_place place
     for (const char *at = line; at < colon; at++) {
         place.column += ((unsigned char)*at & 0xc0) != 0x80 ? 1 : 0;
     }
-    diag_error(diag, place, 1, "write a blank behind the colon");
+    diag_error(diag, place, 1, "add a space after the colon");
     return true;
 }
 
@@ -365,7 +367,7 @@ static bool explain_character(const char *line, size_t size, struct spec_place p
         return report(place, &found, diag);
     }
     if (at + 3 <= size && memcmp(line + at, "```", 3) == 0) {
-        diag_error(diag, place, 3, "this line belongs to a page of Markdown: take it out");
+        diag_error(diag, place, 3, "this line is a Markdown code fence: remove it");
         return true;
     }
     if (at >= size || strchr("@`%", line[at]) == NULL) {
@@ -447,8 +449,8 @@ static bool explain_column(struct spec_place place, struct diag *diag)
     }
     place.column = own;
     return above != 0 && !diag_error(diag, place, 1,
-                                     "this line begins in column %u, and the one above has its key "
-                                     "in column %u: keys of one mapping stand in one column",
+                                     "this line starts in column %u, but the key above starts in "
+                                     "column %u: align the keys of a mapping",
                                      own, above);
 }
 

@@ -204,7 +204,8 @@ static void check_node(struct search *search, const struct build_entry *entry,
         index++;
     }
     const char *text = arena_printf(
-        build->arena, "'arguments' names the unknown node '%s', so they are not used. Write %s%s%s",
+        build->arena,
+        "'arguments' names the unknown node '%s', so its arguments are not used. Write %s%s%s",
         name->text, names[0], count > 1 ? " to " : "", count > 1 ? names[count - 1] : "");
     add(search, SPEC_UNMET_UNKNOWN_NODE, name->text[0] == '\0' ? "-" : name->text, name,
         index < count ? NULL : text);

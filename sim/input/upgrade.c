@@ -122,8 +122,8 @@ static const char *mend(struct upgrade *upgrade, const char *text)
             (!demand->is_idle ||
              !edit_text(text, tree, without(&upgrade->arena, tree, demand), &edited))) {
             err_set(upgrade->err, ERR_INPUT,
-                    "%s:%" PRIu32 ":%" PRIu32 ": version %d does not take this, so decide what it "
-                    "should be: %s",
+                    "%s:%" PRIu32 ":%" PRIu32
+                    ": version %d does not accept this; fix it and upgrade again: %s",
                     upgrade->file, demand->place.line, demand->place.column, VERSION_NEWEST,
                     demand->text);
             text = NULL;
@@ -194,8 +194,8 @@ static bool raise(struct upgrade *upgrade, const char *text, struct text *out)
         text_add(out, text_of(&raised));
     } else if (upgrade->err->code == ERR_NONE) {
         err_set(upgrade->err, ERR_INPUT,
-                "%s: its layout does not let single words be changed; `squall check --normalise` "
-                "prints it anew in version %d",
+                "%s: its layout cannot be edited in place; `squall check --normalise` prints it in "
+                "version %d",
                 upgrade->file, VERSION_NEWEST);
     }
     text_release(&raised);

@@ -56,19 +56,20 @@ bool version_read(const struct yaml_node *tree, uint32_t *number, struct diag *d
         return true;
     }
     if (node->kind != YAML_SCALAR || !units_u64(node->text, &value, NULL)) {
-        return diag_error(diag, node->place, node->width,
-                          "'squall' is the version of the language, a number: write 'squall: %d'",
-                          VERSION_NEWEST);
+        return diag_error(
+            diag, node->place, node->width,
+            "'squall' must be a number, the scenario format version: write 'squall: %d'",
+            VERSION_NEWEST);
     }
     if (value == 0) {
         return diag_error(diag, node->place, node->width,
-                          "there is no version 0 of the language: write 'squall: %d'",
+                          "there is no scenario format version 0: write 'squall: %d'",
                           VERSION_NEWEST);
     }
     if (value > VERSION_NEWEST) {
         return diag_error(diag, node->place, node->width,
-                          "the scenario is written in version %" PRIu64
-                          " of the language, this squall reads versions up to %d",
+                          "the scenario uses format version %" PRIu64
+                          ", but this squall supports versions up to %d",
                           value, VERSION_NEWEST);
     }
     *number = (uint32_t)value;
@@ -144,7 +145,8 @@ static const struct yaml_node *rename_key(const struct renaming *renaming,
     copy->text = arena_printf(renaming->arena, "%s%s", renaming->name, key->text + length);
     if (yaml_find_key(mapping, copy->text) != NULL) {
         diag_error(renaming->diag, key->place, key->width,
-                   "'%s' is the old name of '%s', which is there as well", key->text, copy->text);
+                   "'%s' is the old name of '%s', and both are set: remove one", key->text,
+                   copy->text);
     }
     return copy;
 }

@@ -17,7 +17,6 @@
 #include "sim/input/yaml.h"
 
 #define VERSION_NEWEST 2
-#define VERSION_DRAFT  2 /* may still change until it is released; 0: none */
 
 struct version_change {
     uint32_t since;   /* the version that has the new meaning, 2 or more */

@@ -80,9 +80,9 @@ static bool check_keys(struct loader *loader, const struct yaml_node *const *key
             first = sorted[index];
             continue;
         }
-        is_fine =
-            diag_error(loader->diag, sorted[index]->place, sorted[index]->width,
-                       "key '%s' is already in line %" PRIu32, first->text, first->place.line);
+        is_fine = diag_error(loader->diag, sorted[index]->place, sorted[index]->width,
+                             "key '%s' is already defined in line %" PRIu32, first->text,
+                             first->place.line);
     }
     return is_fine;
 }
@@ -94,7 +94,7 @@ static const struct yaml_node *copy_scalar(struct loader *loader, const yaml_nod
 {
     const char *text = (const char *)from->data.scalar.value;
     if (strlen(text) != from->data.scalar.length) {
-        return fail(loader, from->start_mark, "a text must not contain NUL");
+        return fail(loader, from->start_mark, "a string must not contain NUL");
     }
     node->kind = YAML_SCALAR;
     node->text = arena_strdup(loader->arena, text);
@@ -113,8 +113,8 @@ static void doubt_comma(const struct loader *loader, const struct yaml_node *lef
         strspn(left->text, digits) == strlen(left->text) && right->text[0] == '0' &&
         strspn(right->text, digits) == 3) {
         diag_warn(loader->diag, left->place, left->width,
-                  "'%s,%s' are two items of a list: write '%s%s' for one", left->text, right->text,
-                  left->text, right->text);
+                  "'%s,%s' is read as two list items: write '%s%s' for one number", left->text,
+                  right->text, left->text, right->text);
     }
 }
 
@@ -260,7 +260,7 @@ static const struct yaml_node *copy_mapping(struct loader *loader, const yaml_no
         }
         if (keys[index]->kind != YAML_SCALAR) {
             const yaml_node_t *key = yaml_document_get_node(&loader->document, start[index].key);
-            return fail(loader, key->start_mark, "a key must be a word");
+            return fail(loader, key->start_mark, "a key must be a scalar");
         }
         if (keys[index]->is_plain &&
             source_explain_key(keys[index]->place, keys[index]->text, loader->diag)) {
@@ -290,7 +290,7 @@ static bool has_tag(const yaml_node_t *node)
 
 static const struct yaml_node *refuse_count(struct loader *loader, yaml_mark_t mark)
 {
-    return fail(loader, mark, "too many values (aliases count where they are used)");
+    return fail(loader, mark, "too many values (each use of an alias counts)");
 }
 
 /* Recursive over the document; YAML_DEPTH_MAX bounds it. */
@@ -338,10 +338,10 @@ static const struct yaml_node *report_parser(const yaml_parser_t *parser, struct
         return NULL;
     }
     if (parser->context != NULL) {
-        diag_error(loader->diag, place_of(loader, mark), 1, "not YAML: %s, %s from line %zu",
+        diag_error(loader->diag, place_of(loader, mark), 1, "invalid YAML: %s, %s from line %zu",
                    problem, parser->context, parser->context_mark.line + 1);
     } else {
-        diag_error(loader->diag, place_of(loader, mark), 1, "not YAML: %s", problem);
+        diag_error(loader->diag, place_of(loader, mark), 1, "invalid YAML: %s", problem);
     }
     return NULL;
 }
@@ -422,7 +422,8 @@ static const struct yaml_node *read_document(yaml_parser_t *parser, struct loade
     }
     const yaml_node_t *second = yaml_document_get_root_node(&loader->document);
     if (second != NULL) {
-        fail(loader, second->start_mark, "a second document begins: one file holds one scenario");
+        fail(loader, second->start_mark,
+             "a second YAML document starts here: use one file per scenario");
     }
     yaml_document_delete(&loader->document);
     return second == NULL ? root : NULL;

@@ -41,9 +41,9 @@ expect 2 "error: 'life' is for machines that are alike, and 'each' says that the
 expect 2 'fleet.yaml:[0-9]+:14: error: importance sampling needs exponential laws and no maintenance' '1 error' -- \
     squall check fleet.yaml --set 'availability.maintenance={every: 100h, duration: 1h}'
 expect 2 'error: a correlation is a still picture' -- squall run fleet.yaml --set availability.correlation=5% --out f-no
-expect 2 '99th percentile of a lognormal law is at most 14.96 times its mean, and not 100 times' -- \
+expect 2 '99th percentile of a lognormal distribution can be at most 14.96 times its mean, not 100 times' -- \
     squall check fleet.yaml --set 'availability.repair={mean: 1h, p99: 100h}'
-expect 2 '99th percentile of a lognormal law is 2h, which is below its mean, 2000h' -- \
+expect 2 '99th percentile of a lognormal distribution is 2h, which is below its mean, 2000h' -- \
     squall check fleet.yaml --set 'availability.life={mean: 2000h, p99: 2h}'
 expect 2 "correlation: '100%' makes one machine of all" -- squall check fleet.yaml --set availability.correlation=100%
 # The longest outage of a splitting comes with the path of its trajectory, which can be replayed from nothing.

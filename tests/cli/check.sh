@@ -30,7 +30,7 @@ wrong "^bad.yaml:4:61: error: 'faults\[0\].selector' must be a mapping .*, such 
 system: {model: raft}
 faults: [{name: a, kind: NodeChaos, action: kill, selector: leader, at: 1s}]
 END
-wrong "^bad.yaml:4:1: error: key 'system' is already in line 3" <<'END'
+wrong "^bad.yaml:4:1: error: key 'system' is already defined in line 3" <<'END'
 system: {model: sqlite-single}
 system: {model: sqlite-single}
 END
@@ -67,17 +67,17 @@ head -c 3000 "$squall_path" >bad.yaml
 expect 2 '^bad.yaml:1:1: error: the control character 0x7f' -- squall check bad.yaml
 python3 -c "print('a: ' + '[' * 3000 + ']' * 3000)" >bad.yaml
 expect 2 '^bad.yaml:1:[0-9]+: error: nested too deeply' -- squall check bad.yaml
-expect 2 'error: this is a folder; .squall gate., .report.' -- squall check "$work/bin"
+expect 2 'error: this is a directory, not a file; to read results, use .squall gate., .report.' -- squall check "$work/bin"
 printf 'squall: 1\n\tname: a\n' >bad.yaml
-expect 2 '^bad.yaml:2:1: error: a tab indents this line: write spaces' -- squall check bad.yaml
+expect 2 '^bad.yaml:2:1: error: this line is indented with a tab: use spaces' -- squall check bad.yaml
 expect 2 'tiny.yaml: sound' 'bad.yaml' 'echo.yaml: sound' -- squall check tiny.yaml bad.yaml echo.yaml
 expect 0 'sound' -- squall check tiny.yaml --set system.options.journal=delete
 expect 2 '^--set system.options.jornal=delete:1:[0-9]+: error: .*did you mean .journal.' -- squall check tiny.yaml \
     --set system.options.jornal=delete
-expect 2 'is no override: write PATH=VALUE' -- squall check tiny.yaml --set system
-sed 's/squall: 1/squall: 2/' tiny.yaml >draft.yaml
-expect 0 'draft.yaml: sound' '^draft.yaml: note: version 2 of the language is a draft' -- squall check tiny.yaml draft.yaml
-holds 'the note is no answer' [ "$(squall check draft.yaml 2>"$log")" = 'draft.yaml: sound; 1 cell, 4 seeds each' ]
+expect 2 'is not an override: write PATH=VALUE' -- squall check tiny.yaml --set system
+sed 's/squall: 1/squall: 2/' tiny.yaml >second.yaml
+expect 0 'second.yaml: sound' '!is a draft' -- squall check tiny.yaml second.yaml
+holds 'version 2 prints only the result' [ "$(squall check second.yaml 2>"$log")" = 'second.yaml: sound; 1 cell, 4 seeds each' ]
 mkdir upgrade
 sed 's/^name: .*/name: old # a name/; $a network: {default: {transport: datagram}}' tiny.yaml >upgrade/old.yaml
 echo 'thresholds: {"failures": "rate < 50%"} # of the seeds' >>upgrade/old.yaml
@@ -109,7 +109,7 @@ system: {model: raft}
 labels: &both {failures: "rate < 1%"}
 thresholds: *both
 END
-expect 2 "layout does not let single words be changed" '!^squall: 2' -- squall check --upgrade layout.yaml
+expect 2 "layout cannot be edited in place" '!^squall: 2' -- squall check --upgrade layout.yaml
 squall check --schema >schema.json
 holds 'the JSON Schema is JSON' python3 -m json.tool schema.json
 if python3 -c 'import jsonschema, yaml' 2>/dev/null; then

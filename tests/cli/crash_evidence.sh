@@ -85,7 +85,7 @@ expect 0 'unsynced data in 1 of 1 injection, some discarded in 0$' \
 # An injection counts once, however many disks it affects.
 sed 's/nodes: 1/nodes: 3/; s/model: sqlite-single/model: raft-sqlite/; s/, options: .*/}/; s/limit: 1s/limit: 4s/
     s/at: 800ms/mode: all, at: 3s/; s/1\.\.12/1/' unsynced.yaml >three.yaml
-expect 0 '3 processes without power; unsynced data in [01] of 1 injection,' -- squall run three.yaml --out out/three
+expect 0 '3 processes powered off; unsynced data in [01] of 1 injection,' -- squall run three.yaml --out out/three
 
 # ---------------------------------------------------------------------------------------------- cells of a sweep
 scenario silent.yaml <<'END'

@@ -52,7 +52,7 @@ expect 1 'loses [0-9]+ of 12$' -- \
 sed 's/crashAt: every-io/crashAt: every-io, at: 300ms/' crashes.yaml >twice.yaml
 expect 2 "write 'at' or 'crashAt', not both" -- squall check twice.yaml
 sed 's/power-loss/kill/' crashes.yaml >killed.yaml
-expect 2 "'crashAt' does not belong to the action 'kill'" -- squall check killed.yaml
+expect 2 "'crashAt' is not valid for the action 'kill'" -- squall check killed.yaml
 
 # ---------------------------------------------------------------------------------------------- other orders of delivery
 last='question=who was last'

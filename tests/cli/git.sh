@@ -140,14 +140,14 @@ END
 expect 0 'program.again \.+ hit in 4 runs' '!always' '^PASS' -- squall run program.yaml
 expect 0 'deterministic' -- squall doctor program.yaml
 plugin -o outside.so -D_GNU_SOURCE -DOUTSIDE "$root/tests/plugins/program.c"
-expect 2 "error: the plug-in calls what is not simulated: fork, socket; 'allowCalls: \[fork, socket\]' beside 'model'" -- \
+expect 2 "error: the plugin calls functions that are not simulated: fork, socket; .*'allowCalls: \[fork, socket\]' next to 'model'" -- \
     squall doctor program.yaml --set system.model=./outside.so
 expect 0 '^PASS' -- squall run program.yaml --set system.model=./outside.so --set 'system.allowCalls=[socket, fork]' --out outside
 sed 's/program.so/outside.so/' program.yaml >outside.yaml
-expect 2 'calls what is not simulated: fork, socket' -- squall check outside.yaml
+expect 2 'calls functions that are not simulated: fork, socket' -- squall check outside.yaml
 expect 0 'sound' -- squall check outside.yaml --set 'system.allowCalls=[socket, fork]'
 plugin -o before.so -D_GNU_SOURCE -DVERSION=6 "$root/tests/plugins/files.c"
-expect 0 'warning: the plug-in calls .*open.* on the real machine, as it was built with an older squall.h' 'sound' -- \
+expect 0 'warning: the plugin calls .*open.* on the real machine, because it was built with an older squall.h' 'sound' -- \
     squall check files.yaml --set system.model=./before.so
 
 finish

@@ -81,9 +81,9 @@ expect 2 '--load: no range is known for this scenario' -- \
     squall map clock.yaml --set system.model=sqlite-single --set system.options={} --trigger 1s..2s/2
 expect 2 "--load: '2s' has another unit" -- squall map clock.yaml --load 1/s..2s
 expect 2 "--load: '9/s' is above '1/s'" -- squall map clock.yaml --load 9/s..1/s
-expect 2 '--trigger: there are no 9 different values' -- squall map clock.yaml --trigger faults.freeze.slowdown=1..3/9
+expect 2 '--trigger: cannot fit 9 distinct values' -- squall map clock.yaml --trigger faults.freeze.slowdown=1..3/9
 expect 2 "unknown key 'frieze'|no fault" -- squall map clock.yaml --trigger faults.frieze.duration=1s..3s/2
-expect 2 'there are more than 10000 cells' -- squall map clock.yaml --load 1/s..200/s/200 --trigger 1s..2s/100
+expect 2 'the sweep has more than 10000 configurations' -- squall map clock.yaml --load 1/s..200/s/200 --trigger 1s..2s/100
 expect 2 "'load.web.rate' is the axis --load already" -- squall map clock.yaml --trigger load.web.rate=1/s..3/s/3
 expect 2 "'load.web.rate' is the axis --load; give it one value" -- squall map clock.yaml --set load.web.rate=9/s
 expect 2 "--arms takes 'all' or 'stuck', not 'some'" -- squall map clock.yaml --arms some

@@ -33,7 +33,7 @@ expect 0 '^0x000000000000000b$' -- squall completion bash -- squall replay lost-
 expect 0 'stable metast' '^    - +3  ' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
 expect 3 'asks whether it comes back' 'FOUR ARMS' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
 echo mine >gate.yaml
-expect 2 "cannot write 'gate.yaml': File exists, and stays" -- squall new gate
+expect 2 "cannot write 'gate.yaml': File exists and was not changed" -- squall new gate
 holds 'a file is never overwritten' grep -qx mine gate.yaml
 expect 0 "squall run 'My Store.yaml'" -- squall new 'does my store lose writes' 'My Store.yaml'
 holds 'a scenario has the name of its file' grep -qx 'name: my-store' 'My Store.yaml'

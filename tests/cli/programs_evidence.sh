@@ -289,12 +289,12 @@ holds 'an interrupted campaign removes it' [ -z "$(ls temporary)" ]
 # ---------------------------------------------------------------------------------------------- the option `files`
 echo precious >mine.txt
 for name in ../mine.txt a/../../mine.txt /../mine.txt; do
-    expect 2 "files: '$name' could lead out of the node's directory" -- \
+    expect 2 "files: '$name' could point outside the node's directory" -- \
         with_tmpdir "$work" pass --set "system.options.files={\"$name\": overwritten}"
 done
 holds 'the file outside is intact' grep -q precious mine.txt
 sed 's|protocol: none|files: {../mine.txt: x}|' node.yaml >outside.yaml
-expect 2 'outside.yaml:4:.*could lead out' -- squall check outside.yaml
+expect 2 'outside.yaml:4:.*could point outside' -- squall check outside.yaml
 expect 0 -- node "assert open('a/b..c').read() == 'x'" --set 'system.options.files={a/b..c: x}'
 
 finish

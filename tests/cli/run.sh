@@ -108,12 +108,12 @@ sed 's/squall: 1/squall: 2/; s/name: dead/name: dead2/' dead.yaml >dead2.yaml
 expect 99 '✗ failures +rate < 1% .* 7[0-9]' -- squall run dead2.yaml
 expect 0 '✓ failures\{status:EIO\} rate < 1%' -- squall run dead2.yaml --out io --set 'thresholds={"failures{status:EIO}": ["rate < 1%"]}'
 expect 99 -- squall run dead2.yaml --out refused --set 'thresholds={"failures{status:connection-refused}": ["rate < 1%"]}'
-expect 2 "no operation fails with 'timout'; did you mean 'timeout'" -- \
+expect 2 "unknown error status 'timout'; did you mean 'timeout'" -- \
     squall run dead2.yaml --set 'thresholds={"failures{status:timout}": ["rate < 1%"]}'
 expect 2 "'rate <= 100%' cannot fail" -- squall check dead2.yaml --set 'thresholds.failures=["rate <= 100%"]'
 expect 0 "warning: .*'p\(99\) > 0ms' cannot fail" -- squall check dead.yaml --set 'thresholds.latency=["p(99) > 0ms"]'
 
-expect 2 "nothing here has a gauge 'raft.comit-us'; did you mean 'raft.commit-us'" -- \
+expect 2 "this scenario has no gauge 'raft.comit-us'; did you mean 'raft.commit-us'" -- \
     squall check dead2.yaml --set system.model=raft --set 'thresholds={"gauge{name:raft.comit-us}": ["max < 9"]}'
 expect 0 '✓ always +raft.vote-once ' '✓ always +raft.log-matching ' '✓ always +raft.stays-available ' '!linearizable' -- \
     squall run tiny.yaml --out all --set system='{model: raft, nodes: 3}' --set time.limit=6s --set 'checks=[{always: {invariant: raft.*}}]'
@@ -213,7 +213,7 @@ expect 99 'SINCE faster' '✗ worse +latency p\(50\) .* before: \+[0-9.]+ % \(.*
 expect 0 '✓ better +latency p\(50\)' 'no worse' -- squall gate faster --baseline before
 expect 0 'worse +latency.*`baseline` allows that' 'PASS' -- \
     squall run tiny.yaml --seed 1..20 --out slower --baseline faster --set 'baseline={latency: any}'
-expect 0 'longer by so much of what it was' -- squall explain baseline.latency
+expect 0 'Allowed rise in latency, relative to the baseline' -- squall explain baseline.latency
 formats 99 tiny.yaml --seed 1..20 --out before --baseline faster
 expect 99 -- squall gate -q before --baseline faster --format json=gate.json
 holds 'gate compares as run does' cmp f.json gate.json

@@ -108,18 +108,19 @@ TEST(access_log, what_cannot_be_understood_says_why)
         const char *text;
         const char *wanted;
     } rows[] = {
-        {"a,b\n1,2\n", "names no column 'time'"},
+        {"a,b\n1,2\n", "has no column 'time'"},
         {"time,key\n1,2\n", "the times have no unit"},
-        {"time_s,key\n31/05/2024 12:00,2\n", "'31/05/2024 12:00' is no time"},
-        {"time\n2024-13-01T00:00:00\n", "'2024-13-01T00:00:00' is no time"},
-        {"time\n9999-01-01T00:00:00\n", "'9999-01-01T00:00:00' is no time"},
+        {"time_s,key\n31/05/2024 12:00,2\n", "'31/05/2024 12:00' is not a time"},
+        {"time\n2024-13-01T00:00:00\n", "'2024-13-01T00:00:00' is not a time"},
+        {"time\n9999-01-01T00:00:00\n", "'9999-01-01T00:00:00' is not a time"},
         {"time_s,kind\n1,fly\n", "'fly' is neither a read nor an update"},
-        {"time_s;size\n1;1.200\n", "'1.200' is no size"},
+        {"time_s;size\n1;1.200\n", "'1.200' is not a size"},
         {"time_s\n", "the file has no requests"},
         {"", "the file has no requests"},
-        {"::1 - - [31/Mai/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\n", "is no time such as"},
+        {"::1 - - [31/Mai/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\n",
+         "is not a timestamp such as"},
         {"::1 - - [31/May/2024:12:00:00 +0200] \"GET / HTTP/1.1\" 200 1\nhello\n",
-         "the line is not like"},
+         "the line does not match"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         CHECK(!compile_log(rows[i].text, strlen(rows[i].text), ""));
@@ -128,7 +129,7 @@ TEST(access_log, what_cannot_be_understood_says_why)
         release();
     }
     CHECK(!compile_log("time_s\n1\0\n2\n", 12, ""));
-    CHECK(strstr(diag.entries[0].text, "it has a byte 0") != NULL);
+    CHECK(strstr(diag.entries[0].text, "it contains a NUL byte") != NULL);
     release();
 }
 

@@ -117,15 +117,15 @@ TEST(axis, every_printed_value_is_read_back_as_the_same_step)
 TEST(axis, what_makes_no_sense_is_refused_with_the_reason)
 {
     check_refused("", "FROM..TO");
-    check_refused("=1..2", "no path before '='");
-    check_refused("1s..2/s", "'2/s' has another unit");
-    check_refused("5s..1s", "'5s' is above '1s'");
-    check_refused("1..3/9", "no 9 different values from 1 to 3");
+    check_refused("=1..2", "missing path before '='");
+    check_refused("1s..2/s", "'2/s' has a different unit");
+    check_refused("5s..1s", "'5s' is greater than '1s'");
+    check_refused("1..3/9", "cannot fit 9 distinct values between 1 and 3");
     check_refused("1s..2s/0", "1 to 5000");
     check_refused("1s..2s/5001", "1 to 5000");
-    check_refused("1s..2s/1", "one value cannot reach");
-    check_refused("1s,1s", "'1s' is not above");
-    check_refused("3s,2s", "'2s' is not above");
+    check_refused("1s..2s/1", "a single value cannot cover");
+    check_refused("1s,1s", "'1s' is not greater");
+    check_refused("3s,2s", "'2s' is not greater");
     check_refused("1.5..2", "has no unit");
     check_refused("-1s..2s", "negative");
     check_refused("1s..", "");

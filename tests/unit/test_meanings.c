@@ -56,7 +56,7 @@ TEST(meanings, what_has_no_effect_is_refused_in_version_2_and_said_in_version_1)
          "'hedgingDelay' has no effect without 'enabled: true'"},
         {ONE_SERVER "faults: [{name: f, kind: NetworkChaos, action: delay, delay: 1s, at: 1s, "
                     "duration: 1s}]",
-         "with one node there is no link between nodes"},
+         "a single node has no links to other nodes"},
         {THREE_SERVERS "faults: [{name: f, kind: NetworkChaos, action: partition, selector: {node: "
                        "n1}, target: {node: n1}, at: 1s, duration: 1s}]",
          "n1 has no link to itself"},
@@ -64,7 +64,7 @@ TEST(meanings, what_has_no_effect_is_refused_in_version_2_and_said_in_version_1)
          "faults: [{name: f, kind: AppChaos, signal: remove-voter, at: 1s}]",
          "the model 'bolt-log' has no signal 'remove-voter'"},
         {TIMED_SERVER "faults: [{name: f, kind: StressChaos, slowdown: 4x, at: 1s, duration: 1s}]",
-         "takes time and no processor, so it is not slowed down"},
+         "whose service time uses no CPU"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         check_refused(&rows[i], 1);

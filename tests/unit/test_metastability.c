@@ -865,7 +865,7 @@ static void complains(const char *tail, const char *part)
 TEST(metastability, wrong_blocks_are_refused_with_a_reason)
 {
     complains("metastability: {trigger: spyke}\n", "did you mean 'spike'");
-    complains("metastability: {trigger: [pause, early]}\n", "'early' is no trigger");
+    complains("metastability: {trigger: [pause, early]}\n", "'early' cannot be a trigger");
     complains("metastability: {recovered: goodput >= 0.9 * baseline}\n", "0.9 * offered");
     complains("metastability: {probe: reboot}\n", "restart");
     complains("metastability: {}\nexpect: {violated: [metastabel]}\n", "'metastable'");

@@ -52,7 +52,7 @@ TEST(no_effect, a_fault_needs_an_effect_in_one_cell_of_a_sweep)
         check_said(fine[i], NULL, NULL);
     }
     check_said(ONE "faults: [" CUT "}]\nsweep: {system.nodes: [1], load.a.rate: [1/s, 2/s]}\n",
-               NULL, "with one node there is no link");
+               NULL, "a single node has no links");
     check_said(ONE "faults: [" KILL ", selector: {node: n7}}]\nsweep: {system.nodes: [1, 3, 5]}\n",
                NULL, "unknown node 'n7'");
     check_said(ONE "sweep: {faults: [[" CUT "}], [" CUT ", target: {node: n1}, selector: {node: "
@@ -88,7 +88,7 @@ TEST(no_effect, only_some_routes_look_at_choices_and_outliers)
 TEST(no_effect, a_host_limits_only_connections_that_somebody_makes)
 {
 #define HOST "system: {model: raft, nodes: 3, host: {connections: 9}}\nload: {a: {rate: 1/s}}\n"
-    check_said(HOST, NULL, "nobody makes connections");
+    check_said(HOST, NULL, "no client opens connections");
     check_said(HOST "client: {connection: {enabled: true}}\n", NULL, NULL);
     check_said(HOST "sweep: {client.connection.enabled: [true, false]}\n", NULL, NULL);
     check_said(HOST "faults: [{name: f, kind: ClientChaos, at: 9s, duration: 1s, client: "
@@ -98,7 +98,7 @@ TEST(no_effect, a_host_limits_only_connections_that_somebody_makes)
                "'roundTrips' has no effect without 'enabled: true'");
     check_said("system: {model: raft, nodes: 3, host: {cpu: {perConnection: 1ms}}}\n"
                "load: {a: {rate: 1/s}}\n",
-               NULL, "nobody makes connections");
+               NULL, "no client opens connections");
 }
 
 TEST(no_effect, a_host_limits_no_memory_of_programs)
@@ -125,7 +125,8 @@ TEST(no_effect, links_may_be_between_nodes_of_some_cells)
 
 TEST(no_effect, groups_stages_and_names_may_be_for_some_cells)
 {
-    check_said(GROUPS "load: {a: {rate: 1/s, target: b}}\n", NULL, "nobody calls the group 'c'");
+    check_said(GROUPS "load: {a: {rate: 1/s, target: b}}\n", NULL,
+               "no load or group calls the group 'c'");
     check_said(GROUPS "load: {a: {rate: 1/s, target: b}}\nsweep: {load.a.target: [b, c]}\n", NULL,
                NULL);
     check_said("system: {model: raft}\nload: {a: {stages: [{duration: 20s, target: 9/s}, "
@@ -140,5 +141,5 @@ TEST(no_effect, groups_stages_and_names_may_be_for_some_cells)
 TEST(no_effect, an_override_may_pick_the_cell_where_a_fault_has_no_effect)
 {
     check_said(ONE "faults: [" CUT "}]\nsweep: {system.nodes: [1, 3]}\n", "system.nodes=1", NULL);
-    check_said(ONE "faults: [" CUT "}]\n", "system.nodes=1", "with one node there is no link");
+    check_said(ONE "faults: [" CUT "}]\n", "system.nodes=1", "a single node has no links");
 }

@@ -94,22 +94,22 @@ TEST(option, a_group_to_call_needs_a_client)
     check_said(CALLER("target: back", "back"), "");
     check_said(CALLER("target: back, answers: 2", "back"), "");
     check_said(CALLER("target: back, answers: 3", "back"),
-               "answers: '3' is more than the nodes of 'back': write at most '2'");
+               "answers: '3' is more than the number of nodes in 'back': write at most '2'");
     check_said(CALLER("target: bakc", "back"),
                "target: 'a' has no client for 'bakc'; did you mean 'back'?");
     check_said(CALLER("target: other", "back"),
                "target: 'a' has no client for 'other'; did you mean 'back'?");
-    check_said(CALLER("", "back"), "target: 'a' has a client for 'back' and never calls it: "
-                                   "write 'options: {target: back}'");
-    check_said(GROUP("target: back"), "target: 'a' has no client for 'back', which is no group");
+    check_said(
+        CALLER("", "back"),
+        "target: 'a' has a client for 'back' but never calls it: write 'options: {target: back}'");
+    check_said(GROUP("target: back"), "target: 'a' has no client for 'back', which is not a group");
 }
 
 #define SERVER(options_, host_)                                                                    \
     "{name: a, model: server, nodes: 1, options: {servers: 2" options_ "}, host: {" host_ "}}"
 #define NO_QUEUE                                                                                   \
-    ": services keep all processors busy, so requests wait for one before they are in the "        \
-    "server, "                                                                                     \
-    "and it has no queue: write 'host: {cores: 3}' or 'uses: time'"
+    ": requests in service occupy every core, so new requests wait for a CPU instead of in the "   \
+    "server's queue: write 'host: {cores: 3}' or 'uses: time'"
 
 TEST(option, a_server_whose_services_take_all_processors_has_no_queue_to_limit)
 {

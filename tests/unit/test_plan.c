@@ -136,7 +136,7 @@ TEST(plan, an_expected_verdict_of_no_cell_is_refused)
     CHECK(!build_expecting("{stable: all, share: 0%}", NULL, 0));
     release();
     check_refused("expect: {verdicts: {stable: all}}\n", NULL, 0, NULL,
-                  "verdicts are of scenarios with 'metastability'");
+                  "verdicts require 'metastability'");
 }
 
 #define PAUSE                                                                                      \
@@ -160,7 +160,7 @@ TEST(plan, the_longest_part_of_a_label_says_what_decides_a_verdict)
     check_refused(PAUSE "sweep: {system.nodes: [1, 3]}\nexpect: {because: {small: nodes=2}}\n",
                   NULL, 0, NULL, "no cell of the sweep has 'nodes=2'");
     check_refused("expect: {because: {small: nodes=2}}\n", NULL, 0, NULL,
-                  "verdicts are of scenarios with 'metastability'");
+                  "verdicts require 'metastability'");
 }
 
 TEST(plan, a_gate_is_for_the_cells_that_must_be_stable)
@@ -179,7 +179,7 @@ TEST(plan, a_gate_is_for_the_cells_that_must_be_stable)
     CHECK_EQUAL(plan.cells[0].spec.metastability.gate_error, 42949673); /* 1 % of 2^32 */
     release();
     snprintf(extra, sizeof(extra), text, "expect: {violated: [metastable]}\n");
-    check_refused(extra, NULL, 0, NULL, "which cells are not stable");
+    check_refused(extra, NULL, 0, NULL, "the configurations that are not stable");
 }
 
 TEST(plan, a_gate_tells_a_small_share_from_a_larger_one)
@@ -225,7 +225,7 @@ TEST(plan, a_threshold_of_an_unknown_service_suggests_a_known_one)
     } cases[] = {
         {"fleet", "downtime{service:reds}", "1h", "'reds'; did you mean 'reads'?"},
         {"fleet", "downtime{service:zzzzzz}", "1h", "'zzzzzz'; write for example 'writes'"},
-        {"fleet", "downtime{service:reads,against:exact}", "1h", "is asked of unavailability"},
+        {"fleet", "downtime{service:reads,against:exact}", "1h", "applies only to unavailability"},
         {"placement", "loss{service:copyset}", "1%", "no placement has the name 'copyset'; did"},
         {"", "loss{service:x}", "1%", "availability.placement"},
         {"", "downtime{service:x}", "1h", "availability.life"},
@@ -257,9 +257,9 @@ TEST(plan, a_threshold_may_be_of_some_cells)
     check_refused("thresholds: {\"latency{cell:nodes=4}\": \"avg < 1s\"}\n", NULL, 0, NULL,
                   "no cell of the sweep has 'nodes=4'");
     check_refused("thresholds: {\"latency{cell:nodes=4,name:x}\": \"avg < 1s\"}\n", NULL, 0, NULL,
-                  "'latency' takes no tags but cell:");
+                  "'latency' accepts only the tags cell:");
     check_refused("thresholds: {\"latency{name:x,cell:n}\": \"avg < 1s\"}\n", NULL, 0, NULL,
-                  "'latency' takes no tags but cell:");
+                  "'latency' accepts only the tags cell:");
 }
 
 TEST(plan, a_threshold_may_be_of_the_difference_to_another_cell)
@@ -305,12 +305,12 @@ TEST(plan, differences_that_nobody_can_tell_are_refused)
                "the cell 'rate=1/s nodes=3' has both");
     check_than("availability{cell:nodes=5,than:s=3}", "rate > -1%",
                "sweep: {system.nodes: [5, 3, 30]}\n",
-               "'nodes=5' may be held against 'nodes=3' or 'nodes=30'");
+               "'nodes=5' could be compared with 'nodes=3' or 'nodes=30'");
     check_refused("sweep: {thresholds: [{success: \"rate > 1%\"}, {success: \"rate > 2%\", "
                   "\"availability{cell:#2,than:x}\": \"rate > -1%\"}]}\n",
                   NULL, 0, NULL, "no other cell of the sweep has 'x' in its label");
-    check_than("availability{than:nodes=3}", "rate > -1%", nodes, "the first less the second");
-    check_than("availability{cell:nodes=1,than:}", "rate > -1%", nodes, "the first less");
+    check_than("availability{than:nodes=3}", "rate > -1%", nodes, "the first minus the second");
+    check_than("availability{cell:nodes=1,than:}", "rate > -1%", nodes, "the first minus");
     check_than("latency{cell:nodes=1,than:nodes=3}", "avg < 1s", nodes,
                "'than:' is for the difference of availability, unavailability{service:...} or "
                "downtime{service:...}");
@@ -320,9 +320,9 @@ TEST(plan, differences_that_nobody_can_tell_are_refused)
                "have no seeds in common");
     snprintf(estimated, sizeof(estimated), fleet, "crude");
     check_than("availability{cell:crews=1,than:crews=2}", "rate > -1%", estimated,
-               "the cells of a fleet have no runs to compare");
+               "an availability estimate has no runs to compare");
     check_than("unavailability{service:majority,cell:crews=1,than:crews=2,against:exact}",
-               "value > 0", estimated, "'against:' a ratio to theory");
+               "value > 0", estimated, "'against:' (ratio to the exact model)");
     check_than("downtime{service:none,cell:crews=1,than:crews=2}", "value > 0s", estimated,
                "availability.services has no 'none'");
 }
@@ -341,11 +341,11 @@ TEST(plan, episodes_that_no_cell_heeds_are_refused)
 {
 #define FLEET "availability:\n  life: {mean: 99h}\n  repair: 1h\n"
     check_unheeded(FLEET "  estimator: exact\n  episodes: {count: 8}\n", 11, 13,
-                   "'episodes' is heeded by the estimator 'decompose' only, and this fleet");
+                   "'episodes' applies only to the estimator 'decompose', and this scenario");
     check_unheeded(FLEET "  validate: {duration: 1h, life: 60s, repair: 10s}\n", 10, 13,
-                   "'validate' is heeded by the estimator 'decompose' only, and this fleet");
+                   "'validate' applies only to the estimator 'decompose', and this scenario");
     check_unheeded(FLEET "  episodes: {count: 8}\nsweep: {availability.estimator: [exact, is]}\n",
-                   10, 13, "and no cell of the sweep has it");
+                   10, 13, "and no configuration of the sweep uses it");
     CHECK(build(FLEET "  episodes: {count: 8}\n"
                       "sweep: {availability.estimator: [exact, decompose]}\n",
                 NULL, 0, NULL, false));
@@ -359,7 +359,7 @@ TEST(plan, episodes_that_no_cell_heeds_are_refused)
 TEST(plan, a_precision_of_exact_fleets_is_refused)
 {
 #define FLEET "availability: {life: {mean: 99h}, repair: 1h, precision: {halfWidth: 5%}"
-    check_unheeded(FLEET ", estimator: exact}\n", 7, 58, "'precision' is of estimates");
+    check_unheeded(FLEET ", estimator: exact}\n", 7, 58, "'precision' has no effect with");
     CHECK(build(FLEET "}\n", NULL, 0, NULL, false));
     release();
     CHECK(build(FLEET "}\nsweep: {availability.estimator: [exact, is]}\n", NULL, 0, NULL, false));
@@ -393,7 +393,7 @@ TEST(plan, a_bound_of_pushback_that_no_cell_heeds_is_refused)
         is_built = plan_build(&plan, scenario, &options, &diag);
         CHECK_EQUAL(diag.count, rows[i].complaints);
         CHECK(diag.count == 0 ||
-              strstr(diag.entries[0].text, "heeded with 'pushback: bounded' only") != NULL);
+              strstr(diag.entries[0].text, "requires 'pushback: bounded'") != NULL);
         release();
     }
 #undef BODY
@@ -405,7 +405,7 @@ TEST(plan, a_limit_on_fleets_of_a_size_that_no_cell_has_is_refused)
 #define FLEET                                                                                      \
     "availability: {life: {mean: 99h}, repair: 1h, estimator: exact}\n"                            \
     "thresholds: {\"unavailability{service:majority,machines:5}\": [\"value > 0\"]}\n"
-    check_unheeded(FLEET, 8, 62, "no cell of the sweep has 5 machines");
+    check_unheeded(FLEET, 8, 62, "no configuration of the sweep has 5 machines");
     CHECK(build(FLEET "sweep: {system.nodes: [3, 5]}\n", NULL, 0, NULL, false));
     release();
     static const char *const sets[] = {"system.nodes=1"};
@@ -419,7 +419,7 @@ TEST(plan, a_time_to_recover_that_is_longer_than_the_run_is_refused)
 #define TRIGGER                                                                                    \
     "time: {limit: 40s}\nmetastability: {within: 20s}\nfaults:\n"                                  \
     "  - {name: f, kind: NodeChaos, action: pause, at: 15s, duration: 10s}\n"
-    check_unheeded(TRIGGER, 8, 25, "only 15s are left of time.limit after the trigger");
+    check_unheeded(TRIGGER, 8, 25, "only 15s of time.limit remain after the trigger");
     static const char *const sets[] = {"faults.f.duration=11s"};
     CHECK(build(TRIGGER, sets, 1, NULL, false));
     release();
@@ -748,11 +748,11 @@ TEST(plan, wrong_plans_are_refused)
     static const char *const bad_value[] = {"system.nodes=many"};
     static const char *const no_effect[] = {"client.retry={preset: none}"};
     check_refused("", bad_path, 1, NULL, "did you mean 'nodes'?");
-    check_refused("", bad_value, 1, NULL, "whole number");
+    check_refused("", bad_value, 1, NULL, "not an integer");
     check_refused("", NULL, 0, "1..x", "not a list of seeds");
     check_refused("sweep: {client.retry.preset: [none, grpc]}\n", no_effect, 1, NULL,
-                  "the cells 'preset=none' and 'preset=grpc' are the same");
-    check_refused("sweep: {system.nodes: [3, 3]}\n", NULL, 0, NULL, "are the same");
+                  "the cells 'preset=none' and 'preset=grpc' are identical");
+    check_refused("sweep: {system.nodes: [3, 3]}\n", NULL, 0, NULL, "are identical");
     check_refused("sweep: {system.nodes: [1, 0]}\n", NULL, 0, NULL, "at least '1'");
     check_refused("sweep: {system.nodes: [1, 99999]}\n", bad_path, 1, NULL, "at most '");
 }
@@ -761,7 +761,7 @@ TEST(plan, a_combination_that_is_wrong_is_found)
 {
     /* Each value is fine with the first one of the other axis. */
     check_refused("sweep: {time.limit: [60s, 7s], time.warmup: [5s, 8s]}\n", NULL, 0, NULL,
-                  "the warm-up is not shorter than the run");
+                  "the warm-up must be shorter than the run");
 }
 
 TEST(plan, cells_have_a_limit)
@@ -777,7 +777,7 @@ TEST(plan, cells_have_a_limit)
         }
     }
     strcat(sweep, "}\n");
-    check_refused(sweep, NULL, 0, NULL, "more than 10000 cells");
+    check_refused(sweep, NULL, 0, NULL, "more than 10000 configurations");
 }
 
 /* ------------------------------------------------------------------------------- seeds */
@@ -831,12 +831,13 @@ TEST(seeds, a_list_that_looks_like_a_number_is_doubted)
         enum seeds_doubt doubt;
         const char *part;
     } rows[] = {
-        {"1,000", SEEDS_GROUPED, "write '1..1000' for so many, or '1, 000' for these"},
-        {"2,500", SEEDS_GROUPED, "write '1..2500' for so many, or '2, 500' for these"},
+        {"1,000", SEEDS_GROUPED, "write '1..1000' for that many seeds, or '1, 000' for the list"},
+        {"2,500", SEEDS_GROUPED, "write '1..2500' for that many seeds, or '2, 500' for the list"},
         {"10,050,000", SEEDS_GROUPED, "write '1..10050000' for so many"},
-        {"1..100,000", SEEDS_GROUPED, "write '1..100000' for so many, or '1..100, 000' for these"},
+        {"1..100,000", SEEDS_GROUPED,
+         "write '1..100000' for that many seeds, or '1..100, 000' for the list"},
         {"1_000", SEEDS_LONE, "write '1..1000' for so many"},
-        {"20", SEEDS_LONE, "write '1..20' for so many, or '20..20' for this one"},
+        {"20", SEEDS_LONE, "write '1..20' for that many seeds, or '20..20' for this one"},
         {"1", SEEDS_CLEAR, ""},
         {"0", SEEDS_CLEAR, ""},
         {"0x14", SEEDS_CLEAR, ""},
@@ -960,8 +961,8 @@ TEST(plan, what_is_zipped_must_be_swept_and_of_one_length)
     check_refused(ZIPPED "zip: {a: [client.timeout, client.dedline]}\n", NULL, 0, NULL,
                   "did you mean 'client.deadline'");
     check_refused(ZIPPED "zip: {a: [client.timeout, system.nodes]}\n", NULL, 0, NULL,
-                  "'system.nodes' has 2 values and 'client.timeout' 3");
-    check_refused("zip: {a: [client.timeout]}\n", NULL, 0, NULL, "is no axis of the sweep");
+                  "'system.nodes' has 2 values but 'client.timeout' has 3");
+    check_refused("zip: {a: [client.timeout]}\n", NULL, 0, NULL, "is not an axis of the sweep");
     check_refused(ZIPPED "zip: {a: [client.timeout, client.deadline], b: [client.timeout]}\n", NULL,
                   0, NULL, "zipped twice");
     check_refused(ZIPPED "zip: [client.timeout, client.deadline]\n", NULL, 0, NULL,

@@ -162,7 +162,7 @@ TEST(region, nothing_is_faster_than_light)
         snprintf(link, sizeof(link), "{between: [virginia, ireland], latency: %s}", latencies[i]);
         CHECK(!compile_links(link));
         REQUIRE(diag.count > 0);
-        CHECK(strstr(diag.entries[0].text, "light in fibre takes 27.343 ms") != NULL);
+        CHECK(strstr(diag.entries[0].text, "light in fiber takes 27.343 ms") != NULL);
         release();
     }
     CHECK(compile_links("{between: [virginia, ireland], latency: 27343us}"));
@@ -176,7 +176,7 @@ TEST(region, a_place_that_is_nowhere_is_named_once_and_two_may_be_in_one_town)
 #define THREE_NODES "system: {model: x, nodes: 3}\n"
     CHECK(!compile_among("a: {at: [1, 2]}, b: {at: [3, 4]}, c: {}", THREE_NODES));
     CHECK_EQUAL(diag.count, 1);
-    CHECK(strstr(diag.entries[0].text, "how far 'c' is") != NULL);
+    CHECK(strstr(diag.entries[0].text, "the distance from 'c'") != NULL);
     release();
     CHECK(!compile_among("a: {at: [1, 2]}, b: {at: [300, 4]}", THREE_NODES));
     CHECK_EQUAL(diag.count, 1);
@@ -208,9 +208,9 @@ TEST(region, thresholds_of_a_place_need_clients_there)
         const char *wanted; /* NULL: it is fine */
     } rows[] = {
         {"latency{region:ireland}: 'p(99) < 1s'", NULL},
-        {"latency{region:tokyo}: 'p(99) < 1s'", "no load stands in a region 'tokyo'"},
-        {"latency{region:irland}: 'p(99) < 1s'", "no load stands in a region 'irland'"},
-        {"user-uptime{region:ireland}: 'rate > 9%'", "told apart by region are latency"},
+        {"latency{region:tokyo}: 'p(99) < 1s'", "no load is in the region 'tokyo'"},
+        {"latency{region:irland}: 'p(99) < 1s'", "no load is in the region 'irland'"},
+        {"user-uptime{region:ireland}: 'rate > 9%'", "'region:' applies only to latency"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         char body[512];
@@ -276,13 +276,13 @@ TEST(region, samples_that_cannot_be_understood_say_why)
         const char *wanted;
     } rows[] = {
         {"70\n71\n", "the times have no unit"},
-        {"a_ms,b_ms\n70,71\n", "more than one column has times"},
-        {"rtt_ms\n70\n-\n", "'-' is no time"},
+        {"a_ms,b_ms\n70,71\n", "more than one column contains times"},
+        {"rtt_ms\n70\n-\n", "'-' is not a time"},
         {"rtt_ms\n", "the file has no times"},
         {"", "the file has no times"},
         {"hello world\nfoo\n", "no column has times"},
-        {"71,5 ms\n72,1 ms\n", "'71,5 ms' is one number or two columns"},
-        {"\"71,5 ms\"\n", "is one number or two columns"},
+        {"71,5 ms\n72,1 ms\n", "'71,5 ms' could be one number or two columns"},
+        {"\"71,5 ms\"\n", "could be one number or two columns"},
         {"host,rtt_ms\na,70\na,71,5\n", "'a,71,5' has more columns than the first line"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {

@@ -417,7 +417,7 @@ TEST(scenario, a_workload_needs_a_model_that_knows_its_steps)
         "system: {model: raft}\nload: {a: {rate: 1/s, workload: {type: queue}}}\n",
         "the model 'raft' does not support the steps of this workload, 'append', 'take': use echo");
     check_refused("system: {model: raft}\nload: {a: {rate: 1/s, workload: {scanProportion: 5%}}}\n",
-                  "needs, 'scan': use echo");
+                  "workload, 'scan': use echo");
 }
 
 TEST(scenario, keys_of_other_workloads_are_refused)
@@ -431,7 +431,8 @@ TEST(scenario, keys_of_other_workloads_are_refused)
          "'writesPerKey' is not valid for the type register, which never replaces its keys"},
         {"type: log, requestDistribution: latest", "'latest' requires the type register"},
         {"readProportion: 50%, updateProportion: 50%, scanProportion: 5%",
-         "readProportion and updateProportion and the other proportions must sum to 100%, not 50% + 50% + 5%"},
+         "readProportion and updateProportion and the other proportions must sum to 100%, not 50% "
+         "+ 50% + 5%"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         char text[512];
@@ -511,9 +512,9 @@ TEST(scenario, a_load_overrides_the_client_and_its_own_preset_begins_anew)
 
 TEST(scenario, what_no_load_can_do_is_refused_with_the_most_that_it_can)
 {
-    check_refused("system: {model: raft}\nload: {a: {rate: 68719477/s}}\n", "at most 68719476/s");
+    check_refused("system: {model: raft}\nload: {a: {rate: 68719477/s}}\n", "the maximum is 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {rate: 69, timeUnit: 1us}}\n",
-                  "at most 68719476/s");
+                  "the maximum is 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {executor: ramping-arrival-rate, "
                   "stages: [{target: 1/s, duration: 14d}]}}\n",
                   "at most 13 days");
@@ -1649,7 +1650,7 @@ TEST(scenario, a_wrong_setting_points_into_its_text)
         {"system.nodes", 1, "PATH=VALUE"},
         {"=5", 1, "PATH=VALUE"},
         {"system.nodes=", 14, "has no value"},
-        {"system.nodes=[1}", 16, "not YAML"},
+        {"system.nodes=[1}", 16, "invalid YAML"},
         {"seeds=5", 1, "cannot be set: write '--seeds"},
         {"extends=x.yaml", 1, "cannot be set"},
         {"system.nodes=~", 14, "has no value"},
@@ -1697,22 +1698,22 @@ TEST(scenario, a_link_is_a_connection_when_it_says_so_and_keeps_its_order)
 TEST(scenario, single_errors_say_what_to_do)
 {
     check_refused("system: {}\n", "'model' is missing");
-    check_refused("system: {model: raft}\ntime: {warmup: 60s}\n", "not shorter than the run");
+    check_refused("system: {model: raft}\ntime: {warmup: 60s}\n", "must be shorter than the run");
     check_refused("system: {model: raft}\nclient: {target: main}\n", "'target' belongs");
     check_refused("system: {groups: []}\n", "at least one group");
     check_refused("system: {model: raft, nodes: 3}\nfaults: [{name: cut, kind: NetworkChaos, "
                   "action: partition, mode: all, at: 1s, duration: 1s}]\n",
-                  "cuts nobody off");
+                  "isolates none of them");
     check_refused("system: {model: raft, nodes: 2, zones: [{name: a}, {name: b}, {name: c}]}\n",
                   "at least 3 nodes");
-    check_refused("system: {model: raft}\nexpect: {violated: []}\n", "which check");
+    check_refused("system: {model: raft}\nexpect: {violated: []}\n", "name the check");
     check_refused("system: {model: raft}\nexpect: {violated: [raft.log-matching]}\n",
                   "'raft.log-matching' is not among this scenario's checks");
     check_refused("system: {model: raft}\nexpect: {violated: [recovers]}\n",
                   "'recovers' is not among this scenario's checks");
     check_refused("system: {model: raft}\nexpect: {verdict: pass, violated: [x]}\n",
-                  "cannot pass and violate");
-    check_refused("system: {model: raft}\nseeds: 1,1\n", "seed 1 is named twice");
+                  "and 'violated' cannot be combined");
+    check_refused("system: {model: raft}\nseeds: 1,1\n", "seed 1 is listed twice");
     check_refused("system: {model: raft}\nsweep: {system.nodes: 5}\n", "must be a list");
     check_refused("system: {model: raft}\nsweep: {system.nodes: [3], n=system.nodes: [5]}\n",
                   "'system.nodes' is swept twice");

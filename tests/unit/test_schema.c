@@ -431,13 +431,13 @@ TEST(schema, explain_shows_keys_subtrees_and_models)
     check_explained("load.steady.rate", "example: rate: 200/s");
     check_explained("load.rate", "constant-arrival-rate");
     check_explained("faults", "faults[].kind: one of NodeChaos, NetworkChaos");
-    check_explained("faults[0].at", "strikes once");
+    check_explained("faults[0].at", "a single injection");
     check_explained("faults.stall.delay.jitter", "random part");
     check_explained("client.retry.preset", "aws-standard, aws-standard-2026");
     check_explained("client.circuitBreaker", "client.circuitBreaker.slidingWindowSize");
     check_explained("system.nodes", "range: 1 to 16384");
     check_explained("client.deadline", "or none");
-    check_explained("thresholds.latency", "limits of metrics");
+    check_explained("thresholds.latency", "limits on metrics");
     check_explained("", "squall: whole number (required)");
     check_explained("model.raft", "options.acks: one of async, one, all");
     check_explained("model.raft", "libraft 0.15.0");
@@ -625,7 +625,7 @@ TEST(predicate, only_what_a_model_shows_has_tags)
     CHECK(predicate_metric(&memory, "latency", &threshold, &err));
     CHECK(threshold.gauge.name == NULL);
     CHECK(!predicate_metric(&memory, "latency{phase:after}", &threshold, &err));
-    CHECK(says("takes no tags"));
+    CHECK(says("accepts only the tags"));
     static const char *const bad[] = {"gauge",
                                       "gauge{}",
                                       "gauge{node:n1}",
@@ -720,6 +720,6 @@ TEST(predicate, mcr_has_a_window)
         CHECK_EQUAL(err.code, ERR_INPUT);
     }
     CHECK(!predicate_metric(&memory, "user-uptime{window:1m}", &threshold, &err));
-    CHECK(says("takes no tags"));
+    CHECK(says("accepts only the tags"));
     arena_release(&memory);
 }

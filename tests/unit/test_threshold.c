@@ -525,7 +525,7 @@ TEST(threshold, nothing_observed_is_undecided_and_says_why)
     struct threshold_data data;
     threshold_data_init(&data);
     CHECK_EQUAL(judged("latency", "p(99) < 1s", &data).verdict, THRESHOLD_UNDECIDED);
-    CHECK_TEXT(judged("latency", "p(99) < 1s", &data).reason, "no operation was answered");
+    CHECK_TEXT(judged("latency", "p(99) < 1s", &data).reason, "no operation succeeded");
     CHECK_EQUAL(judged("availability", "rate > 1%", &data).verdict, THRESHOLD_UNDECIDED);
     CHECK_EQUAL(judged("recovery", "p(50) < 1s", &data).verdict, THRESHOLD_UNDECIDED);
     CHECK(isnan(judged("violations", "rate < 1%", &data).observed));

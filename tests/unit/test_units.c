@@ -75,23 +75,22 @@ TEST(units, durations_are_exact_nanoseconds)
 TEST(units, bad_durations_are_refused_with_the_fix)
 {
     const struct bad cases[] = {
-        {"", "empty text where a duration belongs: write for example '5ms'"},
+        {"", "empty duration: write for example '5ms'"},
         {"5", "duration '5' has no unit: write '5ms' or '5s'"},
         {"-1.5", "duration '-1.5' has no unit: write '-1.5ms' or '-1.5s'"},
         {"1,000s", "duration '1,000s' is ambiguous: write '1000s' or '1s'"},
         {"1m1,000ms", "duration '1m1,000ms' is ambiguous: write '1m1000ms' or '1m1ms'"},
-        {"1.5.2s", "duration '1.5.2s' has a number that cannot be read: write for example '5ms'"},
-        {"--5s", "duration '--5s' has a number that cannot be read: write for example '5ms'"},
+        {"1.5.2s", "duration '1.5.2s' has an invalid number: write for example '5ms'"},
+        {"--5s", "duration '--5s' has an invalid number: write for example '5ms'"},
         {"ms", "duration 'ms' has no number: write for example '5ms'"},
         {"5M", "duration '5M' is ambiguous: write '5m' (minutes)"},
-        {"P1Y", "duration 'P1Y' has a number that cannot be read: write for example '5ms'"},
-        {"5lightyears",
-         "duration '5lightyears' has the unknown unit 'lightyears', which is none of d, h, m, s, "
-         "ms, us or ns: write for example '5ms'"},
-        {"30s2m", "duration '30s2m' has 'm' behind 's', where each unit comes once, large ones "
-                  "first: write for example '5ms'"},
-        {"1s1s", "duration '1s1s' has 's' behind 's', where each unit comes once, large ones "
-                 "first: write for example '5ms'"},
+        {"P1Y", "duration 'P1Y' has an invalid number: write for example '5ms'"},
+        {"5lightyears", "duration '5lightyears' has the unknown unit 'lightyears' (expected d, h, "
+                        "m, s, ms, us or ns): write for example '5ms'"},
+        {"30s2m", "duration '30s2m' has 'm' after 's' (use each unit once, largest first): write "
+                  "for example '5ms'"},
+        {"1s1s", "duration '1s1s' has 's' after 's' (use each unit once, largest first): write for "
+                 "example '5ms'"},
         {"1.5ns", "duration '1.5ns' is not a multiple of 1ns: write '2ns'"},
         {"0.1ns", "duration '0.1ns' is not a multiple of 1ns: write '1ns'"},
         {"-0.0000000012s", "duration '-0.0000000012s' is not a multiple of 1ns: write '-1ns'"},
@@ -197,8 +196,8 @@ TEST(units, sizes_tell_powers_of_1000_from_powers_of_1024)
         {"-1B", "size '-1B' is negative: write '1B'"},
         {"1.3KiB", "size '1.3KiB' is not a multiple of 1B: write '1331B'"},
         {"8388608TiB", "size '8388608TiB' is too large: write at most '9223372036854775807B'"},
-        {"5ms", "size '5ms' has the unknown unit 'ms', which is none of B, KiB, MiB, GiB, TiB, "
-                "KB, MB, GB or TB: write for example '5KiB'"},
+        {"5ms", "size '5ms' has the unknown unit 'ms' (expected B, KiB, MiB, GiB, TiB, KB, MB, GB "
+                "or TB): write for example '5KiB'"},
     };
     check_good(units_size, good, ARRAY_COUNT(good));
     check_bad(units_size, bad, ARRAY_COUNT(bad));
@@ -242,14 +241,13 @@ TEST(units, rates_are_events_in_a_thousand_seconds)
                                 {"0.001/s", 1},    {"100/m", 1666}, {"1/m", 16}};
     const struct bad bad[] = {
         {"200", "rate '200' has no unit: write '200/s'"},
-        {"200s", "rate '200s' has the unknown unit 's', which is none of /s, /m or /h: write "
-                 "'200/s'"},
+        {"200s", "rate '200s' has the unknown unit 's' (expected /s, /m or /h): write '200/s'"},
         {"1/h", "rate '1/h' is not a multiple of 0.001/s: write '0.001/s'"},
         {"1,000/s", "rate '1,000/s' is ambiguous: write '1000/s' or '1/s'"},
         {"1,000", "rate '1,000' has no unit: write '1000/s' or '1/s'"},
         {"-1/s", "rate '-1/s' is negative: write '1/s'"},
-        {"10/fortnight", "rate '10/fortnight' has the unknown unit '/fortnight', which is none of "
-                         "/s, /m or /h: write for example '5/s'"},
+        {"10/fortnight", "rate '10/fortnight' has the unknown unit '/fortnight' (expected /s, /m "
+                         "or /h): write for example '5/s'"},
         {"99999999999999999/s", "rate '99999999999999999/s' is too large: write at most "
                                 "'9223372036854775.807/s'"},
     };
@@ -264,7 +262,7 @@ TEST(units, drifts_are_parts_per_million)
         {"50", "drift '50' has no unit: write '50ppm'"},
         {"0.5ppm", "drift '0.5ppm' is not a multiple of 1ppm: write '1ppm'"},
         {"1%", "drift '1%' has the unknown unit '%': write '10000ppm'"},
-        {"", "empty text where a drift belongs: write for example '5ppm'"},
+        {"", "empty drift: write for example '5ppm'"},
     };
     check_good(units_ppm, good, ARRAY_COUNT(good));
     check_bad(units_ppm, bad, ARRAY_COUNT(bad));
@@ -384,9 +382,9 @@ TEST(units, a_missing_unit_is_the_one_that_fits)
     struct err err = {0};
     int64_t value = 0;
     CHECK(!units_read(UNITS_COUNT, "many", &small, &value, NULL, &err));
-    CHECK_TEXT(err.text, "'many' is not a whole number: write for example '2'");
+    CHECK_TEXT(err.text, "'many' is not an integer: write for example '2'");
     CHECK(!units_read(UNITS_COUNT, "99999999999999999999", &small, &value, NULL, &err));
-    CHECK_TEXT(err.text, "whole number '99999999999999999999' is too large: write at most '16'");
+    CHECK_TEXT(err.text, "integer '99999999999999999999' is too large: write at most '16'");
 }
 
 TEST(units, plain_numbers_are_decimal_or_hexadecimal)

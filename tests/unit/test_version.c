@@ -419,13 +419,14 @@ TEST(version, labels_show_the_words_of_the_file)
 TEST(version, a_number_that_is_none_says_what_to_write)
 {
     static const char *const rows[][2] = {
-        {"description: x", "'squall' is missing, the version of the language: write 'squall: 2'"},
-        {"squall: two", "a number: write 'squall: 2'"},
-        {"squall: 1.5", "a number: write 'squall: 2'"},
-        {"squall: [1]", "a number: write 'squall: 2'"},
-        {"squall:", "a number: write 'squall: 2'"},
-        {"squall: 0", "there is no version 0 of the language"},
-        {"squall: 3", "written in version 3 of the language, this squall reads versions up to 2"},
+        {"description: x",
+         "the key 'squall' (the scenario format version) is missing: write 'squall: 2'"},
+        {"squall: two", "format version: write 'squall: 2'"},
+        {"squall: 1.5", "format version: write 'squall: 2'"},
+        {"squall: [1]", "format version: write 'squall: 2'"},
+        {"squall:", "format version: write 'squall: 2'"},
+        {"squall: 0", "there is no scenario format version 0"},
+        {"squall: 3", "uses format version 3, but this squall supports versions up to 2"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
         init();

@@ -96,8 +96,8 @@ TEST(yaml, null_values_are_seen)
 
 TEST(yaml, duplicate_keys_are_refused_with_both_lines)
 {
-    check_refused_text("a: 1\nb: 2\na: 3\n", 3, 1, "key 'a' is already in line 1");
-    check_refused_text("x:\n  k: 1\n  k: 2\n", 3, 3, "key 'k' is already in line 2");
+    check_refused_text("a: 1\nb: 2\na: 3\n", 3, 1, "key 'a' is already defined in line 1");
+    check_refused_text("x:\n  k: 1\n  k: 2\n", 3, 3, "key 'k' is already defined in line 2");
 }
 
 TEST(yaml, all_duplicate_keys_are_reported_at_once)
@@ -173,18 +173,18 @@ TEST(yaml, encodings_of_windows_are_read)
     REQUIRE(root != NULL);
     CHECK_TEXT(yaml_find(root, "a")->text, "\xf0\x9f\x98\x80");
     release();
-    check_refused(pair, 8, 1, 4, "half a character");
+    check_refused(pair, 8, 1, 4, "incomplete UTF-16 character");
     check_refused("a: \xe9\n", 5, 1, 4, "the byte 0xe9 is not UTF-8: save the file as UTF-8");
 }
 
 TEST(yaml, characters_that_only_look_right_are_named_where_they_stand)
 {
-    check_refused_text("a:\n\t- b\n", 2, 1, "a tab indents this line: write spaces");
+    check_refused_text("a:\n\t- b\n", 2, 1, "this line is indented with a tab: use spaces");
     check_refused_text("a:\n  b: 1\n \tc: 2\n", 3, 2, "a tab");
     check_refused_text("a: 1\nb:\xc2\xa0x\nc: 3\n", 2, 3,
                        "a no-break space (U+00A0): write a plain space");
     check_refused_text("a: \xe2\x80\x9cx: y\xe2\x80\x9d\n", 1, 4,
-                       "a typographic quotation mark (U+201C): write a plain one");
+                       "a typographic quotation mark (U+201C): write an ASCII one");
     check_refused_text("a\xef\xbc\x9a"
                        "5\nb: 1\n",
                        1, 2, "a full-width character (U+FF1A): write ':'");
@@ -196,12 +196,12 @@ TEST(yaml, characters_that_only_look_right_are_named_where_they_stand)
     check_refused_text("a:\n\xc2\xa0 b: 1\n", 2, 1, "a no-break space (U+00A0)");
     check_refused_text("{a: 1, \xe2\x80\x8b"
                        "b: 2}\n",
-                       1, 8, "an invisible character (U+200B): take it");
+                       1, 8, "an invisible character (U+200B): remove it");
     check_refused_text("{rate\xef\xbc\x9a 5}\n", 1, 6,
                        "a full-width character (U+FF1A): write ':'");
-    check_refused_text("x: 1\na:{b: {c: 1}}\n", 2, 2, "write a blank behind the colon");
-    check_refused_text("x: 1\nseeds:5\ny: 1\n", 2, 6, "write a blank behind the colon");
-    check_refused_text("```yaml\na: 1\n```\n", 1, 1, "belongs to a page of Markdown");
+    check_refused_text("x: 1\na:{b: {c: 1}}\n", 2, 2, "add a space after the colon");
+    check_refused_text("x: 1\nseeds:5\ny: 1\n", 2, 6, "add a space after the colon");
+    check_refused_text("```yaml\na: 1\n```\n", 1, 1, "is a Markdown code fence");
 }
 
 TEST(yaml, a_comma_inside_a_number_of_a_list_is_doubted)
@@ -209,8 +209,10 @@ TEST(yaml, a_comma_inside_a_number_of_a_list_is_doubted)
     CHECK(parse("a: [1,000, 2,050/s, 100,200, 5, 000, '1','000']\n") != NULL);
     CHECK_EQUAL(diag.count, 0);
     CHECK_EQUAL(diag.warning_count, 2);
-    CHECK_TEXT(diag.warnings[0].text, "'1,000' are two items of a list: write '1000' for one");
-    CHECK_TEXT(diag.warnings[1].text, "'2,050/s' are two items of a list: write '2050/s' for one");
+    CHECK_TEXT(diag.warnings[0].text,
+               "'1,000' is read as two list items: write '1000' for one number");
+    CHECK_TEXT(diag.warnings[1].text,
+               "'2,050/s' is read as two list items: write '2050/s' for one number");
     release();
 }
 
@@ -218,22 +220,22 @@ TEST(yaml, tags_and_odd_keys_are_refused)
 {
     check_refused_text("a: !!python/object x\n", 1, 4, "tags");
     check_refused_text("a: !!int 5\n", 1, 4, "tags");
-    check_refused_text("? [a, b]\n: c\n", 1, 3, "a key must be a word");
+    check_refused_text("? [a, b]\n: c\n", 1, 3, "a key must be a scalar");
 }
 
 TEST(yaml, several_documents_and_empty_files_are_refused)
 {
-    check_refused_text("a: 1\n---\nb: 2\n", 3, 1, "second document");
+    check_refused_text("a: 1\n---\nb: 2\n", 3, 1, "second YAML document");
     check_refused_text("", 0, 0, "empty");
     check_refused_text("# only a comment\n", 0, 0, "empty");
 }
 
 TEST(yaml, syntax_errors_have_a_place)
 {
-    check_refused_text("a: [1, 2\nb: 3\n", 2, 2, "not YAML");
-    check_refused_text("a: 'open\n", 2, 1, "not YAML");
-    check_refused_text("a: \"\\q\"\n", 1, 5, "not YAML");
-    check_refused_text("a: *unknown\n", 1, 4, "not YAML");
+    check_refused_text("a: [1, 2\nb: 3\n", 2, 2, "invalid YAML");
+    check_refused_text("a: 'open\n", 2, 1, "invalid YAML");
+    check_refused_text("a: \"\\q\"\n", 1, 5, "invalid YAML");
+    check_refused_text("a: *unknown\n", 1, 4, "invalid YAML");
 }
 
 TEST(yaml, bytes_that_are_no_text_are_refused_at_their_place)
@@ -378,8 +380,8 @@ TEST(yaml, a_file_that_cannot_be_read_is_an_error_of_the_file)
     CHECK_EQUAL(diag.entries[0].place.line, 0);
     CHECK(yaml_load("/", &arena, &diag) == NULL);
     REQUIRE(diag.kept == 2);
-    CHECK_TEXT(diag.entries[1].text,
-               "this is a folder; `squall gate`, `report`, `trace` and `shrink` take results");
+    CHECK_TEXT(diag.entries[1].text, "this is a directory, not a file; to read results, use "
+                                     "`squall gate`, `report`, `trace` or `shrink`");
     release();
 }
 
