@@ -344,7 +344,7 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
         }
     }
     add_violation(judge, cut, is_death ? NULL : check_table[CHECK_model_always].name, &place,
-                  text != NULL && text[0] != '\0' ? text : "the model's invariant does not hold");
+                  text != NULL && text[0] != '\0' ? text : "the model's invariant was violated");
 }
 
 static void on_held(void *context, sq_node node, sq_time time, const char *name)

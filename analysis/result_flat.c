@@ -780,13 +780,13 @@ bool result_decode(struct run_result *result, const void *data, size_t size, str
     result_clear(result);
     const uint8_t *bytes = data;
     if (size < RESULT_HEADER_SIZE + CHECKSUM_SIZE) {
-        return err_set(err, ERR_SYSTEM, "result of a run is cut short: %zu bytes", size);
+        return err_set(err, ERR_SYSTEM, "the run's result is truncated: %zu bytes", size);
     }
     if (result_encoded_size(bytes) != size) {
-        return err_set(err, ERR_SYSTEM, "result of a run has a wrong header");
+        return err_set(err, ERR_SYSTEM, "the run's result has an invalid header");
     }
     if (hash_bytes(bytes, size - CHECKSUM_SIZE) != load_u64(bytes + size - CHECKSUM_SIZE)) {
-        return err_set(err, ERR_SYSTEM, "result of a run has a wrong checksum");
+        return err_set(err, ERR_SYSTEM, "the run's result has an invalid checksum");
     }
     struct reader reader = {.data = bytes, .size = size - CHECKSUM_SIZE, .at = RESULT_HEADER_SIZE};
     get_scalars(&reader, result);
@@ -798,7 +798,7 @@ bool result_decode(struct run_result *result, const void *data, size_t size, str
     get_moments(&reader, result);
     if (reader.is_bad || reader.at != reader.size) {
         result_clear(result);
-        return err_set(err, ERR_SYSTEM, "result of a run is malformed at byte %zu", reader.at);
+        return err_set(err, ERR_SYSTEM, "the run's result is malformed at byte %zu", reader.at);
     }
     return true;
 }

@@ -55,7 +55,7 @@ static void tell(struct check *check, const struct spread_arrival *arrival,
     const struct spread_update *cause = spread_missing(spread, arrival->process, item->author);
     const uint64_t operations[] = {cause == NULL ? UINT64_MAX : cause->operation,
                                    effect->operation};
-    char names[2][48] = {"an update of no client", "an update of no client"};
+    char names[2][48] = {"an update that no client issued", "an update that no client issued"};
     uint32_t ids[2];
     uint32_t count = 0;
     for (uint32_t i = 0; i < ARRAY_COUNT(operations); i++) {
@@ -71,7 +71,8 @@ static void tell(struct check *check, const struct spread_arrival *arrival,
         .operations = ids,
         .operation_count = count,
     };
-    check_violate(check, &place, "%s has %s without %s, which %s had before it",
+    check_violate(check, &place,
+                  "%s applied %s without its causal dependency %s, which %s had applied first",
                   check_node_name(check, place.node), names[1], names[0],
                   check_node_name(check, spread_process_at(spread, effect->maker)->node));
 }
@@ -114,7 +115,8 @@ static void finish(struct check *check)
     const struct delivery *state = check->state;
     settle(check);
     if (state->spread.updates.count == 0 && check->run->end >= 0) {
-        check_doubt(check, "no node says which updates it makes and hears of (SQ_SEE_UPDATED)");
+        check_doubt(check, "no node reports the updates that it creates and receives. Report them "
+                           "with SQ_SEE_UPDATED");
     }
 }
 

@@ -200,7 +200,8 @@ static void judge(struct check *check, const struct island *island)
     island_judge(&check->run->op_history, island, &finding);
     if (finding.verdict != FINDING_NONE) {
         char since[32];
-        text_printf(&finding.text, " (among %" PRIu32 " nodes with %s, cut off since %s)",
+        text_printf(&finding.text,
+                    " (in a partition of %" PRIu32 " nodes that includes %s, isolated since %s)",
                     node_set_count(&island->nodes),
                     check_node_name(check, node_set_first(&island->nodes)),
                     units_format_instant(island->from, since, sizeof(since)));

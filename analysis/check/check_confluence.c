@@ -74,7 +74,7 @@ static void finish(struct check *check)
     }
     for (uint32_t i = 1; i < ORDERS; i++) {
         if (!again->run(again->context, i, &state->orders[i].observer)) {
-            check_doubt(check, "the run could not be made in another order of delivery");
+            check_doubt(check, "the run could not be repeated with another delivery order");
             return;
         }
     }

@@ -114,8 +114,8 @@ static void store(struct check *check, const struct sq_seen *seen)
     if (first != replica->value) {
         const struct check_place place = check_place_of(seen);
         check_violate(check, &place,
-                      "%s holds %" PRIu64 " of key %" PRIu64 ", and another replica held %" PRIu64
-                      " after the same writes",
+                      "%s has value %" PRIu64 " for key %" PRIu64
+                      ", but another replica had %" PRIu64 " after the same writes",
                       check_node_name(check, seen->node), replica->value, seen->a, first);
     }
 }
@@ -127,7 +127,7 @@ static void compare_at_once(struct check *check, const struct sq_seen *seen)
     if (first != seen->b) {
         const struct check_place place = check_place_of(seen);
         check_violate(check, &place,
-                      "%s holds %016" PRIx64 ", and another replica held %016" PRIx64
+                      "%s has state %016" PRIx64 ", but another replica had %016" PRIx64
                       " after the same updates",
                       check_node_name(check, seen->node), seen->b, first);
     }
@@ -198,8 +198,9 @@ static void compare_states(struct check *check)
             const struct check_place place = {
                 .time = run->end, .event = RESULT_EVENT_NONE, .node = node};
             check_violate(check, &place,
-                          "in the end %s holds %016" PRIx64 " at position %" PRIu64
-                          ", and %s %016" PRIx64 " at %" PRIu64,
+                          "replicas did not converge: %s has state %016" PRIx64
+                          " at position %" PRIu64 ", but %s has %016" PRIx64
+                          " at position %" PRIu64,
                           check_node_name(check, node), state->digest[node], state->position[node],
                           check_node_name(check, best), state->digest[best], state->position[best]);
         }
@@ -230,7 +231,8 @@ static void compare_replicas(struct check *check)
             const struct check_place place = {
                 .time = check->run->end, .event = RESULT_EVENT_NONE, .node = replica->node};
             check_violate(check, &place,
-                          "in the end %s holds %" PRIu64 " of key %" PRIu64 ", and %s %" PRIu64,
+                          "replicas did not converge: %s has value %" PRIu64 " for key %" PRIu64
+                          ", but %s has %" PRIu64,
                           check_node_name(check, replica->node), replica->value, replica->key,
                           check_node_name(check, other->node), other->value);
         }

@@ -118,16 +118,17 @@ static void judge_group(struct check *check, const struct reign *reign, int64_t 
         return;
     }
     if (run->faults.open > 0 || run->end - run->faults.last_end < 2 * needed_ns) {
-        check_doubt(check,
-                    "the load ended too soon after the last fault: ten election time-outs (%s) to "
-                    "find a leader, and as many in which it stays",
-                    needed);
+        check_doubt(
+            check,
+            "the load ended too soon after the last fault. Extend it: the check allows 10 election "
+            "timeouts (%s) for leader election, then needs 10 more with a stable leader",
+            needed);
     } else if (!is_led) {
-        check_violate(check, &place, "nobody leads at the end");
+        check_violate(check, &place, "there is no leader at the end of the run");
     } else {
         check_violate(check, &place,
-                      "%s has led for the last %s only, less than ten election time-outs (%s): one "
-                      "of %" PRIu32 " elections since the last fault",
+                      "%s has been leader for only %s, less than 10 election timeouts (%s); "
+                      "elections since the last fault: %" PRIu32 "",
                       check_node_name(check, reign->leader), led, needed, reign->elections);
     }
 }

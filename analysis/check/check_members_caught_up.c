@@ -113,13 +113,14 @@ static void finish(struct check *check)
             continue;
         }
         if (run->faults.open > 0) {
-            check_doubt(check, "a fault was still there at the end");
+            check_doubt(check, "a fault was still active at the end of the run");
             continue;
         }
         const struct check_place place = {
             .time = run->end, .event = RESULT_EVENT_NONE, .node = node};
         check_violate(check, &place,
-                      "%s has applied all up to position %" PRIu64 " at the end, and %" PRIu64
+                      "%s has applied only up to position %" PRIu64
+                      " at the end of the run, but position %" PRIu64
                       " was committed when the last fault ended",
                       check_node_name(check, node), state->applied[node], wanted);
     }

@@ -182,8 +182,8 @@ static void on_look(struct check *check, const struct sq_look *look)
         let(check, tell, &(struct call){state, &event});
     }
     if (state->is_running && *look_at <= look->time) {
-        check_doubt(check, "the checker asks to look at a time that is over: on_look must move "
-                           "look_at on");
+        check_doubt(check,
+                    "the checker set look_at to a time in the past. Advance look_at in on_look");
         state->is_running = false;
     }
     ask_look(check);

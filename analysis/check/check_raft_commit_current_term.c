@@ -35,7 +35,8 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     }
     check_violate(check, &place,
                   "%s, leader of term %" PRIu64 ", committed up to entry %" PRIu64
-                  " of term %" PRIu64 ": replicas count only for entries of the leader's own term",
+                  " of term %" PRIu64
+                  ": a leader may count replicas only for entries of its own term",
                   check_node_name(check, seen->node), seen->b, seen->a, term);
 }
 

@@ -58,8 +58,8 @@ static void violate(struct check *check, const struct sq_seen *seen, uint64_t in
 {
     char mistaken[80] = "";
     if (quorum->mistaken > 0) {
-        snprintf(mistaken, sizeof(mistaken), "; %u more said so, but a power loss would take it",
-                 quorum->mistaken);
+        snprintf(mistaken, sizeof(mistaken),
+                 "; %u more acknowledged it, but would lose it in a power loss", quorum->mistaken);
     }
     struct check_place place = check_place_of(seen);
     check_violate(check, &place,

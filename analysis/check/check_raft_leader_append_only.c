@@ -41,10 +41,10 @@ static void confirm(struct check *check, struct suspicion *suspicion)
 {
     if (suspicion->is_open) {
         suspicion->is_open = false;
-        check_violate(check, &suspicion->place,
-                      "%s removed entries from %" PRIu64 " on while it was leader of term %" PRIu64,
-                      check_node_name(check, suspicion->place.node), suspicion->index,
-                      suspicion->term);
+        check_violate(
+            check, &suspicion->place,
+            "%s truncated its log from entry %" PRIu64 " while it was leader of term %" PRIu64,
+            check_node_name(check, suspicion->place.node), suspicion->index, suspicion->term);
     }
 }
 

@@ -20,7 +20,7 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     ASSERT(seen->what == SQ_SEE_STRAY);
     struct check_place place = check_place_of(seen);
     check_violate(check, &place,
-                  "%s sent a message to id %" PRIu64 ", which is nobody in its configuration",
+                  "%s sent a message to id %" PRIu64 ", which is not in its configuration",
                   check_node_name(check, seen->node), seen->a);
 }
 

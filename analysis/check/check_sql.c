@@ -144,7 +144,7 @@ static void tell_answer(const struct spec_sql *sql, const struct answer *answer,
         [SPEC_SQL_AT_LEAST] = "at least ",
     };
     const char *more = answer->wrong > ROWS_SHOWN_MAX ? "; ..." : "";
-    text_printf(text, "returns %s%s, and must return %s%s",
+    text_printf(text, "returned %s%s, expected %s%s",
                 answer->count > 0 ? text_of(&answer->rows) : "no row", more, wanted[sql->wanted],
                 sql->wanted == SPEC_SQL_NOTHING ? "" : sql->value);
     if (answer->wrong > ROWS_SHOWN_MAX) {
@@ -188,13 +188,13 @@ static void judge_answer(struct check *check, const struct sq_look *look, sq_nod
             check_violate(check, &place, "%s", text_of(&text));
         }
     } else if (is_damaged) {
-        check_violate(check, &place, "%sfails, as the database is damaged: %s", text_of(&text),
+        check_violate(check, &place, "%sfailed because the database is corrupt: %s", text_of(&text),
                       failure);
     } else if (answer->code == SQLITE_INTERRUPT) {
-        check_doubt(check, "%stakes more than %d steps of SQLite", text_of(&text),
+        check_doubt(check, "%sexceeded the limit of %d SQLite steps", text_of(&text),
                     STATEMENT_STEPS_MAX);
     } else {
-        check_doubt(check, "%sfails: %s", text_of(&text), failure);
+        check_doubt(check, "%sfailed: %s", text_of(&text), failure);
     }
     text_release(&text);
 }
@@ -211,7 +211,7 @@ static void add_tables(sqlite3 *connection, struct err *err)
         statement_step(&statement) == SQLITE_ROW) {
         const unsigned char *names = sqlite3_column_text(statement.handle, 0);
         memcpy(before, err->text, sizeof(before));
-        err_set(err, err->code, "%s; there are: %s", before,
+        err_set(err, err->code, "%s; available: %s", before,
                 names != NULL ? (const char *)names : "none");
     }
     statement_finish(&statement);
@@ -298,7 +298,7 @@ static void on_look(struct check *check, const struct sq_look *look)
             ask_database(check, look, node, &database);
             database_close(&database);
         } else if (look == check->run->last_look) {
-            check_doubt(check, "%s cannot be asked: %s", check_node_name(check, node), err.text);
+            check_doubt(check, "%s cannot be queried: %s", check_node_name(check, node), err.text);
         }
     }
 }

@@ -14,7 +14,7 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     check->comparisons++;
     if (seen->a == 0) {
         struct check_place place = check_place_of(seen);
-        check_violate(check, &place, "%s holds a corrupt database: %s",
+        check_violate(check, &place, "%s has a corrupt database: %s",
                       check_node_name(check, seen->node),
                       seen->text != NULL ? seen->text : "no details");
     }

@@ -77,7 +77,7 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
         struct check_place place = check_place_of(seen);
         check_violate(
             check, &place, "%s %s %016" PRIx64 " at position %" PRIu64 ", where %s %s %016" PRIx64,
-            check_node_name(check, seen->node), is_command ? "applied command" : "has content",
+            check_node_name(check, seen->node), is_command ? "applied command" : "has state",
             seen->b, seen->a, check_node_name(check, (sq_node)first->other),
             is_command ? "applied" : "had", first->hash);
     }

@@ -120,12 +120,12 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     place.operations = ids;
     place.operation_count = ARRAY_COUNT(ids);
     const struct kv_object *key = vec_at(&history->objects, update->object);
-    check_violate(check, &place,
-                  "%s has update #%" PRIu64 " of key %" PRIu64 ", but not #%" PRIu64 " to %" PRIu64
-                  " of key %" PRIu64 ", which its client knew before: it holds the "
-                  "older %" PRIu64,
-                  check_node_name(check, seen->node), write, seen->a, known, update->value,
-                  key->key, *held);
+    check_violate(
+        check, &place,
+        "%s has update #%" PRIu64 " of key %" PRIu64 ", but not the earlier update #%" PRIu64
+        " (value %" PRIu64 ", key %" PRIu64
+        ") that the same client had written or read: it still has the stale value %" PRIu64,
+        check_node_name(check, seen->node), write, seen->a, known, update->value, key->key, *held);
 }
 
 #define WRITE_ORDER                                                                                \

@@ -297,21 +297,21 @@ static bool find_database(struct database *database, struct err *err)
             continue;
         }
         if (database->name[0] != '\0') {
-            return err_set(err, ERR_INPUT,
-                           "there are several databases, '%s' and '%s': 'database' says which one "
-                           "is meant",
-                           database->name, name);
+            return err_set(
+                err, ERR_INPUT,
+                "found several databases, including '%s' and '%s'. Select one with 'database'",
+                database->name, name);
         }
         snprintf(database->name, sizeof(database->name), "%s", name);
     }
-    return database->name[0] != '\0' || err_set(err, ERR_INPUT, "there is no SQLite database");
+    return database->name[0] != '\0' || err_set(err, ERR_INPUT, "no SQLite database was found");
 }
 
 static bool name_database(struct database *database, const char *file, struct err *err)
 {
     const struct sq_disks *disks = disks_of(database);
     if (disks->size(disks->context, database->node, file) == UINT64_MAX) {
-        return err_set(err, ERR_INPUT, "there is no file '%s'", file);
+        return err_set(err, ERR_INPUT, "file '%s' does not exist", file);
     }
     snprintf(database->name, sizeof(database->name), "%s", file);
     return true;

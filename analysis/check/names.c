@@ -25,24 +25,25 @@ const struct sq_name checks_shown[] = {
 #define PROBE(name, description) {SQ_NAME_PROBE, name, description},
 #include "analysis/check/probe.def"
 #undef PROBE
-    {SQ_NAME_GAUGE, "process.memory", "bytes that a process has allocated"},
+    {SQ_NAME_GAUGE, "process.memory", "memory allocated by a process, in bytes"},
     {SQ_NAME_GAUGE, FRESHNESS_GAUGE,
-     "1 for a read that misses an acknowledged write, 0 for others"},
+     "1 for a stale read (one that misses an acknowledged write), otherwise 0"},
     {SQ_NAME_GAUGE, FRESHNESS_VERSIONS,
-     "acknowledged writes of its key that a read misses, for certain"},
+     "number of acknowledged writes to its key that a read definitely missed"},
     {SQ_NAME_GAUGE, FRESHNESS_AGE,
-     "for how long what a read saw had been replaced, in microseconds; 0: it was the present"},
+     "time since the value that a read returned was overwritten, in microseconds; 0 for a current "
+     "value"},
     {SQ_NAME_COUNTER, FRESHNESS_LOST,
-     "acknowledged writes that are neither there at the end, nor what came later"},
+     "lost writes: acknowledged writes that are missing at the end and were not overwritten"},
     {SQ_NAME_GAUGE, TAKES_AGAIN,
-     "1 for an element of a queue that somebody had taken before, 0 for others"},
-    {SQ_NAME_GAUGE, ELECTIONS_TIME, "from the loss of a leader to the next one, in microseconds"},
-    {SQ_NAME_COUNTER, ELECTIONS_SPLIT, "terms that nobody won"},
+     "1 for a queue element that had already been dequeued, otherwise 0"},
+    {SQ_NAME_GAUGE, ELECTIONS_TIME,
+     "time from the loss of a leader to the election of the next, in microseconds"},
+    {SQ_NAME_COUNTER, ELECTIONS_SPLIT, "terms in which no leader was elected"},
     {SQ_NAME_GAUGE, AGREEMENT_TIME,
-     "until all nodes held the same again, since they did not or the last fault ended, in "
-     "microseconds"},
-    {SQ_NAME_GAUGE, PRESENCE_GHOSTS, "people whom a node shows as present and who are gone"},
-    {SQ_NAME_GAUGE, PRESENCE_MISSING, "people who are present and whom a node does not show"},
+     "time for all nodes to converge after they diverged or the last fault ended, in microseconds"},
+    {SQ_NAME_GAUGE, PRESENCE_GHOSTS, "users that a node shows as online although they have left"},
+    {SQ_NAME_GAUGE, PRESENCE_MISSING, "online users that a node does not show"},
     {SQ_NAME_GAUGE, NULL, NULL},
 };
 
@@ -59,12 +60,12 @@ static const struct row *row_named(const char *name)
 #include "analysis/check/check.def"
 #undef CHECK
         {"recovers", EVIDENCE_OF_RECOVERY,
-         "goodput is back at its level before the first fault, soon after the last "
-         "fault has ended, and stays there until the end"},
+         "goodput returns to its level before the first fault soon after the last fault ends, and "
+         "stays there until the end of the run"},
         {"plugin", EVIDENCE_OF_PLUGIN,
-         "what a checker of your own says; squall_check.h tells how one is written"},
+         "your own checker plugin passes; squall_check.h explains how to write one"},
         {"sql", EVIDENCE_OF_SQL,
-         "what a statement returns from the databases of nodes is as the scenario demands"},
+         "an SQL query on the nodes' databases returns the result that the scenario specifies"},
     };
     ASSERT(name != NULL);
     for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {

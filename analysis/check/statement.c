@@ -62,7 +62,8 @@ static int authorize(void *context, int action, const char *one, const char *oth
         if (is_steady(other)) {
             return SQLITE_OK;
         }
-        statement->refusal = "it may not call random(), randomblob() or load_extension()";
+        statement->refusal =
+            "the statement must not call random(), randomblob() or load_extension()";
         return SQLITE_DENY;
     case SQLITE_PRAGMA:
         if (is_looking(one, other)) {
@@ -71,7 +72,7 @@ static int authorize(void *context, int action, const char *one, const char *oth
         statement->refusal = "it may only read, and this PRAGMA does more";
         return SQLITE_DENY;
     default:
-        statement->refusal = "it may only read";
+        statement->refusal = "the statement must be read-only";
         return SQLITE_DENY;
     }
 }
@@ -143,7 +144,7 @@ bool statement_prepare(struct statement *statement, sqlite3 *connection, const c
     if (has_more(connection, tail)) {
         statement_finish(statement);
         statement->is_premature = false;
-        return err_set(err, ERR_INPUT, "there is more than one statement");
+        return err_set(err, ERR_INPUT, "only one statement is allowed");
     }
     return code == SQLITE_OK || err_set(err, ERR_INPUT, "%s", message);
 }
@@ -167,7 +168,7 @@ bool statement_check(const char *sql, struct err *err)
     if (sqlite3_open_v2(":memory:", &connection, SQLITE_OPEN_READWRITE | SQLITE_OPEN_MEMORY,
                         NULL) != SQLITE_OK) {
         sqlite3_close(connection);
-        return err_set(err, ERR_SYSTEM, "SQLite does not start");
+        return err_set(err, ERR_SYSTEM, "SQLite failed to initialize");
     }
     const bool is_one =
         statement_prepare(&statement, connection, sql, &why) || statement.is_premature;

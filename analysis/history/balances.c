@@ -106,8 +106,9 @@ static void judge_read(const struct op_history *op_history, uint32_t operation,
     }
     violate(finding, "out-of-bounds", operation);
     op_history_print(&finding->text, op_history, operation);
-    text_printf(&finding->text, ", but by what was added it is between %" PRId64 " and %" PRId64,
-                least, most);
+    text_printf(&finding->text,
+                ", but the increments allow only values between %" PRId64 " and %" PRId64, least,
+                most);
 }
 
 void balances_judge_counter(const struct op_history *op_history, struct finding *finding)
@@ -232,11 +233,11 @@ static void judge_account(const struct teller *teller, uint32_t operation, uint3
     }
     struct text *text = &teller->finding->text;
     violate(teller->finding, "negative", operation);
-    text_printf(text, "#%" PRIu64 " found account ",
+    text_printf(text, "#%" PRIu64 " read account ",
                 op_history_at(teller->op_history, operation)->id);
     op_history_print_value(text, teller->op_history,
                            *(int64_t *)vec_at(&teller->op_history->keys, key));
-    text_printf(text, " at %" PRId64 ", and nobody may take more than it has", value);
+    text_printf(text, " with balance %" PRId64 ", but negative balances are not allowed", value);
 }
 
 /* Whatever an operation reads of a bank. */
@@ -271,8 +272,9 @@ static void audit(const struct teller *teller, uint32_t index)
     if (sum != bank->total && teller->finding->verdict != FINDING_VIOLATED) {
         violate(teller->finding, "wrong-total", index);
         op_history_print(&teller->finding->text, op_history, index);
-        text_printf(&teller->finding->text, ": together %" PRId64 ", but at first it was %" PRId64,
-                    sum, bank->total);
+        text_printf(&teller->finding->text,
+                    ": the total is %" PRId64 ", but the initial total was %" PRId64, sum,
+                    bank->total);
     }
 }
 

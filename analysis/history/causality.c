@@ -360,11 +360,11 @@ void causality_print_miss(struct text *text, const struct causality *causality, 
 {
     const uint32_t source = causality->nodes[reader].source;
     print_operation(text, causality, reader);
-    text_add(text, " had to know that ");
+    text_add(text, " must see that ");
     print_write(text, causality, write);
     text_add(text, source != NONE                        ? ", but saw that "
-                   : causality->op_history->has_elements ? ", but did not find it there"
-                                                         : ", but found nothing there");
+                   : causality->op_history->has_elements ? ", but did not see that element"
+                                                         : ", but read no value");
     if (source != NONE) {
         print_write(text, causality, source);
     }
@@ -430,7 +430,7 @@ static void tell_step(const struct causality *causality, const struct arrival *a
     } else {
         text_add(text, " came after ");
         print_operation(text, causality, arrival->from);
-        text_add(text, " of the same client");
+        text_add(text, " on the same client");
     }
 }
 

@@ -113,8 +113,8 @@ static void add_arrivals(struct text *text, const struct judging *judging,
     for (uint32_t i = count; i > 0; i--) {
         const struct spread_arrival *arrival = vec_at(&spread->arrivals, shown[i - 1]);
         const uint64_t operation = spread_update_at(spread, arrival->update)->operation;
-        text_printf(text, "%s%s#%" PRIu64, i == count ? ", having got " : " ",
-                    arrival->time > asked->invoked ? "perhaps " : "", operation);
+        text_printf(text, "%s%s#%" PRIu64, i == count ? ", after receiving " : " ",
+                    arrival->time > asked->invoked ? "possibly " : "", operation);
         finding_add(judging->finding, (uint32_t)operation);
     }
 }
@@ -134,15 +134,15 @@ static void tell_answer(const struct judging *judging, const struct answer *answ
     if (answer->order > 0) {
         text_printf(text, "in delivery order %" PRIu64 " ", number_in_all(judging, answer->order));
     }
-    text_add(text, node < judging->all->node_count ? judging->all->nodes[node].name : "somebody");
+    text_add(text, node < judging->all->node_count ? judging->all->nodes[node].name : "a node");
     if (is_ending) {
         text_add(text, " has ");
     } else {
         finding_add(judging->finding, answer->operation);
-        text_printf(text, " answered #%" PRIu32 " with ", answer->operation);
+        text_printf(text, " responded to #%" PRIu32 " with ", answer->operation);
     }
     add_answer(text, judging, answer);
-    text_add(text, is_ending ? " in the end" : "");
+    text_add(text, is_ending ? " at the end" : "");
     add_arrivals(text, judging, answer);
 }
 
@@ -208,9 +208,9 @@ static void compare_questions(struct judging *judging)
         if (same < first->audit || other->audit != first->audit) {
             judging->finding->verdict = FINDING_UNKNOWN;
             text_printf(&judging->finding->text,
-                        "in delivery order %" PRIu64
-                        " clients ask for something else from #%" PRIu32
-                        " on, so there are no same updates: what they ask for depends on answers",
+                        "in delivery order %" PRIu64 " the clients' requests differ from #%" PRIu32
+                        " on, so the orders cannot be compared. Use a load whose requests do not "
+                        "depend on responses",
                         number_in_all(judging, k), same);
         }
     }
@@ -411,7 +411,7 @@ static void find_taken_back(struct judging *judging, const struct answer *answer
     const struct answer other = find_other(judging, answer);
     if (other.step != NONE || judging->shows == SHOW_ANY) {
         violate(judging, "taken-back", answer, &other);
-        text_add(&judging->finding->text, "; in the end it is ");
+        text_add(&judging->finding->text, "; the final value is ");
         add_answer(&judging->finding->text, judging, ending);
     }
 }
@@ -447,8 +447,8 @@ static void compare_conditions(struct judging *judging)
                 op_history_print(&judging->finding->text, &first->op_history, i);
                 text_printf(&judging->finding->text,
                             ": the condition %s, and in delivery order %" PRIu64 " it %s",
-                            was_refused ? "did not hold" : "held", number_in_all(judging, k),
-                            was_refused ? "held" : "did not hold");
+                            was_refused ? "failed" : "succeeded", number_in_all(judging, k),
+                            was_refused ? "succeeded" : "failed");
             }
         }
     }
@@ -539,8 +539,9 @@ void confluence_judge(const struct confluence *confluence, struct finding *findi
     }
     if (finding->compared == 0 && has_left_out(&judging)) {
         finding->verdict = FINDING_UNKNOWN;
-        text_add(&finding->text, "each key has updates that nobody knows the outcome of, or that "
-                                 "have another one in another order of delivery");
+        text_add(
+            &finding->text,
+            "every key has updates whose outcome is unknown or differs between delivery orders");
     }
     arena_release(&judging.arena);
 }

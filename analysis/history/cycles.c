@@ -409,7 +409,9 @@ static void tell(const struct search *search, uint32_t kind)
         dependency_print(&told->text, search->graph, hop->from, &hop->edge);
     }
     if (hops->count > FINDING_OPERATIONS_MAX) {
-        text_printf(&told->text, "\nand so on through %u more",
+        text_printf(&told->text,
+                    "\n"
+                    "... and %u more",
                     hops->count - FINDING_OPERATIONS_MAX);
     }
 }

@@ -303,9 +303,9 @@ void dependency_print(struct text *text, const struct dependencies *graph, uint3
     case DEPENDENCY_PROCESS:
     case DEPENDENCY_REALTIME:
         versions_print_operation(text, versions, from);
-        text_add(text, " had ended before ");
+        text_add(text, " completed before ");
         versions_print_operation(text, versions, edge->to);
-        text_add(text, edge->kind == DEPENDENCY_PROCESS ? " of the same client began" : " began");
+        text_add(text, edge->kind == DEPENDENCY_PROCESS ? " began on the same client" : " began");
         return;
     case DEPENDENCY_PASS:
         break;

@@ -72,7 +72,8 @@ bool edn_open(struct edn_reader *reader, const char *text, size_t size, struct e
     vec_init(&reader->open, sizeof(struct level), EDN_DEPTH_MAX + 1);
     arena_init(&reader->arena);
     if (size >= EDN_BYTES_MAX) {
-        return err_set(err, ERR_INPUT, "%zu bytes are more than %zu", size, EDN_BYTES_MAX - 1);
+        return err_set(err, ERR_INPUT, "the input has %zu bytes; the limit is %zu", size,
+                       EDN_BYTES_MAX - 1);
     }
     size_t at = 0;
     while (at < size && (is_blank(text[at]) || text[at] == '[')) {
@@ -112,7 +113,8 @@ static struct edn *add(struct edn_reader *reader, enum edn_kind kind, struct err
     if (reader->is_json && is_in_map(reader)) {
         const bool is_key = level->count % 2 == 0;
         if (is_key ? kind != EDN_STRING : !level->has_colon) {
-            err_set(err, ERR_INPUT, is_key ? "a key is a text in quotes" : "write ':' after a key");
+            err_set(err, ERR_INPUT,
+                    is_key ? "expected a quoted string as the key" : "expected ':' after the key");
             return NULL;
         }
         level->has_colon = false;
@@ -278,7 +280,7 @@ static bool read_word(struct edn_reader *reader, struct err *err)
                                             : length == 3 && memcmp(text, "nil", 3) == 0;
         kind = is_nil ? EDN_NIL : text[0] == ':' && length > 1 ? EDN_KEYWORD : EDN_WORD;
         if (reader->is_json && !is_nil && !is_json_word(text, length)) {
-            return err_set(err, ERR_INPUT, "'%.*s' is no value of JSON: a text needs quotes",
+            return err_set(err, ERR_INPUT, "'%.*s' is not a JSON value. Put strings in quotes",
                            length < 40 ? (int)length : 40, text);
         }
     }
@@ -362,7 +364,7 @@ static bool unescape(struct edn_reader *reader, struct edn *value, struct err *e
         const size_t made = read_escape(&from, end, copy + length);
         if (made == 0) {
             reader->at = (size_t)(escape - reader->text);
-            return err_set(err, ERR_INPUT, "nobody knows this escape");
+            return err_set(err, ERR_INPUT, "unknown escape sequence");
         }
         length += (uint32_t)made;
     }
@@ -382,7 +384,7 @@ static bool read_string(struct edn_reader *reader, struct err *err)
         at += *at == '\\' && at + 1 < end ? 2 : 1;
     }
     if (at == end) {
-        return err_set(err, ERR_INPUT, "this text has no second '\"'");
+        return err_set(err, ERR_INPUT, "unterminated string: the closing '\"' is missing");
     }
     struct edn *value = add(reader, EDN_STRING, err);
     if (value == NULL) {
@@ -442,7 +444,7 @@ static bool begin(struct edn_reader *reader, enum edn_kind kind, char end, struc
         return true;
     }
     if (reader->open.count > EDN_DEPTH_MAX) {
-        return err_set(err, ERR_INPUT, "more than %d collections in each other", EDN_DEPTH_MAX);
+        return err_set(err, ERR_INPUT, "collections are nested more than %d deep", EDN_DEPTH_MAX);
     }
     struct edn *value = add(reader, kind, err);
     if (value == NULL) {
@@ -466,16 +468,16 @@ static bool end(struct edn_reader *reader, char sign, struct err *err)
     }
     if (reader->open.count == 1) {
         if (reader->around != sign) {
-            return err_set(err, ERR_INPUT, "'%c' ends nothing", sign);
+            return err_set(err, ERR_INPUT, "unmatched '%c'", sign);
         }
         reader->around = '\0';
         reader->at++;
         skip_blanks(reader);
         return reader->at == reader->size ||
-               err_set(err, ERR_INPUT, "something follows the list of all records");
+               err_set(err, ERR_INPUT, "unexpected text after the list of records");
     }
     if (level->end != sign) {
-        return err_set(err, ERR_INPUT, "'%c' stands where '%c' is missing", sign, level->end);
+        return err_set(err, ERR_INPUT, "found '%c', expected '%c'", sign, level->end);
     }
     const uint32_t index = level->value;
     struct edn *value = vec_at(&reader->values, index);
@@ -523,7 +525,7 @@ static bool read_colon(struct edn_reader *reader, struct err *err)
 {
     struct level *level = top(reader);
     if (!is_in_map(reader) || level->count % 2 == 0 || level->has_colon) {
-        return err_set(err, ERR_INPUT, "no key stands before this ':'");
+        return err_set(err, ERR_INPUT, "a key is missing before ':'");
     }
     level->has_colon = true;
     reader->at++;
@@ -561,11 +563,11 @@ static bool check_end(struct edn_reader *reader, struct err *err)
     if (reader->open.count > 1) {
         const struct edn *open = vec_at(&reader->values, top(reader)->value);
         reader->at = open->at;
-        return err_set(err, ERR_INPUT, "'%c' is missing: this is never closed", top(reader)->end);
+        return err_set(err, ERR_INPUT, "unclosed collection: '%c' is missing", top(reader)->end);
     }
     if (top(reader)->discards > 0 || top(reader)->has_tag || reader->around != '\0') {
-        return err_set(err, ERR_INPUT, "the text ends too early%s",
-                       reader->around != '\0' ? ": the list of all records is not closed" : "");
+        return err_set(err, ERR_INPUT, "unexpected end of input%s",
+                       reader->around != '\0' ? ": the list of records is not closed" : "");
     }
     return true;
 }

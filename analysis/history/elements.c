@@ -225,7 +225,7 @@ static bool is_expected(const struct book *book, const struct element *element, 
     struct text *text = is_known ? NULL : violate(book, "unexpected", operation, element->adder);
     if (text != NULL) {
         add_sight(text, book, operation, element);
-        text_add(text, ", which nobody had added");
+        text_add(text, ", which was never added");
     }
     if (text != NULL && element->adder != NOBODY) {
         text_add(text, ": ");
@@ -268,11 +268,11 @@ static void lose(const struct book *book, const char *anomaly, const struct elem
     if (element->proof != element->adder) {
         text_add(text, ", ");
         add_operation(text, book, element->proof);
-        text_add(text, " found it");
+        text_add(text, " read it");
     }
     text_add(text, "; ");
     add_operation(text, book, reader);
-    text_add(text, " began after that and did not, and nobody has found it since");
+    text_add(text, " began later and did not see it, nor did any later read");
 }
 
 /* ------------------------------------------------------------------------------------------ set */
@@ -358,13 +358,13 @@ static void count_elements(const struct book *book, const struct reading *readin
     if (finding->verdict == FINDING_VIOLATED) {
         return;
     }
-    text_printf(&finding->text, "there in the end: %" PRIu64 "; never looked for: %" PRIu64,
+    text_printf(&finding->text, "elements present at the end: %" PRIu64 "; never read: %" PRIu64,
                 finding->compared, unread);
     if (lateness->count > 0) {
         char time[32];
-        text_printf(&finding->text, "; missing for a while: %" PRIu64, lateness->count);
+        text_printf(&finding->text, "; temporarily missing: %" PRIu64, lateness->count);
         if (lateness->longest >= 0) {
-            text_add(&finding->text, ", the longest: ");
+            text_add(&finding->text, ", longest delay: ");
             add_element(&finding->text, book, element_at(book, lateness->element));
             text_printf(&finding->text, ", for %s",
                         units_format_duration(lateness->longest, time, sizeof(time)));
@@ -466,10 +466,10 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         struct text *text = violate(book, anomaly, element->teller, teller);
         if (text != NULL) {
             add_sight(text, book, teller, element);
-            text_printf(text, " at offset %" PRIu64 ", and for ",
+            text_printf(text, " at offset %" PRIu64 ", but ",
                         original_offset(book, element, offset));
             add_operation(text, book, element->teller);
-            text_printf(text, " it was at %" PRIu64,
+            text_printf(text, " saw it at offset %" PRIu64,
                         original_offset(book, element, element->offset));
         }
         return;
@@ -480,12 +480,12 @@ static void tell(struct log *log, uint32_t index, uint64_t offset, uint32_t tell
         const struct element *other = element_at(book, (uint32_t)*holder);
         struct text *text = violate(book, "inconsistent-offsets", other->teller, teller);
         if (text != NULL) {
-            text_printf(text, "at offset %" PRIu64 " there was ",
+            text_printf(text, "offset %" PRIu64 " contained ",
                         original_offset(book, element, offset));
             add_element(text, book, other);
             text_add(text, " for ");
             add_operation(text, book, other->teller);
-            text_add(text, ", and for ");
+            text_add(text, ", but for ");
             add_operation(text, book, teller);
             text_add(text, " ");
             op_history_print_value(text, book->op_history, element->value);
@@ -661,7 +661,7 @@ static void follow_takes(struct book *book)
             add_operation(text, book, element->taker);
             text_add(text, " and ");
             add_operation(text, book, sight->operation);
-            text_add(text, " both took ");
+            text_add(text, " both dequeued ");
             add_element(text, book, element);
         }
         element->taker = sight->operation;
@@ -711,16 +711,17 @@ static void hold_empty(const struct queue *queue, const struct sight *sight)
         return;
     }
     add_operation(text, book, element->adder);
-    text_add(text, " put ");
+    text_add(text, " enqueued ");
     add_element(text, book, element);
-    text_add(text, ", nobody took it, and ");
+    text_add(text, ", it was never dequeued, but ");
     add_operation(text, book, sight->operation);
-    text_add(text, ", which began later, found nothing there");
+    text_add(text, ", which began later, found the queue empty");
     if (unknown > 0) {
-        text_printf(text,
-                    "; so it is with %" PRIu32 " elements, and %" PRIu32
-                    " at most were taken by who got no answer",
-                    left, unknown);
+        text_printf(
+            text,
+            "; %" PRIu32
+            " elements are missing, and dequeues without a response explain at most %" PRIu32 "",
+            left, unknown);
     }
 }
 
@@ -767,7 +768,8 @@ void elements_judge_ids(const struct op_history *op_history, struct finding *fin
                 owner == NULL ? NULL : violate(&book, "duplicate", i, (uint32_t)*owner);
             if (text != NULL) {
                 op_history_print(text, op_history, i);
-                text_add(text, ", a number that another one had got\n  ");
+                text_add(text, ", a duplicate of the ID returned by\n"
+                               "  ");
                 op_history_print(text, op_history, (uint32_t)*owner);
             }
             map_put(&owners, id, i);

@@ -153,12 +153,12 @@ static void take(struct settled *settled, uint32_t operation, const struct op_hi
             text = violate(settled, "back", item->taker, operation);
         }
         if (text != NULL) {
-            text_printf(text, "#%" PRIu64 " took ", id_of(settled, operation));
+            text_printf(text, "#%" PRIu64 " removed ", id_of(settled, operation));
             add_name(text, settled, value, step->key);
-            text_add(text, item == NULL ? ", which nobody had added" : ", which was gone: #");
+            text_add(text, item == NULL ? ", which was never added" : ", but #");
         }
         if (text != NULL && item != NULL) {
-            text_printf(text, "%" PRIu64 " had taken it", id_of(settled, item->taker));
+            text_printf(text, "%" PRIu64 " had already removed it", id_of(settled, item->taker));
         }
         if (item != NULL) {
             settled->shared += !is_end && item->taker != NOBODY;
@@ -195,11 +195,11 @@ static void see_list(struct settled *settled, uint32_t operation, uint32_t index
                             : is_back    ? violate(settled, "back", item->taker, operation)
                                          : NULL;
         if (text != NULL) {
-            text_printf(text, "in the end #%" PRIu64 " found ", id_of(settled, operation));
+            text_printf(text, "final read #%" PRIu64 " found ", id_of(settled, operation));
             add_name(text, settled, value, step->key);
-            text_add(text, item == NULL ? ", which nobody had added"
+            text_add(text, item == NULL ? ", which was never added"
                            : is_again   ? " twice"
-                                        : ", which was taken");
+                                        : ", which had been removed");
         }
         if (item != NULL) {
             item->sights += item->sight != index + 1;
@@ -223,11 +223,12 @@ static void see_sum(struct settled *settled, uint32_t operation, const struct op
     }
     struct text *text = violate(settled, "wrong-sum", operation, place->adder);
     if (text != NULL) {
-        text_printf(text, "in the end #%" PRIu64 " read ", id_of(settled, operation));
+        text_printf(text, "final read #%" PRIu64 " returned ", id_of(settled, operation));
         add_name(text, settled, value, step->key);
-        text_printf(text, ", and %" PRId64 " was added for certain", (int64_t)place->sum);
+        text_printf(text, ", but the acknowledged increments total %" PRId64 "",
+                    (int64_t)place->sum);
         if (place->less != 0 || place->more != 0) {
-            text_printf(text, ", and perhaps %" PRId64 " to %" PRId64 " besides",
+            text_printf(text, ", and those with unknown outcome add %" PRId64 " to %" PRId64 "",
                         (int64_t)place->less, (int64_t)place->more);
         }
     }
@@ -248,10 +249,10 @@ static void see_value(struct settled *settled, uint32_t operation,
     struct text *text = violate(settled, is_nothing ? "lost" : "unexpected", operation,
                                 is_nothing ? place->adder : NOBODY);
     if (text != NULL) {
-        text_printf(text, "in the end #%" PRIu64 " read ", id_of(settled, operation));
+        text_printf(text, "final read #%" PRIu64 " returned ", id_of(settled, operation));
         add_name(text, settled, value, step->key);
         text_add(text,
-                 is_nothing ? ", where something had been written" : ", which nobody had written");
+                 is_nothing ? ", although a value had been written" : ", which was never written");
     }
 }
 
@@ -322,7 +323,7 @@ static void find_lost(struct settled *settled)
             struct text *text = violate(settled, "lost", item->adder, reader);
             text_printf(text, "#%" PRIu64 " added ", id_of(settled, item->adder));
             add_name(text, settled, item->value, item->key);
-            text_printf(text, ", nobody took it, and in the end #%" PRIu64 " did not find it",
+            text_printf(text, ", it was never removed, but final read #%" PRIu64 " did not find it",
                         id_of(settled, reader));
         }
     }
@@ -389,7 +390,9 @@ void eventual_judge(const struct op_history *op_history, uint32_t end, struct fi
     go_through(&settled, end, false);
     find_lost(&settled);
     if (finding->verdict == FINDING_NONE) {
-        text_printf(&finding->text, "there in the end: %" PRIu64 "; taken on two sides: %" PRIu64,
+        text_printf(&finding->text,
+                    "elements present at the end: %" PRIu64
+                    "; dequeued on both sides of a partition: %" PRIu64,
                     finding->compared, settled.shared);
     }
     vec_release(&settled.items);

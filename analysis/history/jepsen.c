@@ -38,7 +38,7 @@ static const struct jepsen_request *find_request(struct jepsen_reading *reading,
                                    length > 0 ? ", " : "", request->name);
         ASSERT(length < sizeof(known));
     }
-    jepsen_refuse(reading, name, "%.40s is no operation of %s, which has %s%s",
+    jepsen_refuse(reading, name, "%.40s is not an operation of %s, which supports %s%s",
                   jepsen_word_of(reading, name), jepsen_model_name(reading->source->model), known,
                   edn_is(name, "get") || edn_is(name, "put")
                       ? "; for get, put and append on strings use --model kv"
@@ -73,7 +73,7 @@ static bool read_string(struct jepsen_reading *reading, const struct edn *value,
     if (value->kind != EDN_STRING && value->kind != EDN_NIL) {
         return jepsen_refuse(
             reading, value,
-            "a value of kv is a string, not %.40s; for other values use --model register",
+            "kv values must be strings, not %.40s; for other values use --model register",
             jepsen_word_of(reading, value));
     }
     *string = value->length == 0 ? OP_HISTORY_NIL : value_of(reading, value, SQ_STEP_READ);
@@ -98,7 +98,7 @@ static bool set_results(struct jepsen_reading *reading, struct op_history_step *
         return is_string;
     }
     if (is_list && answer->kind != EDN_LIST && answer->kind != EDN_NIL) {
-        return jepsen_refuse(reading, answer, "a list is read, not %.40s",
+        return jepsen_refuse(reading, answer, "a read must return a list, not %.40s",
                              jepsen_word_of(reading, answer));
     }
     const struct edn *item = is_list ? answer + 1 : answer;
@@ -142,7 +142,7 @@ static bool add_step(struct jepsen_reading *reading, const struct jepsen_request
         other = value_of(reading, value + 1, request->kind);
         first = value_of(reading, edn_after(value + 1), request->kind);
     } else if (request->kind == SQ_STEP_ADD && value->kind != EDN_INTEGER) {
-        return jepsen_refuse(reading, value, "a counter grows by a whole number, not %.40s",
+        return jepsen_refuse(reading, value, "a counter increment must be an integer, not %.40s",
                              jepsen_word_of(reading, value));
     } else if (!jepsen_is_reading(request->kind)) {
         first = value_of(reading, value, request->kind);
@@ -160,7 +160,7 @@ static bool add_transaction(struct jepsen_reading *reading, const struct edn *va
     for (uint32_t i = 0; i < value->count; i++) {
         if (item->kind != EDN_LIST || item->count < 2 || item->count > 3) {
             return jepsen_refuse(reading, item,
-                                 "a step of a transaction is [WHAT KEY VALUE], not %.40s",
+                                 "a transaction step must be [OPERATION KEY VALUE], not %.40s",
                                  jepsen_word_of(reading, item));
         }
         const struct jepsen_request *request = find_request(reading, item + 1);
@@ -245,7 +245,7 @@ static bool add_single(struct jepsen_reading *reading, const struct edn *record,
     const bool is_asked =
         !jepsen_is_reading(request->kind) && reading->source->model != JEPSEN_MUTEX;
     if (is_asked && value == NULL) {
-        return jepsen_refuse(reading, record, "%s without 'value'", request->name);
+        return jepsen_refuse(reading, record, "%s has no 'value'", request->name);
     }
     struct words words = {OP_HISTORY_NIL, value == NULL ? &nil : value, answer};
     if (key != NULL) {
@@ -268,13 +268,13 @@ static bool add_transfer(struct jepsen_reading *reading, const struct edn *recor
         parts[i] = value == NULL || value->kind != EDN_MAP ? NULL : edn_member(value, names[i]);
         if (parts[i] == NULL) {
             return jepsen_refuse(reading, value == NULL ? record : value,
-                                 "a transfer is {from KEY, to KEY, amount NUMBER}");
+                                 "a transfer must be {from KEY, to KEY, amount NUMBER}");
         }
     }
     const int64_t amount = parts[2]->kind == EDN_INTEGER ? parts[2]->number : 0;
     if (amount <= 0 || amount >= OP_HISTORY_TEXTS) {
         return jepsen_refuse(reading, parts[2],
-                             "a transfer is of a whole number above 0, not %.40s",
+                             "a transfer amount must be a positive integer, not %.40s",
                              jepsen_word_of(reading, parts[2]));
     }
     const struct edn *overdraft = edn_member(value, "overdraft");
@@ -312,7 +312,7 @@ static bool is_placed(const struct edn *value)
 static bool add_sent(struct jepsen_reading *reading, const struct edn *item, bool is_answered)
 {
     if (item->count != 3) {
-        return jepsen_refuse(reading, item, "a record is sent as [send KEY VALUE], not %.40s",
+        return jepsen_refuse(reading, item, "a send must be [send KEY VALUE], not %.40s",
                              jepsen_word_of(reading, item));
     }
     const struct edn *key = edn_after(item + 1);
@@ -343,7 +343,7 @@ static bool add_polled(struct jepsen_reading *reading, int64_t key, const struct
         for (; i < records->count; i++, record = edn_after(record)) {
             if (!is_placed(record)) {
                 return jepsen_refuse(reading, record,
-                                     "a record is polled as [OFFSET VALUE], not %.40s",
+                                     "a polled record must be [OFFSET VALUE], not %.40s",
                                      jepsen_word_of(reading, record));
             }
             if (record[1].number != first + count) {
@@ -370,7 +370,7 @@ static bool add_polls(struct jepsen_reading *reading, const struct edn *item,
     for (uint32_t i = 0; i < found->count; i += 2) {
         const struct edn *records = edn_after(key);
         if (records->kind != EDN_LIST) {
-            return jepsen_refuse(reading, records, "records are polled as a list, not %.40s",
+            return jepsen_refuse(reading, records, "polled records must be a list, not %.40s",
                                  jepsen_word_of(reading, records));
         }
         if (!is_answered) {
@@ -394,12 +394,13 @@ static bool add_log(struct jepsen_reading *reading, const struct edn *record, bo
         return true;
     }
     if (value == NULL || value->kind != EDN_LIST) {
-        return jepsen_refuse(reading, record, "an operation of a log without a list of its steps");
+        return jepsen_refuse(reading, record, "the log operation has no list of steps");
     }
     const struct edn *item = value + 1;
     for (uint32_t i = 0; i < value->count; i++, item = edn_after(item)) {
         if (item->kind != EDN_LIST || item->count == 0) {
-            return jepsen_refuse(reading, item, "a step is [send KEY VALUE] or [poll], not %.40s",
+            return jepsen_refuse(reading, item,
+                                 "a step must be [send KEY VALUE] or [poll], not %.40s",
                                  jepsen_word_of(reading, item));
         }
         const struct jepsen_request *request = find_request(reading, item + 1);
@@ -432,11 +433,11 @@ static bool add_steps(struct jepsen_reading *reading, const struct edn *record,
         return add_transaction(reading, value, answer == value);
     }
     if (name == NULL) {
-        return jepsen_refuse(reading, record, "a record without 'f'");
+        return jepsen_refuse(reading, record, "the record has no 'f'");
     }
     if (is_transaction && (value == NULL || value->kind != EDN_MAP)) {
         return edn_is(name, "read") || /* what it would have read, nobody knows */
-               jepsen_refuse(reading, record, "a transaction without a list of its steps");
+               jepsen_refuse(reading, record, "the transaction has no list of steps");
     }
     const struct jepsen_request *request = find_request(reading, name);
     if (request == NULL) {
@@ -525,7 +526,7 @@ static bool read_drain(struct jepsen_reading *reading, const struct records *rec
     *words = (struct words){key == NULL ? OP_HISTORY_NIL : value_of(reading, key, SQ_STEP_LIST),
                             &nil, found};
     return found == NULL || found->kind == EDN_NIL || found->kind == EDN_LIST ||
-           jepsen_refuse(reading, found, "a drain returns a list of elements, not %.40s",
+           jepsen_refuse(reading, found, "a drain must return a list of elements, not %.40s",
                          jepsen_word_of(reading, found));
 }
 
@@ -668,7 +669,7 @@ bool jepsen_value(struct op_history *op_history, enum jepsen_model model, const 
     } else if (record != NULL) {
         *value = value_of(&reading, record, SQ_STEP_READ);
     } else {
-        err_set(err, ERR_INPUT, "'%.40s' is no value of EDN, such as 0, nil or \"x\"", text);
+        err_set(err, ERR_INPUT, "'%.40s' is not an EDN value such as 0, nil or \"x\"", text);
     }
     edn_release(&reading.reader);
     text_release(&reading.word);
@@ -692,8 +693,10 @@ bool jepsen_balances(struct op_history *op_history, const char *text, struct err
         key = edn_after(balance);
     }
     if (!is_fine) {
-        err_set(err, ERR_INPUT,
-                "a bank begins with {ACCOUNT BALANCE ...}, such as {0 100}, not %.40s", text);
+        err_set(
+            err, ERR_INPUT,
+            "the initial state of a bank must be {ACCOUNT BALANCE ...}, such as {0 100}, not %.40s",
+            text);
     }
     edn_release(&reading.reader);
     text_release(&reading.word);

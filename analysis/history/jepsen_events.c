@@ -41,9 +41,9 @@ static bool read_type(struct jepsen_reading *reading, const struct edn *record,
             return true;
         }
     }
-    return jepsen_refuse(reading, type == NULL ? record : type,
-                         "'type' is invoke, ok, fail or info%s%.40s", type == NULL ? "" : ", not ",
-                         type == NULL ? "" : jepsen_word_of(reading, type));
+    return jepsen_refuse(
+        reading, type == NULL ? record : type, "'type' must be invoke, ok, fail or info%s%.40s",
+        type == NULL ? "" : ", not ", type == NULL ? "" : jepsen_word_of(reading, type));
 }
 
 /* Refuses a record for what its process does. */
@@ -60,14 +60,14 @@ static bool pair(struct jepsen_reading *reading, const struct edn *record,
     const uint64_t *open = map_find(&reading->open, event->process);
     if (event->outcome != SQ_OUTCOME_OPEN) {
         if (open == NULL) {
-            return refuse_process(reading, record, "completes what it did not invoke");
+            return refuse_process(reading, record, "completes an operation that it did not invoke");
         }
         ((struct jepsen_event *)vec_at(&reading->events, (uint32_t)*open))->pair =
             reading->events.count;
         map_remove(&reading->open, event->process);
     } else if (open != NULL) {
         return refuse_process(reading, record,
-                              "invokes again before its last operation is completed");
+                              "invokes an operation before its previous one has completed");
     } else {
         map_put(&reading->open, event->process, reading->events.count);
     }
@@ -82,7 +82,8 @@ static bool read_process(struct jepsen_reading *reading, const struct edn *proce
     if (is_integer
             ? process->number < 0
             : process->kind == EDN_NIL || process->kind == EDN_LIST || process->kind == EDN_MAP) {
-        return jepsen_refuse(reading, process, "a process is a name, or a number of 0 or more");
+        return jepsen_refuse(reading, process,
+                             "'process' must be a name or a non-negative integer");
     }
     if (is_integer && process->number < OP_HISTORY_NAMED) {
         *number = (uint32_t)process->number;
@@ -130,13 +131,14 @@ static bool read_event(struct jepsen_reading *reading, const struct edn *record,
 {
     struct jepsen_event event = {.at = record->at, .pair = JEPSEN_UNPAIRED};
     if (record->kind != EDN_MAP) {
-        return jepsen_refuse(reading, record, "a record is a map, {:type ... :f ... :process ...}");
+        return jepsen_refuse(reading, record,
+                             "a record must be a map: {:type ... :f ... :process ...}");
     }
     const struct edn *process = edn_member(record, "process");
     const struct edn *index = edn_member(record, "index");
     const struct edn *time = edn_member(record, "time");
     if (process == NULL) {
-        return jepsen_refuse(reading, record, "a record without 'process'");
+        return jepsen_refuse(reading, record, "the record has no 'process'");
     }
     if (edn_is(process, "nemesis") || edn_is(process, ":nemesis")) {
         return true;

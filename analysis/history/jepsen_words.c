@@ -35,7 +35,7 @@ bool jepsen_model_find(const char *name, enum jepsen_model *model, struct err *e
     }
     const char *nearest = text_nearest(name, names, JEPSEN_MODEL_COUNT);
     err_set(err, ERR_INPUT, "unknown model '%s'%s%s%s", name,
-            nearest != NULL ? "; did you mean '" : "; there are ",
+            nearest != NULL ? "; did you mean '" : "; available: ",
             nearest != NULL ? nearest : text_of(&list), nearest != NULL ? "'?" : "");
     text_release(&list);
     return false;

@@ -120,7 +120,7 @@ bool jepsen_choose(const struct op_history *op_history, enum jepsen_model *model
     struct text text;
     text_init(&text);
     op_history_print_step(&text, op_history, furthest);
-    err_set(err, ERR_INPUT, "no model of Jepsen's has words for all operations: '%.200s'",
+    err_set(err, ERR_INPUT, "no Jepsen model supports all operations of this history: '%.200s'",
             text_of(&text));
     text_release(&text);
     return false;

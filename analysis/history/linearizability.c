@@ -384,17 +384,19 @@ static bool find_contradiction(struct judgement *judgement, const struct object 
 static void describe_order(struct text *text, const struct op_history *op_history,
                            const struct search_answer *answer)
 {
-    text_printf(text, " fits into no order: %" PRIu32 " other%s can be ordered", answer->placed,
-                answer->placed == 1 ? "" : "s");
+    text_printf(
+        text, " cannot be placed in any valid order: %" PRIu32 " other operation%s can be ordered",
+        answer->placed, answer->placed == 1 ? "" : "s");
     for (uint32_t i = 0; i < answer->last_count; i++) {
         text_printf(text, "%s#%" PRIu64,
                     i > 0                ? ", "
-                    : answer->placed > 1 ? ", the last "
+                    : answer->placed > 1 ? ", ending with "
                                          : ", ",
                     op_history_at(op_history, answer->last[i])->id);
     }
     for (uint32_t i = 0; i < answer->found_count; i++) {
-        text_printf(text, "%s%s", i > 0 ? " or " : ", which leaves ", text_of(&answer->found[i]));
+        text_printf(text, "%s%s", i > 0 ? " or " : ", leaving the state ",
+                    text_of(&answer->found[i]));
     }
     text_add(text, answer->has_more ? " or others" : "");
 }
@@ -440,7 +442,7 @@ static void describe_needed(struct judgement *judgement, const struct object *ob
             joint = "";
         }
         if (is_last && alike > 0) {
-            text_printf(text, ", and %" PRIu32 " like it before", alike);
+            text_printf(text, ", and %" PRIu32 " earlier operations of the same kind", alike);
         }
     }
 }

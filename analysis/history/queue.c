@@ -311,18 +311,22 @@ void queue_describe(struct text *text, const struct op_history *op_history,
                     const struct queue_report *report)
 {
     static const char *const joints[][4] = {
-        [QUEUE_PHANTOM] = {"", " took what was appended only later: "},
-        [QUEUE_TWICE] = {"", " and ", " took the same element"},
-        [QUEUE_ORDER] = {"", " had finished before ", " began, but "},
-        [QUEUE_LOST] = {"", " had finished before ", " began, and is still there after "},
-        [QUEUE_EMPTY] = {"", " found nothing, but was never without what came by ", " to "},
+        [QUEUE_PHANTOM] = {"", " dequeued an element that was enqueued only later by "},
+        [QUEUE_TWICE] = {"", " and ", " dequeued the same element"},
+        [QUEUE_ORDER] = {"", " completed before ", " began, but "},
+        [QUEUE_LOST] = {"", " completed before ",
+                        " began, but its element was still queued after "},
+        [QUEUE_EMPTY] = {"",
+                         " found the queue empty, but it always held an element enqueued by one of "
+                         "the operations from ",
+                         " to "},
     };
     for (uint32_t i = 0; i < report->count; i++) {
-        text_add(text, i < 3 ? joints[report->reason][i] : " began after the end of ");
+        text_add(text, i < 3 ? joints[report->reason][i] : " began after the completion of ");
         op_history_print(text, op_history, report->operations[i]);
     }
     if (report->reason == QUEUE_PHANTOM && report->count == 1) {
-        text_add(text, " took what nobody has appended");
+        text_add(text, " dequeued an element that was never enqueued");
     } else if (report->reason == QUEUE_TWICE) {
         text_add(text, joints[QUEUE_TWICE][2]);
     }

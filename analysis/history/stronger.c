@@ -9,8 +9,8 @@ static void say_why(struct finding *finding, enum finding_verdict strongest)
 {
     struct text text;
     text_init(&text);
-    text_printf(&text, "not judged for this workload unless it is linearizable, which %s: %s",
-                strongest == FINDING_VIOLATED ? "it is not" : "is undecided",
+    text_printf(&text, "this workload can be checked only if it is linearizable, and %s: %s",
+                strongest == FINDING_VIOLATED ? "it is not" : "that is undecided",
                 text_of(&finding->text));
     text_release(&finding->text);
     finding->text = text;

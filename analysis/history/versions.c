@@ -120,7 +120,8 @@ static uint32_t add_version(struct versions *versions, uint32_t key, int64_t val
         versions_print_operation(&versions->unclear, versions, writer);
         text_add(&versions->unclear, " ");
         versions_print_write(&versions->unclear, versions, index);
-        text_add(&versions->unclear, ", which had it already: its versions look alike");
+        text_add(&versions->unclear,
+                 ", which already had that value, so its versions cannot be distinguished");
     }
     return index;
 }
@@ -159,8 +160,9 @@ static void find_unclear_kinds(struct versions *versions)
         key->is_unclear = true;
         if (versions->unclear.length == 0) {
             print_key(&versions->unclear, versions, i);
-            text_add(&versions->unclear, " is neither only appended to and listed, nor only "
-                                         "written and read");
+            text_add(
+                &versions->unclear,
+                " mixes list operations (append, list) with register operations (write, read)");
         }
     }
 }
@@ -226,7 +228,7 @@ static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, 
             op_history_print_value(text, versions->op_history, value);
             text_add(text, " in ");
             print_key(text, versions, step->key);
-            text_add(text, ", which nobody wrote");
+            text_add(text, ", which was never written");
         }
         return VERSIONS_NONE;
     }
@@ -236,7 +238,7 @@ static uint32_t see(struct versions *versions, uint32_t operation, uint32_t at, 
             anomalies_add(versions->anomalies, ANOMALY_G1A, version->writer, operation);
         if (text != NULL) {
             print_sight(text, versions, operation, found);
-            text_add(text, ", and that one has failed");
+            text_add(text, ", but that transaction aborted");
         }
     }
     return found;
@@ -325,7 +327,7 @@ static void compare_with_trunk(struct versions *versions, uint32_t operation, ui
         op_history_print_value(text, versions->op_history,
                                op_history_results(versions->op_history, shown)[common]);
     }
-    text_printf(text, " behind the first %u elements", common);
+    text_printf(text, " after the first %u elements", common);
 }
 
 /* Calls for every step that tells of a list, in a transaction that took place. */
@@ -388,9 +390,9 @@ static void link_trunk(struct versions *versions, struct version_key *key)
             versions_print_operation(text, versions, version->writer);
             text_add(text, " ");
             versions_print_write(text, versions, found);
-            text_add(text, " behind what ");
+            text_add(text, " after an append by ");
             versions_print_operation(text, versions, versions->items[aborted].writer);
-            text_add(text, " did, which has failed");
+            text_add(text, ", which aborted");
         }
         aborted = is_ok ? VERSIONS_NONE : aborted;
         check_append_order(versions, key, found);
@@ -457,7 +459,7 @@ static void add_internal(struct versions *versions, uint32_t operation,
         versions_print_operation(text, versions, operation);
         text_add(text, ", ");
         op_history_print_step(text, versions->op_history, step);
-        text_add(text, " does not fit what it did before");
+        text_add(text, " contradicts that transaction's earlier steps");
     }
 }
 
@@ -489,7 +491,7 @@ static void add_future_read(struct versions *versions, uint32_t version)
     struct text *text = anomalies_add(versions->anomalies, ANOMALY_FUTURE, writer, writer);
     if (text != NULL) {
         print_sight(text, versions, writer, version);
-        text_add(text, " before it did");
+        text_add(text, " before that write happened");
     }
 }
 
@@ -525,7 +527,7 @@ static bool is_foreign(const struct follower *follower, const struct touch *touc
             anomalies_add(versions->anomalies, ANOMALY_G1B, version->writer, follower->operation);
         if (text != NULL) {
             print_sight(text, versions, follower->operation, shown);
-            text_add(text, ", but not what it wrote there next");
+            text_add(text, ", but not that transaction's next write to the key");
         }
     }
     return version->is_final;
@@ -584,9 +586,9 @@ static void follow_write(const struct follower *follower, struct touch *touch, u
         versions_print_operation(text, versions, follower->operation);
         text_add(text, " both read ");
         op_history_print_value(text, versions->op_history, read->value);
-        text_add(text, " as the newest in ");
+        text_add(text, " as the latest version of ");
         print_key(text, versions, read->key);
-        text_add(text, ", and both wrote it then");
+        text_add(text, ", and both then wrote that key");
     }
 }
 

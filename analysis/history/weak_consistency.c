@@ -276,7 +276,7 @@ static void saturate(struct judgement *judgement, const struct causality_session
         judgement->finding->spent += words;
     } while (judgement->is_new && judgement->finding->spent < WORDS_MAX);
     if (judgement->is_new) {
-        doubt(judgement, "too many orders of concurrent writes");
+        doubt(judgement, "concurrent writes have too many possible orders to check");
         return;
     }
     causality_unlink(causality);
@@ -326,7 +326,7 @@ static void judge(struct judgement *judgement)
         return;
     }
     if (!causality_tick(causality)) {
-        doubt(judgement, "too many operations of too many clients");
+        doubt(judgement, "the history has too many operations and clients to check");
         return;
     }
     if (promise == WEAK_CONSISTENCY_READ_YOUR_WRITES || promise == WEAK_CONSISTENCY_PRAM) {

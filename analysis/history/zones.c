@@ -227,7 +227,7 @@ void zones_describe(struct text *text, const struct zones_report *report,
         add_operation(text, words, report->ids[0]);
         text_add(text, " returned ");
         words->add_value(text, words->context, report->values[0]);
-        text_add(text, ", which no update that may have happened has written");
+        text_add(text, ", which no successful or indeterminate update wrote");
         return;
     case ZONES_FUTURE:
         add_operation(text, words, report->ids[0]);
@@ -241,8 +241,9 @@ void zones_describe(struct text *text, const struct zones_report *report,
         add_pair(text, words, report->values[0], report->ids);
         text_add(text, ", but ");
         add_pair(text, words, report->values[1], report->ids + 2);
-        text_add(text, report->reason == ZONES_TORN ? ": no order of the two explains both"
-                                                    : " from before to after");
+        text_add(text, report->reason == ZONES_TORN
+                           ? ": neither order of the two writes explains both"
+                           : " throughout that interval");
         return;
     case ZONES_NONE:
         break;

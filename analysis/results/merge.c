@@ -57,12 +57,13 @@ static bool compare(struct results *results, void *context, sqlite3_stmt *row, s
     skip_same(&here, &there);
     return err_set(
         err, ERR_INPUT,
-        "'%s' is of another campaign than '%s', and cannot be merged: %s is '%.*s' "
-        "there, and '%.*s' here; %s",
+        "'%s' belongs to a different campaign than '%s' and cannot be merged: %s is '%.*s' there, "
+        "but '%.*s' here; %s",
         merge->path, merge->reference != NULL ? merge->reference : results->path, comparing->what,
         (int)(strcspn(there, "\n") < TEXT_SHOWN ? strcspn(there, "\n") : TEXT_SHOWN), there,
         (int)(strcspn(here, "\n") < TEXT_SHOWN ? strcspn(here, "\n") : TEXT_SHOWN), here,
-        merge->advice != NULL ? merge->advice : "--restart throws away what was merged before");
+        merge->advice != NULL ? merge->advice
+                              : "use --restart to discard the results merged so far");
 }
 
 static bool check_same(struct results *results, const struct merge *merge, struct err *err)
@@ -79,7 +80,7 @@ static bool check_same(struct results *results, const struct merge *merge, struc
         {"a setting", "SELECT a.yaml, b.yaml FROM main.outcome a, other.outcome b"},
         {"the list of seeds", "SELECT a.seeds, b.seeds FROM main.outcome a, other.outcome b"},
         {"the build", "SELECT " BUILD("main") ", " BUILD("other") " FROM main.outcome"},
-        {"the number of the engine, the judge, or of attempts",
+        {"the engine version, analysis version or number of attempts",
          "SELECT printf('%x', a.cell_id), printf('%x', b.cell_id) FROM main.outcome_cell a JOIN "
          "other.outcome_cell b USING(ord)"},
     };
@@ -299,8 +300,8 @@ static bool check_there(struct results *results, const char *path, struct err *e
     }
     return asked > 0 ||
            err_set(err, ERR_INPUT,
-                   "'%s' cannot be merged: it holds no campaign of `squall run`, or one of squall "
-                   "0.1.0, which does not say what was asked for",
+                   "'%s' cannot be merged: it contains no `squall run` campaign, or was written by "
+                   "squall 0.1.0, which did not record the campaign's settings",
                    path);
 }
 

@@ -383,15 +383,14 @@ bool results_verify(struct results *results, struct err *err)
                                  NULL, 0, take_complaint, &complaint, err);
     if (is_fine && strcmp(text_of(&complaint), "ok") != 0) {
         is_fine =
-            err_set(err, ERR_INPUT, "'%s' is damaged: %s", results->path, text_of(&complaint));
+            err_set(err, ERR_INPUT, "'%s' is corrupt: %s", results->path, text_of(&complaint));
     }
     text_clear(&complaint);
     if (is_fine) {
         is_fine = results_query(results, "SELECT \"table\" FROM pragma_foreign_key_check", NULL, 0,
                                 take_complaint, &complaint, err);
         if (is_fine && complaint.length > 0) {
-            is_fine = err_set(err, ERR_INPUT,
-                              "'%s' is damaged: rows of '%s' refer to rows that are not there",
+            is_fine = err_set(err, ERR_INPUT, "'%s' is corrupt: rows of '%s' refer to missing rows",
                               results->path, text_of(&complaint));
         }
     }

@@ -76,10 +76,10 @@ static bool widen(struct results *results, const struct narrow *narrow, struct e
         return false;
     }
     const bool is_left = store_has_table(results, narrow->renamed);
-    return (is_narrow == 0 || store_execute(results, narrow->rename, "widen a table of", err)) &&
+    return (is_narrow == 0 || store_execute(results, narrow->rename, "upgrade a table of", err)) &&
            (is_narrow == 0 || create_schema(results, err)) &&
            ((is_narrow == 0 && !is_left) ||
-            store_execute(results, narrow->copy, "widen a table of", err));
+            store_execute(results, narrow->copy, "upgrade a table of", err));
 }
 
 /* Runs had no numbered judge. */
@@ -93,7 +93,7 @@ static bool number_judges(struct results *results, struct err *err)
            (has_number > 0 ||
             store_execute(results,
                           "ALTER TABLE cell_identity ADD COLUMN judge INTEGER NOT NULL DEFAULT 1",
-                          "widen a table of", err));
+                          "upgrade a table of", err));
 }
 
 static bool modernise(struct results *results, struct err *err)
@@ -140,8 +140,7 @@ static bool check_file(struct results *results, struct err *err)
         return create_schema(results, err);
     }
     if (is_empty) {
-        return err_set(err, ERR_INPUT, "'%s' is empty: no campaign has written to it",
-                       results->path);
+        return err_set(err, ERR_INPUT, "'%s' is empty: it contains no campaign", results->path);
     }
     if (application != RESULTS_APPLICATION_ID) {
         return err_set(err, ERR_INPUT,
@@ -150,11 +149,12 @@ static bool check_file(struct results *results, struct err *err)
     }
     if (results->version > RESULTS_SCHEMA_VERSION) {
         return err_set(err, ERR_INPUT,
-                       "'%s' was written by a newer squall (schema %" PRId64 ", this one knows %d)",
+                       "'%s' was written by a newer squall (schema %" PRId64
+                       "; this version supports up to %d). Upgrade squall",
                        results->path, results->version, RESULTS_SCHEMA_VERSION);
     }
     if (results->version < 1) {
-        return err_set(err, ERR_INPUT, "'%s' has schema %" PRId64 ", which no squall has written",
+        return err_set(err, ERR_INPUT, "'%s' has the unknown schema version %" PRId64 "",
                        results->path, results->version);
     }
     if (results->mode == RESULTS_APPEND && !has_all_tables(results) &&
@@ -291,8 +291,8 @@ bool results_commit(struct results *results, struct err *err)
     }
     if (results->in_transaction && !store_execute(results, "COMMIT", "write", err)) {
         if (results->runs_since_commit > 0) {
-            err_wrap(err, "%u %s not kept", results->runs_since_commit,
-                     results->runs_since_commit == 1 ? "run is" : "runs are");
+            err_wrap(err, "%u %s not saved", results->runs_since_commit,
+                     results->runs_since_commit == 1 ? "run was" : "runs were");
         }
         return false;
     }

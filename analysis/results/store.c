@@ -20,21 +20,20 @@ static const char *advice_for(int rc)
 {
     switch (rc) {
     case SQLITE_FULL:
-        return "the disk is full: free some space and run the same command again, it goes on where "
-               "it stopped";
+        return "the disk is full. Free some space, then rerun the same command to resume";
     case SQLITE_IOERR:
-        return "the system could not read or write it: look at the disk and its limits, then run "
-               "the same command again";
+        return "I/O error. Check the disk and its limits, then rerun the same command";
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
-        return "another process is using it: wait for it to end, or write to another folder";
+        return "another process is using it. Wait for that process to finish, or use another "
+               "directory";
     case SQLITE_READONLY:
     case SQLITE_PERM:
-        return "it may not be written: look at the permissions of the file and its folder";
+        return "it is not writable. Check the permissions of the file and its directory";
     case SQLITE_CANTOPEN:
-        return "it cannot be opened: does its folder exist, and may it be written?";
+        return "it cannot be opened. Check that its directory exists and is writable";
     case SQLITE_CORRUPT:
-        return "it is damaged or cut short: keep a copy, then start a new file";
+        return "it is corrupt or truncated. Keep a copy, then start a new file";
     case SQLITE_NOTADB:
         return "it is not a SQLite database";
     default:
@@ -109,7 +108,7 @@ sqlite3_stmt *store_write(struct results *results, const char *sql, struct err *
     }
     ASSERT(results->mode == RESULTS_APPEND);
     if (results->is_broken) {
-        err_set(err, ERR_SYSTEM, "cannot write '%s': an earlier write has failed", results->path);
+        err_set(err, ERR_SYSTEM, "cannot write '%s': an earlier write failed", results->path);
         return NULL;
     }
     return store_begin(results, err) ? store_prepare(results, sql, err) : NULL;

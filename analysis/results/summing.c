@@ -105,7 +105,8 @@ static bool take_run(struct results *results, void *context, sqlite3_stmt *row, 
                sums_add(results, cell_id, result, err);
     }
     if (!share_decode(share, (size_t)sqlite3_column_bytes(row, 3), &summing->names, result)) {
-        return err_set(err, ERR_INPUT, "'%s' is damaged: the share of a run cannot be read",
+        return err_set(err, ERR_INPUT,
+                       "'%s' is corrupt: a run's contribution to the totals cannot be read",
                        results->path);
     }
     return sums_add(results, cell_id, result, err);

@@ -20,11 +20,11 @@
 #define BOLT_NUMBERS 8
 /* What it shows, for the names of a model. */
 #define BOLT_NAMES                                                                                 \
-    {SQ_NAME_GAUGE, "bolt.bytes-per-commit", "bytes written by a commit"},                         \
-        {SQ_NAME_GAUGE, "bolt.free-pages", "pages of the file that are free"},                     \
-        {SQ_NAME_GAUGE, "bolt.freelist-bytes", "size of the list of free pages"},                  \
+    {SQ_NAME_GAUGE, "bolt.bytes-per-commit", "bytes written per commit"},                          \
+        {SQ_NAME_GAUGE, "bolt.free-pages", "free pages in the file"},                              \
+        {SQ_NAME_GAUGE, "bolt.freelist-bytes", "size of the freelist, in bytes"},                  \
     {                                                                                              \
-        SQ_NAME_GAUGE, "bolt.file-bytes", "size of the file"                                       \
+        SQ_NAME_GAUGE, "bolt.file-bytes", "size of the file, in bytes"                             \
     }
 #define BOLT_HOLDS 8
 

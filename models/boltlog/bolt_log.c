@@ -43,21 +43,20 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    {"entriesPerRequest", SQ_OPTION_COUNT, "4", "1..65536", "log entries that an update appends"},
-    {"entryBytes", SQ_OPTION_SIZE, "4000B", "32B..1MiB", "size of an entry, at least 32B"},
+    {"entriesPerRequest", SQ_OPTION_COUNT, "4", "1..65536", "log entries appended per update"},
+    {"entryBytes", SQ_OPTION_SIZE, "4000B", "32B..1MiB", "size of a log entry, at least 32B"},
     {"batch", SQ_OPTION_COUNT, "64", "..65536",
-     "entries that one transaction appends at most, if that many wait"},
-    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt",
-     "entries that stay when the log is truncated"},
+     "maximum number of queued entries appended in one transaction"},
+    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt", "entries kept when the log is truncated"},
     {"truncateAt", SQ_OPTION_COUNT, "16384", NULL,
-     "length at which the log is truncated; 0: never"},
+     "log length, in entries, that triggers truncation; 0: never truncate"},
     {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,
-     "do not write the list of free pages with every transaction (bbolt's NoFreelistSync)"},
-    {"commitCost", SQ_OPTION_DURATION, "20us", NULL, "processor time of a transaction"},
+     "do not write the freelist with every transaction (bbolt's NoFreelistSync)"},
+    {"commitCost", SQ_OPTION_DURATION, "20us", NULL, "CPU time per transaction"},
     {"listCost", SQ_OPTION_DURATION, "600ns", NULL,
-     "processor time of a transaction for each thousand free pages"},
+     "additional CPU time per transaction for every 1,000 free pages"},
     {"queueLimit", SQ_OPTION_COUNT, "100000", NULL,
-     "updates that may wait before more are refused as overloaded"},
+     "maximum number of queued updates; further ones are rejected as overloaded"},
 };
 
 struct update {
@@ -341,15 +340,14 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
-     .description =
-         "0: the log is not truncated any more, as while a snapshot is blocked; 1: it is"},
-    {.name = "compact", .description = "copies the log into a new file; the value means nothing"},
+     .description = "0 suspends log truncation, as a blocked snapshot does; 1 resumes it"},
+    {.name = "compact", .description = "copies the log into a new file; the value is ignored"},
 };
 
 static const struct sq_name names[] = {
     BOLT_NAMES,
     {SQ_NAME_GAUGE, "bolt.log-entries", "entries in the log"},
-    {SQ_NAME_INVARIANT, "bolt.compacts", "the log can be copied into a new file"},
+    {SQ_NAME_INVARIANT, "bolt.compacts", "compaction succeeds in copying the log into a new file"},
 };
 
 const struct sq_model model_bolt_log = {
@@ -357,8 +355,11 @@ const struct sq_model model_bolt_log = {
     .size = sizeof(struct sq_model),
     .name = "bolt-log",
     .version = "1",
-    .description = "the log of one Raft node in a copy-on-write B+tree with a free list, as "
-                   "BoltDB keeps it",
+    .description = "The log store of one Raft node, as in BoltDB and raft-boltdb. It is a "
+                   "copy-on-write B+tree of real 4096-byte pages in one file; each transaction "
+                   "syncs twice and writes the whole freelist. An acknowledged update survives a "
+                   "power loss at any point until it is truncated. There is no replication, "
+                   "truncated entries are not kept in a snapshot, and tree pages have no checksum.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

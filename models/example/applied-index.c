@@ -39,7 +39,7 @@ enum { OPTION_ATOMIC };
 
 static const struct sq_option options[] = {
     {"atomic", SQ_OPTION_BOOLEAN, "false", NULL,
-     "the applied index changes with the data, and not before them"},
+     "update the applied index atomically with the data instead of before it"},
 };
 
 static void apply(struct sq_env *env, uint64_t index, struct entry entry)

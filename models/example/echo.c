@@ -23,7 +23,7 @@ struct echo {
 enum { OPTION_THINK };
 
 static const struct sq_option options[] = {
-    {"think", SQ_OPTION_DURATION, "10us", NULL, "processor time of one request"},
+    {"think", SQ_OPTION_DURATION, "10us", NULL, "CPU time per request"},
 };
 
 /* Called for each incarnation: at the start and after every crash. Recover here what the disk has
@@ -63,7 +63,7 @@ static const struct sq_model model = {
     .size = sizeof(struct sq_model),
     .name = "echo",
     .version = "1",
-    .description = "numbers in memory, forgotten at a crash",
+    .description = "integers in memory, lost in a crash",
     .options = options,
     .option_count = sizeof(options) / sizeof(options[0]),
     .boot = boot,

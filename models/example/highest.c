@@ -49,7 +49,7 @@ static enum sq_status apply(struct merge_buffer *out, struct merge_buffer *answe
 
 static const struct merge_type highest = {
     .name = "highest",
-    .description = "the highest number that anybody has written",
+    .description = "the highest value written by any client",
     .steps = 1U << SQ_STEP_READ | 1U << SQ_STEP_WRITE,
     .is_order_free = true,
     .merge = merge,

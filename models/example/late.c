@@ -27,7 +27,7 @@ static void on_complete(void *context, const struct sq_operation *operation)
     late->judge->compare(late->judge->context, 1);
     if (took > late->limit) {
         char text[96];
-        snprintf(text, sizeof(text), "key %llu was answered after %lld ms",
+        snprintf(text, sizeof(text), "the response for key %llu took %lld ms",
                  (unsigned long long)operation->key, (long long)(took / 1000000));
         late->judge->violate(late->judge->context, operation->completed, operation->replied_by,
                              text);
@@ -36,7 +36,7 @@ static void on_complete(void *context, const struct sq_operation *operation)
 
 static const char *refuse(const char *options)
 {
-    return strtol(options, NULL, 10) > 0 ? NULL : "how many milliseconds may an answer take?";
+    return strtol(options, NULL, 10) > 0 ? NULL : "specify the maximum latency in milliseconds";
 }
 
 static void begin(const struct sq_checked_run *run, struct sq_observer *observer)
@@ -59,7 +59,7 @@ const struct sq_checker *squall_checker_v1(void)
     static const struct sq_checker checker = {
         .abi_version = SQ_ABI_VERSION,
         .size = sizeof(checker),
-        .description = "no good answer takes longer than so many milliseconds",
+        .description = "no successful response takes longer than the given number of milliseconds",
         .refuse = refuse,
         .begin = begin,
         .end = end,

@@ -40,9 +40,11 @@ struct store {
 enum { OPTION_DIRTY_READS, OPTION_THINK, OPTION_GIVE_UP };
 
 static const struct sq_option options[] = {
-    {"dirtyReads", SQ_OPTION_BOOLEAN, "false", NULL, "reads do not wait for their turn"},
-    {"think", SQ_OPTION_DURATION, "200us", NULL, "time that a step takes"},
-    {"giveUp", SQ_OPTION_COUNT, "10", "1..", "one of so many transactions is undone at its end"},
+    {"dirtyReads", SQ_OPTION_BOOLEAN, "false", NULL,
+     "reads do not wait for the running transaction to finish"},
+    {"think", SQ_OPTION_DURATION, "200us", NULL, "duration of a transaction step"},
+    {"giveUp", SQ_OPTION_COUNT, "10", "1..",
+     "one in this many transactions is rolled back at its end"},
 };
 
 static void say(struct sq_env *env, struct transaction *transaction, uint64_t word)

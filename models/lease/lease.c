@@ -48,19 +48,22 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members of each node"},
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
-                       "group that grants; the one that the group's `client` targets"},
+    [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "manager", NULL,
+         "group that grants the leases; default: the target of this group's `client`"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
-                           "how long a grant lasts; 0: until the node restarts"},
+                           "lease duration; 0: until the node restarts"},
     [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
-                             "a member asks again so long before the end of its grant"},
+                             "how long before its lease expires a member renews it"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
-                            "from the failure of a call, with all its retries, to the next one"},
-    [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-                          "members ask for their first grants evenly over this time"},
-    [OPTION_REJOIN_TIME] = {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-                            "and over this time after a restart of the node"},
+                            "delay before a new call after a call and all its retries have failed"},
+    [OPTION_JOIN_TIME] =
+        {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
+         "period over which members spread their first lease requests evenly, at the first boot"},
+    [OPTION_REJOIN_TIME] =
+        {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
+         "period over which members spread their lease requests evenly after a node restart"},
 };
 
 #define MILLION INT64_C(1000000)
@@ -256,14 +259,15 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lapse",
-     .description = "so many millionths of the members lose their grants, and ask again at once"},
+     .description = "revokes the leases of `value` millionths of the members, which request new "
+                    "ones immediately"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "lease.held", "machines that have a lease"},
-    {SQ_NAME_GAUGE, "lease.asking", "machines that ask for one"},
+    {SQ_NAME_GAUGE, "lease.held", "members that hold a lease"},
+    {SQ_NAME_GAUGE, "lease.asking", "members that are requesting a lease"},
     {SQ_NAME_COUNTER, "lease.granted", "leases granted or renewed"},
-    {SQ_NAME_COUNTER, "lease.lapsed", "leases that ran out"},
+    {SQ_NAME_COUNTER, "lease.lapsed", "leases that expired"},
 };
 
 const struct sq_model model_fleet = {
@@ -271,7 +275,11 @@ const struct sq_model model_fleet = {
     .size = sizeof(struct sq_model),
     .name = "fleet",
     .version = "1",
-    .description = "members that each need a grant of limited life: leases, memberships, start-ups",
+    .description = "Many members per node, each of which needs a time-limited lease from another "
+                   "group. It simulates lease renewals, memberships and mass restarts; a read "
+                   "succeeds only while its member (key modulo `members`) holds a lease. In front "
+                   "of a `server` with deterministic service times it matches `squall predict "
+                   "--law batch`. Leases do not survive a restart, and updates are not stored.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -93,37 +93,42 @@ enum acks {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_ACKS] = {"acks", SQ_OPTION_CHOICE, "all", "async|one|all",
-                     "backups that must have a write before it is answered"},
+                     "backups that must have a write before it is acknowledged; with one or async, "
+                     "a failover can lose acknowledged writes"},
     [OPTION_FENCING] = {"fencing", SQ_OPTION_BOOLEAN, "true", NULL,
-                        "a primary that hears from no backup for leaseTimeout stops serving"},
+                        "a primary stops serving when no backup has responded for leaseTimeout"},
     [OPTION_HEARTBEAT_INTERVAL] = {"heartbeatInterval", SQ_OPTION_DURATION, "50ms",
-                                   "1ns..<leaseTimeout", "between two heartbeats of the primary"},
-    [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
-                              "silence of the primary after which a backup takes over"},
-    [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-                           "added to leaseTimeout for each node before it in the group"},
-    [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
-                              "with acks async: how long writes are collected before shipping"},
+                                   "1ns..<leaseTimeout", "time between the primary's heartbeats"},
+    [OPTION_LEASE_TIMEOUT] =
+        {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
+         "time without a message from the primary after which a backup takes over"},
+    [OPTION_LEASE_STEP] =
+        {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
+         "added to a backup's leaseTimeout for each node that precedes it in the group"},
+    [OPTION_SHIP_INTERVAL] =
+        {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
+         "with acks async: how long writes are batched before they are sent to the backups"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..",
-                      "most requests that share one transaction"},
-    [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
-                            "requests that may wait; more are refused as overloaded"},
+                      "maximum number of requests per transaction"},
+    [OPTION_QUEUE_LIMIT] =
+        {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of queued requests; further ones are rejected as overloaded"},
     [OPTION_TAIL_ENTRIES] = {"tailEntries", SQ_OPTION_COUNT, "4096", NULL,
-                             "log entries kept in memory for backups that lag"},
+                             "log entries kept in memory for lagging backups"},
     [OPTION_JOURNAL] = {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES,
                         "SQLite's journal mode"},
     [OPTION_SYNCHRONOUS] = {"synchronous", SQ_OPTION_CHOICE, "full", KV_SYNCHRONOUS_CHOICES,
                             "SQLite's PRAGMA synchronous"},
     [OPTION_CACHE_PAGES] = {"cachePages", SQ_OPTION_COUNT, "2000", NULL,
-                            "pages that SQLite keeps in memory"},
+                            "size of SQLite's page cache, in pages"},
     [OPTION_PAGE_SIZE] = {"pageSize", SQ_OPTION_SIZE, "4KiB", NULL, "page size of a new database"},
     [OPTION_INTEGRITY_CHECK] = {"integrityCheck", SQ_OPTION_BOOLEAN, "true", NULL,
-                                "check the whole database at each boot"},
+                                "run an integrity check of the whole database at each boot"},
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
-                         "recognise what a client sends again; false: it is done again"},
+                         "deduplicate client retries; false: a retried request is applied again"},
     [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-                      "stable: a read waits until the backups have what it has seen; local: it is "
-                      "answered at once"},
+                      "stable: a read waits until the data that it saw is on the backups; local: "
+                      "it returns immediately"},
 };
 
 enum timer {
@@ -1006,12 +1011,13 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "primary-backup.first-primary", "a node became primary of an empty store"},
-    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node became primary of a store with data"},
+    {SQ_NAME_PROBE, "primary-backup.fail-over",
+     "a node became primary of a non-empty store (failover)"},
     {SQ_NAME_PROBE, "primary-backup.fenced",
-     "a primary that heard from no backup refused a request"},
-    {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup took over the whole database"},
-    {SQ_NAME_PROBE, "primary-backup.transaction-failed", "a transaction of SQLite failed"},
-    {SQ_NAME_INVARIANT, "primary-backup.well-formed", "no message of the primary is cut short"},
+     "a primary that had lost contact with all backups rejected a request"},
+    {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup loaded a full copy of the database"},
+    {SQ_NAME_PROBE, "primary-backup.transaction-failed", "an SQLite transaction failed"},
+    {SQ_NAME_INVARIANT, "primary-backup.well-formed", "no message from the primary is truncated"},
 };
 
 const struct sq_model model_primary_backup = {
@@ -1019,7 +1025,11 @@ const struct sq_model model_primary_backup = {
     .size = sizeof(struct sq_model),
     .name = "primary-backup",
     .version = "1, sqlite " SQLITE_VERSION,
-    .description = "a primary ships writes to backups; fail-over by lease, no quorum",
+    .description = "Primary-backup replication on SQLite, with lease-based failover and no "
+                   "consensus. With `acks: all`, every acknowledged write is on every disk, but "
+                   "one dead backup blocks all writes. With `one` or `async`, a failover can lose "
+                   "acknowledged writes. There is no quorum, so a partition can cause split brain; "
+                   "`fencing` stops only a primary that reaches no backup.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

@@ -80,40 +80,45 @@ enum hints { HINTS_NONE, HINTS_COORDINATOR, HINTS_SLOPPY };
 enum storage { STORAGE_MEMORY, STORAGE_DISK };
 enum observe { OBSERVE_NONE, OBSERVE_REPLICAS };
 
-#define LAW_FORM ", as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms'"
+#define LAW_FORM                                                                                   \
+    "; a mixture of constant, uniform, exponential and pareto distributions, such as '38% pareto " \
+    "1.05ms 1.51 + 62% exponential 5.464481ms'"
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_REPLICAS] = {"replicas", SQ_OPTION_COUNT, "3", "1..16|1..nodes",
-                         "nodes that have each key"},
+                         "replicas per key (N)"},
     [OPTION_WRITE_QUORUM] = {"writeQuorum", SQ_OPTION_COUNT, "2", "1..replicas",
-                             "replicas that must have a write before it is answered"},
+                             "replicas that must have a write before it is acknowledged (W)"},
     [OPTION_READ_QUORUM] = {"readQuorum", SQ_OPTION_COUNT, "2", "1..replicas",
-                            "replicas whose answers a read waits for"},
+                            "replicas that must respond to a read (R)"},
     [OPTION_READ_REPAIR] = {"readRepair", SQ_OPTION_CHOICE, "async", "none|async|blocking",
-                            "replicas seen to lag are sent the newest version: never, after the "
-                            "answer, or before it"},
+                            "when a read sends the newest version to stale replicas: never (none), "
+                            "after responding (async), or before (blocking)"},
     [OPTION_HINTS] = {"hints", SQ_OPTION_CHOICE, "coordinator", "none|coordinator|sloppy",
-                      "who keeps writes for a replica that does not answer; sloppy: the next "
-                      "nodes on the ring, and they count"},
+                      "hinted handoff: which node stores writes for an unresponsive replica; "
+                      "sloppy: the next nodes on the ring, which count towards the quorum"},
     [OPTION_HINT_INTERVAL] = {"hintInterval", SQ_OPTION_DURATION, "1s", NULL,
-                              "between two attempts to hand hints over"},
+                              "time between attempts to deliver hints"},
     [OPTION_REPLICA_TIMEOUT] = {"replicaTimeout", SQ_OPTION_DURATION, "100ms", NULL,
-                                "after which a silent replica is given up"},
+                                "how long a coordinator waits for a replica"},
     [OPTION_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1s", NULL,
-                        "after which an operation without its quorum ends"},
+                        "time after which an operation fails if it has not reached its quorum"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "disk", "memory|disk",
-                        "where rows and hints are; memory is forgotten at a crash"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "operations that a node coordinates; more get `overloaded`"},
+                        "where rows and hints are stored; memory is lost in a crash"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of in-flight operations per coordinator; further ones get `overloaded`"},
     [OPTION_WRITE_DELAY] = {"writeDelay", SQ_OPTION_TEXT, "", NULL,
-                            "law of W: a write on its way to a replica" LAW_FORM},
-    [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL, "law of A: its acknowledgement"},
+                            "delay of a write to a replica (W in the PBS paper)" LAW_FORM},
+    [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL,
+                          "delay of a write acknowledgement (A in the PBS paper)"},
     [OPTION_READ_DELAY] = {"readDelay", SQ_OPTION_TEXT, "", NULL,
-                           "law of R: a read on its way to a replica"},
-    [OPTION_RESPONSE_DELAY] = {"responseDelay", SQ_OPTION_TEXT, "", NULL, "law of S: its answer"},
-    [OPTION_OBSERVE] = {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
-                        "replicas tell when writes and reads reach them, which the threshold "
-                        "`visibility` needs"},
+                           "delay of a read request to a replica (R in the PBS paper)"},
+    [OPTION_RESPONSE_DELAY] = {"responseDelay", SQ_OPTION_TEXT, "", NULL,
+                               "delay of a read response (S in the PBS paper)"},
+    [OPTION_OBSERVE] =
+        {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
+         "replicas report when writes and reads arrive; the threshold `visibility` requires this"},
 };
 
 /* ------------------------------------------------------------------------------------- messages */
@@ -837,17 +842,16 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "quorum.hints", "writes kept for replicas that did not answer"},
-    {SQ_NAME_GAUGE, "quorum.read-latency-us",
-     "time a coordinator took for a read, in microseconds"},
-    {SQ_NAME_GAUGE, "quorum.write-latency-us",
-     "time a coordinator took for a write, in microseconds"},
-    {SQ_NAME_COUNTER, "quorum.read-repairs", "replicas that a read brought up to date"},
-    {SQ_NAME_PROBE, "quorum.blocking-repair", "a read waited until enough replicas had its answer"},
-    {SQ_NAME_PROBE, "quorum.hinted",
-     "a coordinator kept a write for a replica that did not answer"},
-    {SQ_NAME_PROBE, "quorum.sloppy", "another node stood in for a replica that did not answer"},
-    {SQ_NAME_PROBE, "quorum.handed-over", "a replica took a write that had been kept for it"},
+    {SQ_NAME_GAUGE, "quorum.hints", "hints stored for unresponsive replicas"},
+    {SQ_NAME_GAUGE, "quorum.read-latency-us", "read latency at the coordinator, in microseconds"},
+    {SQ_NAME_GAUGE, "quorum.write-latency-us", "write latency at the coordinator, in microseconds"},
+    {SQ_NAME_COUNTER, "quorum.read-repairs", "replicas updated by read repair"},
+    {SQ_NAME_PROBE, "quorum.blocking-repair",
+     "a read waited for read repair to reach enough replicas"},
+    {SQ_NAME_PROBE, "quorum.hinted", "a coordinator stored a hint for an unresponsive replica"},
+    {SQ_NAME_PROBE, "quorum.sloppy",
+     "another node substituted for an unresponsive replica (sloppy quorum)"},
+    {SQ_NAME_PROBE, "quorum.handed-over", "a replica received a hinted write"},
 };
 
 static void describe(const void *data, size_t size, char *text, size_t room)
@@ -871,7 +875,12 @@ const struct sq_model model_quorum = {
     .size = sizeof(struct sq_model),
     .name = "quorum",
     .version = "1",
-    .description = "replicas with tunable read and write quorums, read repair and hinted hand-off",
+    .description = "A Dynamo-style store with tunable quorums, read repair and hinted handoff. "
+                   "Every node coordinates requests, and the last writer wins by the coordinators' "
+                   "clocks. Reads are never stale if quorums overlap, hints do not count, clocks "
+                   "agree and clients do not retry; blocking read repair then also gives "
+                   "linearizability. Partial and sloppy quorums allow stale reads, a retry can "
+                   "overwrite a newer write, and there are no deletes or vector clocks.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -11,32 +11,39 @@
 /* The signals that every model built on a replica declares (struct sq_signal). Members are numbered
  * from 1. */
 #define OPERATOR_SIGNALS                                                                           \
-    {"add", "the leader takes member `value` into the group, as a spare (raft_add)", NULL, NULL},  \
-        {"assign", "the leader makes member `value` a voter, once it has caught up (raft_assign)", \
+    {"add",                                                                                        \
+     "the leader adds member `value` (numbered from 1) to the cluster as a spare (raft_add)",      \
+     NULL, NULL},                                                                                  \
+        {"assign",                                                                                 \
+         "the leader promotes member `value` to voter once it has caught up (raft_assign)", NULL,  \
+         NULL},                                                                                    \
+        {"assign-standby",                                                                         \
+         "the leader makes member `value` a standby, which replicates the log but does not vote",  \
          NULL, NULL},                                                                              \
-        {"assign-standby", "the leader makes member `value` a stand-by: it has the log, no vote",  \
+        {"assign-spare",                                                                           \
+         "the leader makes member `value` a spare, which neither replicates the log nor votes",    \
          NULL, NULL},                                                                              \
-        {"assign-spare", "the leader makes member `value` a spare: it has neither log nor vote",   \
-         NULL, NULL},                                                                              \
-        {"remove", "the leader puts member `value` out of the group (raft_remove)", NULL, NULL},   \
-        {"transfer", "the leader hands over to member `value`, 0: whom it likes (raft_transfer)",  \
+        {"remove", "the leader removes member `value` from the cluster (raft_remove)", NULL,       \
+         NULL},                                                                                    \
+        {"transfer",                                                                               \
+         "the leader transfers leadership to member `value`; 0: the leader chooses "               \
+         "(raft_transfer)",                                                                        \
          NULL, NULL},                                                                              \
         {"recover",                                                                                \
-         "the node gives up the others: it stops, and is the whole group when it starts again "    \
-         "(raft_recover)",                                                                         \
-         NULL, NULL},                                                                              \
+         "the node stops, then restarts as the only member of the cluster (raft_recover)", NULL,   \
+         NULL},                                                                                    \
     {                                                                                              \
-        "stop", "the process ends in order (raft_close), and starts again when the fault is over", \
+        "stop", "the process shuts down cleanly (raft_close) and restarts when the fault ends",    \
             NULL, NULL                                                                             \
     }
 
 /* The probes that these actions report. */
 #define OPERATOR_NAMES                                                                             \
     {SQ_NAME_PROBE, "raft.membership-changed",                                                     \
-     "a change that an operator asked for is committed"},                                          \
+     "a membership change requested by a signal was committed"},                                   \
     {                                                                                              \
         SQ_NAME_PROBE, "raft.transferred",                                                         \
-            "the member that leadership was to be handed to leads, as far as the old leader knows" \
+            "the old leader saw the target of a leadership transfer become leader"                 \
     }
 
 /* Handles a signal. False: it is not an operator signal. */

@@ -50,15 +50,16 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     REPLICA_OPTIONS,
     {"batch", SQ_OPTION_COUNT, "1", "1..",
-     "most updates that share one transaction, of which one is under way at a time"},
+     "maximum number of updates per transaction; only one transaction is in flight, so more than "
+     "one update per round trip needs a larger batch"},
     {"backlog", SQ_OPTION_COUNT, "10000", "1..",
-     "updates that may wait for their transaction before the leader refuses more as overloaded"},
+     "maximum number of queued updates; the leader rejects further ones as overloaded"},
     {"checkpointPages", SQ_OPTION_COUNT, "1000", "1..",
-     "pages in the WAL after which a node writes it back into its database"},
-    {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB", "size of the pages that are replicated"},
+     "WAL size, in pages, at which a node checkpoints"},
+    {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB", "size of the replicated pages"},
     {"localReads", SQ_OPTION_BOOLEAN, "false", NULL,
-     "reads: log, as dqlite's server has it: a leader that has applied its log answers from its "
-     "database and asks nobody"},
+     "with reads log: a leader that has applied its whole log serves reads locally without a "
+     "barrier, as dqlite's server 1.11 does; such reads can be stale"},
 };
 
 struct update {
@@ -559,8 +560,9 @@ static void prepare(void)
 static const struct sq_name names[] = {
     REPLICA_NAMES,
     OPERATOR_NAMES,
-    {SQ_NAME_PROBE, "raft-dqlite.aborted", "a transaction was given up that had been in the log"},
-    {SQ_NAME_PROBE, "raft-dqlite.checkpoint", "a node wrote its WAL back into its database"},
+    {SQ_NAME_PROBE, "raft-dqlite.aborted",
+     "a transaction was aborted after it had been appended to the log"},
+    {SQ_NAME_PROBE, "raft-dqlite.checkpoint", "a node checkpointed its WAL"},
 };
 
 const struct sq_model model_raft_dqlite = {
@@ -568,8 +570,11 @@ const struct sq_model model_raft_dqlite = {
     .size = sizeof(struct sq_model),
     .name = "raft-dqlite",
     .version = "libraft " RAFT_VERSION ", dqlite " DQLITE_VERSION ", sqlite " SQLITE_VERSION,
-    .description = "what dqlite is made of: SQLite on the VFS of libdqlite, whose pages the real "
-                   "libraft replicates",
+    .description = "The core of dqlite: SQLite on libdqlite's VFS, replicated by libraft, all "
+                   "unmodified. The database is in memory, and every node applies a transaction's "
+                   "pages after libraft has committed them. Replicas have identical tables, and "
+                   "each update is applied once. Reads can be stale with `localReads`, and "
+                   "dqlite's server (its protocol and role management) is not simulated.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = prepare,

@@ -67,17 +67,17 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES, "SQLite's journal mode"},
     {"synchronous", SQ_OPTION_CHOICE, "normal", KV_SYNCHRONOUS_CHOICES,
      "SQLite's PRAGMA synchronous; raft's log is durable by itself"},
-    {"batch", SQ_OPTION_COUNT, "64", "1..", "most commands that share one transaction"},
+    {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum number of commands per transaction"},
     {"backlog", SQ_OPTION_COUNT, "10000", NULL,
-     "committed commands that may wait for the database before the leader refuses requests as "
-     "overloaded"},
+     "maximum number of committed commands waiting to be applied; the leader then rejects requests "
+     "as overloaded"},
     {"rebuild", SQ_OPTION_BOOLEAN, "false", NULL,
-     "replace a corrupt database by snapshot and log instead of giving up"},
+     "rebuild a corrupt database from the snapshot and the log; false: the node stops"},
     {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
-     "recognise what a client sends again; false: it is done again"},
+     "deduplicate client retries; false: a retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
-     "snapshot: transactions of a batch see what was there before it, unless an earlier one has "
-     "written what they write"},
+     "isolation level; snapshot: the transactions of a batch read the state before the batch, "
+     "unless an earlier one wrote a key that they write"},
 };
 
 enum item_kind {
@@ -675,8 +675,8 @@ static void prepare(void)
 static const struct sq_name names[] = {
     REPLICA_NAMES,
     OPERATOR_NAMES,
-    {SQ_NAME_PROBE, "raft-sqlite.transaction-failed", "a transaction of SQLite failed"},
-    {SQ_NAME_PROBE, "raft-sqlite.rebuilt", "a corrupt database was built again from the log"},
+    {SQ_NAME_PROBE, "raft-sqlite.transaction-failed", "an SQLite transaction failed"},
+    {SQ_NAME_PROBE, "raft-sqlite.rebuilt", "a corrupt database was rebuilt from the log"},
 };
 
 const struct sq_model model_raft_sqlite = {
@@ -684,8 +684,11 @@ const struct sq_model model_raft_sqlite = {
     .size = sizeof(struct sq_model),
     .name = "raft-sqlite",
     .version = "libraft " RAFT_VERSION ", sqlite " SQLITE_VERSION,
-    .description =
-        "SQLite replicated by the real libraft; one transaction per batch of committed commands",
+    .description = "SQLite replicated by libraft, both unmodified. Each batch of committed "
+                   "commands is applied in one transaction, together with the log position. A "
+                   "command is durable on a majority before it is acknowledged, and a database "
+                   "that loses transactions in a power loss catches up from the log. A power loss "
+                   "can corrupt the database if `synchronous` is off or the journal is in memory.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = prepare,

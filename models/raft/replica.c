@@ -288,7 +288,8 @@ void replica_timer(struct sq_env *env, uint64_t tag)
 
 const struct sq_signal replica_signals[REPLICA_SIGNAL_COUNT] = {
     OPERATOR_SIGNALS,
-    {"compact", "copies the log into a new file; the value means nothing", "logStore", "bolt"},
+    {"compact", "with logStore bolt: copies the log into a new file; the value is ignored",
+     "logStore", "bolt"},
 };
 
 void replica_signal(struct sq_env *env, const char *name, int64_t value)

@@ -51,69 +51,75 @@ enum {
 /* What a replica shows, whatever its state machine is. */
 #define REPLICA_NAMES                                                                              \
     {SQ_NAME_GAUGE, "raft.commit-us",                                                              \
-     "from the proposal to the commit of an entry with a log in bolt, in microseconds"},           \
-        {SQ_NAME_PROBE, "raft.lease-read", "a leader answered a read without asking the others"},  \
-        {SQ_NAME_PROBE, "raft.restored-snapshot", "a node took over a snapshot"},                  \
-        {SQ_NAME_PROBE, "raft.torn-tail", "the end of the log was torn when a node started"},      \
+     "with logStore bolt: time from the proposal of an entry to its commit, in microseconds"},     \
+        {SQ_NAME_PROBE, "raft.lease-read",                                                         \
+         "a leader served a read under its lease, without contacting other nodes"},                \
+        {SQ_NAME_PROBE, "raft.restored-snapshot", "a node restored a snapshot"},                   \
+        {SQ_NAME_PROBE, "raft.torn-tail",                                                          \
+         "a node found a torn write at the end of its log when it started"},                       \
         {SQ_NAME_INVARIANT, "raft.applies-its-log",                                                \
-         "what is applied is the entry after the last one applied"},                               \
+         "entries are applied in log order, without gaps"},                                        \
         {SQ_NAME_INVARIANT, "raft.append-follows-log",                                             \
-         "entries go to the disk at their index in memory"},                                       \
+         "each entry has the same index on disk as in memory"},                                    \
         {SQ_NAME_INVARIANT, "raft.stays-available",                                                \
-         "libraft gives up only after an error of the disk"},                                      \
+         "libraft becomes unavailable only after a disk error"},                                   \
         BOLT_NAMES
 
 #define REPLICA_OPTIONS                                                                            \
     {"electionTimeout", SQ_OPTION_DURATION, "1s", NULL,                                            \
-     "base of the election timeout; each is drawn from once to twice this, and seen to have run "  \
-     "out at a tick"},                                                                             \
+     "base election timeout; each timeout is random between 1 and 2 times this value, and expiry " \
+     "is detected at the next tick"},                                                              \
         {"heartbeatTimeout", SQ_OPTION_DURATION, "100ms", "1ms..<electionTimeout",                 \
-         "idle leader's messages, and by default the tick of raft"},                               \
+         "time between an idle leader's heartbeats, and the default tick interval"},               \
         {"snapshotThreshold", SQ_OPTION_COUNT, "1024", "1..",                                      \
          "applied entries between two snapshots"},                                                 \
         {"snapshotTrailing", SQ_OPTION_COUNT, "2048", NULL,                                        \
-         "entries that stay in the log behind a snapshot; with none libraft replaces the whole "   \
-         "log by it, newer entries too"},                                                          \
-        {"preVote", SQ_OPTION_BOOLEAN, "false", NULL, "ask before starting an election"},          \
+         "entries kept in the log after a snapshot; with 0 the snapshot replaces the whole log, "  \
+         "so a power loss loses entries that arrived while it was written"},                       \
+        {"preVote", SQ_OPTION_BOOLEAN, "false", NULL,                                              \
+         "run a pre-vote round before starting an election"},                                      \
         {"segmentSize", SQ_OPTION_SIZE, "1MiB", NULL,                                              \
-         "size at which a new file of the log is begun"},                                          \
+         "size at which a new log segment file is started"},                                       \
         {"reads", SQ_OPTION_CHOICE, "log", "log|lease",                                            \
-         "reads as log entries, or from a leader with a lease"},                                   \
+         "log: reads go through the log; lease: the leader serves them locally while it holds a "  \
+         "lease"},                                                                                 \
         {"emptyDisk", SQ_OPTION_CHOICE, "join", "join|bootstrap",                                  \
-         "what a node that comes back with an empty disk does: wait for the leader, or start "     \
-         "as a founding member again"},                                                            \
+         "behaviour of a node that restarts with an empty disk: wait for the leader (join), or "   \
+         "start again as a founding member (bootstrap)"},                                          \
         {"logStore", SQ_OPTION_CHOICE, "segments", "segments|bolt",                                \
-         "files of raft's log: segments that are appended to, or one file with a B+tree and a "    \
-         "list of free pages, as BoltDB's"},                                                       \
+         "storage of the Raft log: append-only segment files, or one B+tree file with a "          \
+         "freelist, as in BoltDB (bolt)"},                                                         \
         {"appendBytes", SQ_OPTION_SIZE, "0B", NULL,                                                \
-         "most bytes that share one write of the leader's log; 0B: all that wait"},                \
+         "maximum bytes per write to the leader's log; 0B: all pending entries"},                  \
         {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,                                       \
-         "logStore bolt: do not write the list of free pages (bbolt's NoFreelistSync)"},           \
+         "with logStore bolt: do not write the freelist (bbolt's NoFreelistSync)"},                \
         {"noSync", SQ_OPTION_BOOLEAN, "false", NULL,                                               \
-         "a defect: entries count as stored as soon as they are written, and are never synced; "   \
-         "with logStore bolt (NoSync) nor are term and vote"},                                     \
+         "deliberate bug: entries are acknowledged when written and are never synced; with "       \
+         "logStore bolt (NoSync), term and vote are not synced either"},                           \
         {"agedNodes", SQ_OPTION_COUNT, "0", "..nodes",                                             \
-         "logStore bolt: so many nodes, from the first, begin with a file that was large once"},   \
+         "with logStore bolt: number of nodes, counted from the first, that start with a file "    \
+         "that was once large"},                                                                   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
-         "logStore bolt: free pages in their files, written and deleted before the first boot"},   \
+         "with logStore bolt: free pages in the files of agedNodes, written and deleted before "   \
+         "the first boot"},                                                                        \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
-         "logStore bolt: processor time of a transaction"},                                        \
+         "with logStore bolt: CPU time per transaction"},                                          \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
-         "logStore bolt: processor time of a transaction for each thousand free pages"},           \
+         "with logStore bolt: additional CPU time per transaction for every 1,000 free pages"},    \
         {"tickInterval", SQ_OPTION_DURATION, "0s", NULL,                                           \
-         "between two ticks of raft, which sees its timers run out only then; 0: "                 \
-         "heartbeatTimeout, as raft asks for"},                                                    \
+         "time between libraft's ticks, at which it detects expired timers; 0: heartbeatTimeout, " \
+         "as libraft requests"},                                                                   \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
-         "so many nodes, from the first, are the group at the beginning; the others wait for the " \
-         "signal `add`; 0: all are"},                                                              \
+         "number of nodes, counted from the first, that form the initial cluster; the others "     \
+         "wait for the signal `add`; 0: all nodes"},                                               \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
-         "rounds that a member has to catch up before it becomes a voter, or the leader gives "    \
-         "up"},                                                                                    \
+         "maximum number of rounds for a member to catch up before the leader abandons its "       \
+         "promotion to voter"},                                                                    \
         {"catchUpRoundDuration", SQ_OPTION_DURATION, "5s", "1ms..",                                \
-         "such a round may take this long"},                                                       \
+         "maximum duration of a catch-up round"},                                                  \
     {                                                                                              \
         "installSnapshotTimeout", SQ_OPTION_DURATION, "30s", "1ms..",                              \
-            "the leader sends a snapshot again that was not answered for this long"                \
+            "time without a response after which the leader resends a snapshot"                    \
     }
 
 struct replica;

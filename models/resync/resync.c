@@ -45,28 +45,35 @@
 
 static const struct sq_option options[RESYNC_OPTION_COUNT] = {
     [RESYNC_STATE_SIZE] = {"stateSize", SQ_OPTION_SIZE, "8GB", NULL, "size of a snapshot"},
-    [RESYNC_WRITE_SIZE] = {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
-                           "what a write adds to the stream; 0: the bytes of its request"},
+    [RESYNC_WRITE_SIZE] =
+        {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
+         "bytes that a write adds to the replication stream; 0: the size of its request"},
     [RESYNC_SAVE_RATE] = {"saveRate", SQ_OPTION_SIZE, "120MB", "1B..",
-                          "bytes of it that are saved in a second"},
+                          "snapshot bytes saved per second"},
     [RESYNC_SEND_RATE] = {"sendRate", SQ_OPTION_SIZE, "200MB", "1B..",
-                          "that are sent in a second; of the stream as well"},
+                          "bytes sent per second, for snapshots and for the replication stream"},
     [RESYNC_LOAD_RATE] = {"loadRate", SQ_OPTION_SIZE, "100MB", "1B..",
-                          "that are loaded in a second"},
-    [RESYNC_HARD] = {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
-                     "output buffer at which a replica is cut off at once; 0: none"},
-    [RESYNC_SOFT] = {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
-                     "output buffer at which it is cut off after bufferSoftTime; 0: none"},
-    [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL, "see bufferSoft"},
-    [RESYNC_BACKLOG] = {"backlog", SQ_OPTION_SIZE, "1MB", NULL,
-                        "writes that are kept for a replica that comes back"},
+                          "snapshot bytes loaded per second"},
+    [RESYNC_HARD] =
+        {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
+         "output buffer size at which a replica is disconnected immediately; 0: no limit"},
+    [RESYNC_SOFT] =
+        {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
+         "output buffer size at which a replica is disconnected after bufferSoftTime; 0: no limit"},
+    [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
+                          "how long the output buffer may exceed bufferSoft"},
+    [RESYNC_BACKLOG] =
+        {"backlog", SQ_OPTION_SIZE, "1MB", NULL,
+         "size of the replication backlog, which lets a reconnecting replica resync partially"},
     [RESYNC_WINDOW] = {"window", SQ_OPTION_SIZE, "4MB", "1B..",
-                       "bytes under way to a replica, in sockets and on the wire"},
+                       "bytes in flight to a replica, in sockets and on the network"},
     [RESYNC_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1m", "1ns..",
-                        "silence after which a connection is given up"},
+                        "time without a message after which a connection is closed"},
     [RESYNC_SERVE_STALE] = {"serveStale", SQ_OPTION_BOOLEAN, "true", NULL,
-                            "a replica that is not in sync answers reads from what it has"},
-    [RESYNC_READS] = {"reads", SQ_OPTION_CHOICE, "any", "any|replicas", "who answers reads"},
+                            "a replica that is out of sync serves reads from its stale data"},
+    [RESYNC_READS] =
+        {"reads", SQ_OPTION_CHOICE, "any", "any|replicas",
+         "nodes that serve reads; replicas: the primary redirects readers to the first replica"},
 };
 
 /* ------------------------------------------------------------------------------- for both roles */
@@ -188,13 +195,15 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "resync.buffer", "bytes that wait for the replica that is furthest behind"},
+    {SQ_NAME_GAUGE, "resync.buffer", "bytes buffered for the replica with the largest lag"},
     {SQ_NAME_GAUGE, "resync.in-sync",
-     "1 while this replica follows, 0 while it copies or is cut off"},
-    {SQ_NAME_COUNTER, "resync.full", "copies of the whole state that began"},
-    {SQ_NAME_COUNTER, "resync.partial", "replicas that went on where they had stopped"},
-    {SQ_NAME_COUNTER, "resync.overflow", "replicas dropped because of their buffer"},
-    {SQ_NAME_PROBE, "resync.overflow", "a replica was dropped because of its buffer"},
+     "1 while this replica is in sync, 0 while it resyncs or is disconnected"},
+    {SQ_NAME_COUNTER, "resync.full", "full resyncs started"},
+    {SQ_NAME_COUNTER, "resync.partial", "partial resyncs"},
+    {SQ_NAME_COUNTER, "resync.overflow",
+     "replicas disconnected because their output buffer overflowed"},
+    {SQ_NAME_PROBE, "resync.overflow",
+     "a replica was disconnected because its output buffer overflowed"},
 };
 
 static void describe(const void *data, size_t size, char *text, size_t room)
@@ -217,7 +226,12 @@ const struct sq_model model_resync = {
     .size = sizeof(struct sq_model),
     .name = "resync",
     .version = "1",
-    .description = "a primary and replicas in memory: stream, backlog, output buffers, full copies",
+    .description =
+        "Redis-style replication in memory: a stream, a backlog, output buffer limits and full "
+        "resyncs. The first node is the primary, an in-sync replica has all its writes, and "
+        "resyncs match `squall predict --law resync`. There is no durability or failover: a "
+        "restarted primary is empty, and its replicas copy that state. Messages are smaller than "
+        "the data that they represent, so leave link bandwidth unlimited.",
     .options = options,
     .option_count = RESYNC_OPTION_COUNT,
     .boot = boot,

@@ -769,10 +769,10 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "server.queue", "requests that wait"},
+    {SQ_NAME_GAUGE, "server.queue", "queued requests"},
     {SQ_NAME_GAUGE, "server.gc-share",
-     "time in collections of garbage, of that since the one before, out of 1000"},
-    {SQ_NAME_GAUGE, "server.workers", "workers, where keepAlive dismisses idle ones"},
+     "fraction of time spent in garbage collection since the previous collection, in thousandths"},
+    {SQ_NAME_GAUGE, "server.workers", "number of workers, if keepAlive removes idle ones"},
 };
 
 const struct sq_model model_server = {
@@ -780,7 +780,11 @@ const struct sq_model model_server = {
     .size = sizeof(struct sq_model),
     .name = "server",
     .version = "1",
-    .description = "a queue and workers: what theory knows about overload, and a front for others",
+    .description = "A queue with workers, for overload and retry storm tests, alone or in front of "
+                   "another group. It offers queue disciplines, concurrency and rate limits, load "
+                   "shedding and garbage collection pauses. It matches the closed forms for M/M/1, "
+                   "M/M/c, M/G/1 and D/D/1 queues, and those for retry storms if clients ignore "
+                   "late responses. Values are kept in memory and are lost on restart.",
     .options = server_options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -59,31 +59,35 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SYNCHRONOUS] = {"synchronous", SQ_OPTION_CHOICE, "full", KV_SYNCHRONOUS_CHOICES,
                             "SQLite's PRAGMA synchronous"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..",
-                      "most requests that share one transaction"},
-    [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
-                            "requests that may wait; more are refused as overloaded"},
+                      "maximum number of requests per transaction"},
+    [OPTION_QUEUE_LIMIT] =
+        {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of queued requests; further ones are rejected as overloaded"},
     [OPTION_CACHE_PAGES] = {"cachePages", SQ_OPTION_COUNT, "2000", NULL,
-                            "pages that SQLite keeps in memory"},
+                            "size of SQLite's page cache, in pages"},
     [OPTION_PAGE_SIZE] = {"pageSize", SQ_OPTION_SIZE, "4KiB", NULL, "page size of a new database"},
     [OPTION_POWERSAFE_OVERWRITE] = {"powersafeOverwrite", SQ_OPTION_BOOLEAN, "false", NULL,
-                                    "let SQLite assume that a torn write spares its neighbours"},
+                                    "let SQLite assume that a torn write does not damage adjacent "
+                                    "bytes; SQLite's own default on Unix is true"},
     [OPTION_INTEGRITY_CHECK] = {"integrityCheck", SQ_OPTION_BOOLEAN, "true", NULL,
-                                "check the whole database at each boot"},
+                                "run an integrity check of the whole database at each boot"},
     [OPTION_WRITERS] = {"writers", SQ_OPTION_COUNT, "1", "1..64",
-                        "connections that write, each in transactions of its own"},
-    [OPTION_READERS] = {"readers", SQ_OPTION_COUNT, "0", "0..64",
-                        "connections that answer reads beside the writers; 0: writers do it"},
+                        "number of writer connections, each with its own transactions"},
+    [OPTION_READERS] =
+        {"readers", SQ_OPTION_COUNT, "0", "0..64",
+         "number of additional connections that serve reads; 0: the writers serve them"},
     [OPTION_BUSY_TIMEOUT] = {"busyTimeout", SQ_OPTION_DURATION, "5s", "0s..1h",
-                             "how long a connection waits for another one's lock"},
+                             "how long a connection waits for a lock; the request then fails with "
+                             "'temporarily-unavailable'"},
     [OPTION_AUTO_CHECKPOINT] = {"autoCheckpoint", SQ_OPTION_COUNT, "1000", "0..2147483647",
-                                "pages of WAL after which a commit checkpoints; 0: it never does"},
+                                "WAL size, in pages, at which a commit checkpoints; 0: never"},
     [OPTION_CHECKPOINTERS] = {"checkpointers", SQ_OPTION_COUNT, "0", "0..64",
-                              "connections that do nothing but checkpoint the WAL"},
+                              "number of connections that only checkpoint the WAL"},
     [OPTION_CHECKPOINT_INTERVAL] = {"checkpointInterval", SQ_OPTION_DURATION, "1s", "1us..1h",
-                                    "mean pause of each of them between two checkpoints"},
+                                    "mean time between two checkpoints of each checkpointer"},
     [OPTION_BACKUP_INTERVAL] = {"backupInterval", SQ_OPTION_DURATION, "0s", "0s..1h",
-                                "mean pause between two backups by one more connection, which are "
-                                "checked; 0s: there are none"},
+                                "mean time between backups, which an additional connection creates "
+                                "and verifies; 0s: no backups"},
 };
 
 struct waiting {
@@ -383,7 +387,11 @@ const struct sq_model model_sqlite_single = {
     .size = sizeof(struct sq_model),
     .name = "sqlite-single",
     .version = "sqlite " SQLITE_VERSION,
-    .description = "one SQLite database with group commit, not replicated",
+    .description =
+        "One SQLite database with group commit and no replication. Only the first node of the "
+        "group serves requests. A write is acknowledged after COMMIT returns, a failed transaction "
+        "returns an indefinite error, and a database found corrupt at boot is reported and not "
+        "served. With `synchronous` below `full`, a power loss can lose acknowledged writes.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

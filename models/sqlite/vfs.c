@@ -571,8 +571,9 @@ static int vfs_last_error(sqlite3_vfs *vfs, int size, char *text)
 static void require(int code, const char *step)
 {
     if (code != SQLITE_OK) {
-        fprintf(stderr, "SQLite refused '%s' (code %d): was it used before vfs_prepare?\n", step,
-                code);
+        fprintf(stderr,
+                "SQLite rejected '%s' (code %d). Call vfs_prepare before any other use of SQLite\n",
+                step, code);
         abort();
     }
 }

@@ -46,28 +46,32 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group that it balances; the one that the group's `client` targets"},
+                       "backend group; default: the target of this group's `client`"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
-                       "round-robin|least-requests|random", "which of the available nodes"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-                              "requests under way; more get `overloaded`"},
+                       "round-robin|least-requests|random",
+                       "how a node is selected among those that are healthy and not ejected"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
+         "maximum number of in-flight requests; further ones get `overloaded`"},
     [OPTION_CHECK_INTERVAL] = {"checkInterval", SQ_OPTION_DURATION, "5s", NULL,
-                               "from one health check of a node to the next; 0s: none"},
+                               "time between health checks of a node; 0s: no health checks"},
     [OPTION_CHECK_TIMEOUT] = {"checkTimeout", SQ_OPTION_DURATION, "1s", NULL,
-                              "a check that is not answered by then has failed"},
-    [OPTION_UNHEALTHY_THRESHOLD] = {"unhealthyThreshold", SQ_OPTION_COUNT, "3", "1..",
-                                    "failed checks in a row that take a node out; at least 1"},
-    [OPTION_HEALTHY_THRESHOLD] = {"healthyThreshold", SQ_OPTION_COUNT, "2", "1..",
-                                  "good checks in a row that put it back; at least 1"},
-    [OPTION_PANIC_THRESHOLD] = {"panicThreshold", SQ_OPTION_PERCENT, "50%", NULL,
-                                "when less than this part of the nodes is available all are used; "
-                                "0%: never"},
+                              "time after which a health check without a response fails"},
+    [OPTION_UNHEALTHY_THRESHOLD] =
+        {"unhealthyThreshold", SQ_OPTION_COUNT, "3", "1..",
+         "consecutive failed health checks that mark a node unhealthy; at least 1"},
+    [OPTION_HEALTHY_THRESHOLD] =
+        {"healthyThreshold", SQ_OPTION_COUNT, "2", "1..",
+         "consecutive successful health checks that mark a node healthy again; at least 1"},
+    [OPTION_PANIC_THRESHOLD] =
+        {"panicThreshold", SQ_OPTION_PERCENT, "50%", NULL,
+         "if less than this fraction of the nodes is available, all nodes get requests; 0%: never"},
     [OPTION_EJECT_ERRORS] = {"ejectErrors", SQ_OPTION_COUNT, "0", NULL,
-                             "failed requests in a row that eject a node; 0: never"},
-    [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL,
-                           "how long an ejection lasts"},
+                             "consecutive failed requests that eject a node; 0: never"},
+    [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL, "duration of an ejection"},
     [OPTION_EJECT_MAX] = {"ejectMax", SQ_OPTION_PERCENT, "10%", NULL,
-                          "part of the nodes that may be ejected at once; one may always be"},
+                          "maximum fraction of the nodes that can be ejected simultaneously; one "
+                          "node can always be ejected"},
 };
 
 enum { POLICY_ROUND_ROBIN, POLICY_LEAST_REQUESTS, POLICY_RANDOM };
@@ -323,12 +327,14 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "balancer.available", "nodes that are healthy and not ejected"},
     {SQ_NAME_COUNTER, "balancer.removed", "nodes that became unavailable"},
-    {SQ_NAME_PROBE, "balancer.ejected", "a node was ejected after errors in a row"},
-    {SQ_NAME_PROBE, "balancer.taken-out", "health checks took a node out"},
-    {SQ_NAME_PROBE, "balancer.put-back", "health checks put a node back"},
-    {SQ_NAME_PROBE, "balancer.panic", "so few nodes were available that all got requests"},
+    {SQ_NAME_PROBE, "balancer.ejected", "a node was ejected after consecutive errors"},
+    {SQ_NAME_PROBE, "balancer.taken-out", "health checks marked a node unhealthy"},
+    {SQ_NAME_PROBE, "balancer.put-back", "health checks marked a node healthy again"},
+    {SQ_NAME_PROBE, "balancer.panic",
+     "panic mode: too few nodes were available, so all nodes got requests"},
     {SQ_NAME_PROBE, "balancer.nobody", "no node was available"},
-    {SQ_NAME_PROBE, "balancer.overloaded", "a request was refused: maxInFlight were under way"},
+    {SQ_NAME_PROBE, "balancer.overloaded",
+     "a request was rejected because maxInFlight was reached"},
 };
 
 const struct sq_model model_balancer = {
@@ -336,7 +342,10 @@ const struct sq_model model_balancer = {
     .size = sizeof(struct sq_model),
     .name = "balancer",
     .version = "1",
-    .description = "a load balancer with health checks, panic threshold and outlier ejection",
+    .description = "A load balancer with health checks, outlier ejection and a panic threshold. It "
+                   "sends requests only to healthy nodes that are not ejected, unless too few of "
+                   "them remain. A health check is an ordinary read that waits in the node's "
+                   "queue, so an overloaded node can fail it.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -61,22 +61,24 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group in front of which it stands; the one that the group's `client` "
-                       "targets"},
+                       "backend group; default: the target of this group's `client`"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
-                         "keys that are kept; 0 keeps nothing"},
-    [OPTION_LEASE] = {"lease", SQ_OPTION_BOOLEAN, "true", NULL,
-                      "a read that an update of its key overtook is not kept"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "requests that may wait for the target; more get `overloaded`"},
-    [OPTION_SINGLE_FLIGHT] = {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
-                              "reads that miss the same key together ask the target once"},
+                         "maximum number of cached keys, with LRU eviction; 0: cache nothing"},
+    [OPTION_LEASE] =
+        {"lease", SQ_OPTION_BOOLEAN, "true", NULL,
+         "do not cache the result of a read if its key was updated while the read was in flight"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of requests waiting for the target; further ones get `overloaded`"},
+    [OPTION_SINGLE_FLIGHT] =
+        {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
+         "coalesce concurrent misses on the same key into one request to the target"},
     [OPTION_FILL_AFTER_TIMEOUT] = {"fillAfterTimeout", SQ_OPTION_BOOLEAN, "true", NULL,
-                                   "the answer to a read is kept though its caller gave up"},
+                                   "cache the result of a read even if its caller has timed out"},
     [OPTION_WARM] = {"warm", SQ_OPTION_COUNT, "0", NULL,
-                     "keys 0 to this less one are there at the first boot"},
+                     "number of keys, starting at key 0, that are cached at the first boot"},
     [OPTION_LIFE] = {"life", SQ_OPTION_DURATION, "0s", NULL,
-                     "a value that was kept for so long has expired; 0s: never"},
+                     "time to live (TTL) of a cached value; 0s: values never expire"},
 };
 
 /* A request that waits for the target. */
@@ -303,21 +305,21 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description = "forgets the keys below the value, 0: all"},
+    {.name = "flush", .description = "evicts the keys below `value`; 0: all keys"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "cache.hit-rate", "hits of the last hundred reads, out of 1000"},
-    {SQ_NAME_COUNTER, "cache.hits", "reads of what was there"},
-    {SQ_NAME_COUNTER, "cache.misses", "reads of what was not"},
-    {SQ_NAME_PROBE, "cache.hit", "a read was answered from the cache"},
-    {SQ_NAME_PROBE, "cache.evicted", "a value had to go for another one"},
-    {SQ_NAME_PROBE, "cache.expired", "a value was asked for that was too old"},
-    {SQ_NAME_PROBE, "cache.followed", "a read waited for the answer to another one"},
+    {SQ_NAME_GAUGE, "cache.hit-rate", "hit rate of the last 100 reads, in thousandths"},
+    {SQ_NAME_COUNTER, "cache.hits", "cache hits"},
+    {SQ_NAME_COUNTER, "cache.misses", "cache misses"},
+    {SQ_NAME_PROBE, "cache.hit", "a read was served from the cache"},
+    {SQ_NAME_PROBE, "cache.evicted", "a value was evicted to make room for another"},
+    {SQ_NAME_PROBE, "cache.expired", "a read found an expired value"},
+    {SQ_NAME_PROBE, "cache.followed", "a read waited for an in-flight read of the same key"},
     {SQ_NAME_PROBE, "cache.overtaken",
-     "an answer was not kept, because the key had changed meanwhile"},
-    {SQ_NAME_PROBE, "cache.overloaded", "a request was refused: maxInFlight were under way"},
-    {SQ_NAME_PROBE, "cache.flushed", "the cache was told to forget"},
+     "a response was not cached because its key had been updated in the meantime"},
+    {SQ_NAME_PROBE, "cache.overloaded", "a request was rejected because maxInFlight was reached"},
+    {SQ_NAME_PROBE, "cache.flushed", "the cache was flushed"},
 };
 
 const struct sq_model model_cache = {
@@ -325,7 +327,10 @@ const struct sq_model model_cache = {
     .size = sizeof(struct sq_model),
     .name = "cache",
     .version = "1",
-    .description = "read-through cache in front of another group; linearizable only when alone",
+    .description = "A read-through LRU cache in front of another group. It serves hits from "
+                   "memory, forwards misses, and invalidates a key when it is updated. One cache "
+                   "node in front of a linearizable store is linearizable, also with "
+                   "`singleFlight`. Several cache nodes, or `lease: false`, allow stale reads.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -48,23 +48,23 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes; one that the group's `clients` target"},
-    [OPTION_DATABASE] = {"database", SQ_OPTION_GROUP, "store", NULL,
-                         "group that is asked for what is not in the cache; one that the group's "
-                         "`clients` target"},
+                      "group of `memcache` nodes; it needs a policy in this group's `clients`"},
+    [OPTION_DATABASE] =
+        {"database", SQ_OPTION_GROUP, "store", NULL,
+         "group that is queried on a cache miss; it needs a policy in this group's `clients`"},
     [OPTION_QUERIES_PER_MISS] = {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
-                                 "queries to the database for a read that missed, one after the "
-                                 "other; at least 1"},
+                                 "sequential database queries per cache miss; at least 1"},
     [OPTION_TIME_LIMIT] = {"timeLimit", SQ_OPTION_DURATION, "0s", NULL,
-                           "a request that takes longer is answered 'timeout'; 0s: none"},
+                           "time after which a request fails with 'timeout'; 0s: no limit"},
     [OPTION_FILL_AFTER_TIMEOUT] = {"fillAfterTimeout", SQ_OPTION_BOOLEAN, "false", NULL,
-                                   "a read goes on after its time limit, and fills the cache"},
+                                   "a read continues after timeLimit and fills the cache"},
     [OPTION_INVALIDATE_ON_ERROR] = {"invalidateOnError", SQ_OPTION_BOOLEAN, "false", NULL,
-                                    "a failure of the database deletes the key in the cache"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-                              "requests under way; more get `overloaded`"},
+                                    "delete the key from the cache when a database query fails"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
+         "maximum number of in-flight requests; further ones get `overloaded`"},
     [OPTION_SINGLE_FLIGHT] = {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
-                              "reads that miss the same key together ask the database once"},
+                              "coalesce concurrent misses on the same key into one database read"},
 };
 
 /* A request under way. */
@@ -410,11 +410,11 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_PROBE, "look-aside.filled",
-     "a value was read from the database and put into the cache"},
-    {SQ_NAME_PROBE, "look-aside.followed", "a read waited for the answer to another one"},
-    {SQ_NAME_PROBE, "look-aside.failed", "a query of the database failed"},
-    {SQ_NAME_PROBE, "look-aside.overloaded", "a request was refused: maxInFlight were under way"},
+    {SQ_NAME_PROBE, "look-aside.filled", "a value was read from the database and cached"},
+    {SQ_NAME_PROBE, "look-aside.followed", "a read waited for an in-flight read of the same key"},
+    {SQ_NAME_PROBE, "look-aside.failed", "a database query failed"},
+    {SQ_NAME_PROBE, "look-aside.overloaded",
+     "a request was rejected because maxInFlight was reached"},
 };
 
 const struct sq_model model_look_aside = {
@@ -422,7 +422,10 @@ const struct sq_model model_look_aside = {
     .size = sizeof(struct sq_model),
     .name = "look-aside",
     .version = "1",
-    .description = "an application with a cache beside its database; fills what it misses",
+    .description = "An application with a look-aside cache. It reads from a `memcache` group, and "
+                   "on a miss queries a database and fills the cache. As theory predicts, it "
+                   "survives an empty cache up to a load of about the database's capacity divided "
+                   "by `queriesPerMiss`. It gives no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

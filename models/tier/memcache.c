@@ -35,11 +35,11 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "100000", NULL,
-                         "keys that a node keeps; 0 keeps nothing"},
+                         "maximum number of keys per node; 0: cache nothing"},
     [OPTION_WARM] = {"warm", SQ_OPTION_COUNT, "0", NULL,
-                     "keys 0 to this less one are there at the first boot"},
+                     "number of keys, starting at key 0, that are cached at the first boot"},
     [OPTION_LIFE] = {"life", SQ_OPTION_DURATION, "0s", NULL,
-                     "a value that was set so long ago has expired; 0s: never"},
+                     "time to live (TTL) of a cached value; 0s: values never expire"},
 };
 
 struct memcache {
@@ -119,16 +119,16 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description = "forgets the keys below the value, 0: all"},
+    {.name = "flush", .description = "evicts the keys below `value`; 0: all keys"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "cache.hit-rate", "hits of the last hundred reads, out of 1000"},
-    {SQ_NAME_COUNTER, "cache.hits", "reads of what was there"},
-    {SQ_NAME_COUNTER, "cache.misses", "reads of what was not"},
-    {SQ_NAME_PROBE, "cache.evicted", "a value had to go for another one"},
-    {SQ_NAME_PROBE, "cache.expired", "a value was asked for that was too old"},
-    {SQ_NAME_PROBE, "cache.flushed", "the cache was told to forget"},
+    {SQ_NAME_GAUGE, "cache.hit-rate", "hit rate of the last 100 reads, in thousandths"},
+    {SQ_NAME_COUNTER, "cache.hits", "cache hits"},
+    {SQ_NAME_COUNTER, "cache.misses", "cache misses"},
+    {SQ_NAME_PROBE, "cache.evicted", "a value was evicted to make room for another"},
+    {SQ_NAME_PROBE, "cache.expired", "a read found an expired value"},
+    {SQ_NAME_PROBE, "cache.flushed", "the cache was flushed"},
 };
 
 const struct sq_model model_memcache = {
@@ -136,7 +136,10 @@ const struct sq_model model_memcache = {
     .size = sizeof(struct sq_model),
     .name = "memcache",
     .version = "1",
-    .description = "keys in memory that others set; knows of no database (see look-aside)",
+    .description =
+        "An in-memory cache that its clients fill, for use with `look-aside`. It keeps a value "
+        "until it is evicted, expires or is flushed, and never contacts a database. It gives no "
+        "consistency guarantee, and a crashed node restarts empty.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -42,21 +42,21 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "links", NULL,
-                       "group whose nodes are the links; the one that the group's `client` "
-                       "targets"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "links", NULL,
+         "group whose nodes represent the links; default: the target of this group's `client`"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
-                          "idle connection that is taken: the one that is idle for longest, for "
-                          "shortest, or any"},
+                          "idle connection that is used next: the least recently used (lru), the "
+                          "most recently used (mru), or a random one"},
     [OPTION_CONNECTIONS] = {"connections", SQ_OPTION_COUNT, "1000", "1..",
-                            "most connections that are open at once"},
+                            "maximum number of open connections"},
     [OPTION_QUERIES] = {"queries", SQ_OPTION_COUNT, "1", "1..",
-                        "queries that a request makes, all at once, each over its own connection"},
+                        "parallel queries per request, each on its own connection"},
     [OPTION_IDLE_TIMEOUT] = {"idleTimeout", SQ_OPTION_DURATION, "60s", NULL,
-                             "a connection that is idle for so long is closed; 0s: never"},
+                             "idle time after which a connection is closed; 0s: never"},
     [OPTION_MAX_WAITING] = {"maxWaiting", SQ_OPTION_COUNT, "10000", NULL,
-                            "queries that may wait for a connection; a request that would add to "
-                            "more gets `overloaded`"},
+                            "maximum number of queries waiting for a connection; a request that "
+                            "would exceed it gets `overloaded`"},
 };
 
 enum { SELECTION_LRU, SELECTION_MRU, SELECTION_RANDOM };
@@ -316,12 +316,13 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "pool.connections", "connections that are open"},
-    {SQ_NAME_GAUGE, "pool.busiest-link-share", "queries over the busiest link, out of 1000"},
+    {SQ_NAME_GAUGE, "pool.connections", "open connections"},
+    {SQ_NAME_GAUGE, "pool.busiest-link-share",
+     "fraction of 128 consecutive queries that used the busiest link, in thousandths"},
     {SQ_NAME_PROBE, "pool.exhausted", "a query waited for a connection"},
     {SQ_NAME_PROBE, "pool.closed-after-timeout",
-     "a connection was closed because its query had timed out"},
-    {SQ_NAME_PROBE, "pool.overloaded", "a request was refused: maxWaiting waited"},
+     "a connection was closed because its query timed out"},
+    {SQ_NAME_PROBE, "pool.overloaded", "a request was rejected because maxWaiting was reached"},
 };
 
 const struct sq_model model_pool = {
@@ -329,7 +330,10 @@ const struct sq_model model_pool = {
     .size = sizeof(struct sq_model),
     .name = "pool",
     .version = "1",
-    .description = "an application with a pool of connections, each bound to one of several links",
+    .description =
+        "An application with a connection pool. A hash binds each connection to one node of the "
+        "target group, which represents a network link. It shows how the selection policy can "
+        "concentrate load on one link. It stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

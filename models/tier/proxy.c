@@ -25,10 +25,12 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group that requests go on to; the one that the group's `client` targets"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "requests that may wait for the target; more get `overloaded`"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group that requests are forwarded to; default: the target of this group's `client`"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of requests waiting for the target; further ones get `overloaded`"},
 };
 
 struct proxy {
@@ -77,7 +79,7 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_PROBE, "proxy.overloaded", "a request was refused: maxInFlight were under way"},
+    {SQ_NAME_PROBE, "proxy.overloaded", "a request was rejected because maxInFlight was reached"},
 };
 
 const struct sq_model model_proxy = {
@@ -85,7 +87,9 @@ const struct sq_model model_proxy = {
     .size = sizeof(struct sq_model),
     .name = "proxy",
     .version = "1",
-    .description = "passes requests on to another group, and its answers back; no state",
+    .description = "A stateless proxy in front of another group. It forwards every request under "
+                   "its group's `client` policy and returns the response. It stores no data and "
+                   "adds no guarantee to those of its target.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -37,18 +37,20 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group that requests go on to; the one that the group's `client` targets"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group that requests are forwarded to; default: the target of this group's `client`"},
     [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
-                          "one publisher for all subscribers; else nothing stands in line"},
+                          "publish writes through one serial publisher for all subscribers; false: "
+                          "writes do not queue for it"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
-                            "streams that every write is published to"},
+                            "number of streams that every write is published to"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
-                             "processor time of a write"},
+                             "CPU time to publish a write"},
     [OPTION_SUBSCRIBER_COST] = {"subscriberCost", SQ_OPTION_DURATION, "10us", NULL,
-                                "processor time of a write for each subscriber"},
+                                "additional CPU time per write for each subscriber"},
     [OPTION_CONTENTION_COST] = {"contentionCost", SQ_OPTION_DURATION, "0s", NULL,
-                                "processor time of a write for each other one that waits"},
+                                "additional CPU time per write for each other queued write"},
 };
 
 /* A request on its way; a write waits in the queue of the publisher as well. */
@@ -194,13 +196,14 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "streaming",
-     .description = "1: one publisher for all subscribers; 0: nothing stands in line"},
+     .description =
+         "1 turns the serial publisher on; 0 turns it off, so that writes do not queue for it"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "publisher.waiting", "writes that are committed and not yet published"},
-    {SQ_NAME_GAUGE, "publisher.publish-us", "from commit to answer, in microseconds"},
-    {SQ_NAME_GAUGE, "publisher.write-us", "from request to answer, in microseconds"},
+    {SQ_NAME_GAUGE, "publisher.waiting", "writes that are committed but not yet published"},
+    {SQ_NAME_GAUGE, "publisher.publish-us", "time from commit to response, in microseconds"},
+    {SQ_NAME_GAUGE, "publisher.write-us", "time from request to response, in microseconds"},
 };
 
 const struct sq_model model_publisher = {
@@ -208,7 +211,11 @@ const struct sq_model model_publisher = {
     .size = sizeof(struct sq_model),
     .name = "publisher",
     .version = "1",
-    .description = "in front of a store: answers a write when all subscribers have been told of it",
+    .description = "A serial publisher in front of a store, which acknowledges a write after "
+                   "publishing it. Each write costs publishCost + subscriberCost * subscribers + "
+                   "contentionCost * queued writes. It reproduces the resulting throughput ceiling "
+                   "and the coherence term of the Universal Scalability Law. Only the cost is "
+                   "simulated: no message is delivered to subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

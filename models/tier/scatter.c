@@ -42,18 +42,21 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group whose nodes are the shards; the one that the group's `client` "
-                       "targets"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group whose nodes are the shards; default: the target of this group's `client`"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
-                        "shards that a read goes to: all, or the one that has the key"},
-    [OPTION_QUORUM] = {"quorum", SQ_OPTION_COUNT, "0", "..target",
-                       "fanOut all: answers that are enough; 0: those of all shards"},
-    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "requests that may wait for shards; more get `overloaded`"},
+                        "shards that a read queries: all of them (all), or only the shard that "
+                        "owns the key (one)"},
+    [OPTION_QUORUM] =
+        {"quorum", SQ_OPTION_COUNT, "0", "..target",
+         "with fanOut all: number of shard responses that complete a read; 0: all shards"},
+    [OPTION_MAX_IN_FLIGHT] =
+        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+         "maximum number of requests waiting for shards; further ones get `overloaded`"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "fanOut all, without a quorum: part of the shards that an answer must "
-                            "come from when the others have failed; 0%: off"},
+                            "with fanOut all and no quorum: a read waits for every shard and "
+                            "succeeds if at least this fraction responded; 0%: off"},
 };
 
 enum { FAN_OUT_ALL, FAN_OUT_ONE };
@@ -240,12 +243,12 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "fan-out",
-     .description = "reads that come later ask one shard (1), or all (any other value)"},
+     .description = "1: later reads query one shard; any other value: they query all shards"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "harvest", "members whose part is in the answer, out of 1000"},
-    {SQ_NAME_PROBE, "scatter.overloaded", "a request was refused: maxInFlight were under way"},
+    {SQ_NAME_GAUGE, "harvest", "fraction of the shards that a response covers, in thousandths"},
+    {SQ_NAME_PROBE, "scatter.overloaded", "a request was rejected because maxInFlight was reached"},
 };
 
 const struct sq_model model_scatter = {
@@ -253,7 +256,10 @@ const struct sq_model model_scatter = {
     .size = sizeof(struct sq_model),
     .name = "scatter",
     .version = "1",
-    .description = "front of a sharded group: a read asks all shards, or the one that has the key",
+    .description = "A scatter-gather frontend for a group of shards. A read queries all shards, or "
+                   "only the one that owns the key. With `quorum` or `harvestMin` it returns "
+                   "partial results and reports their coverage in the gauge `harvest`. A partial "
+                   "result has no value if the key's shard did not respond.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

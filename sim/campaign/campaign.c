@@ -37,8 +37,8 @@ bool campaign_waits(uint64_t times)
 {
     if (times == LOCKED_SAID) {
         progress_clear_line();
-        fprintf(stderr, "squall: another process is reading the results file; what comes out "
-                        "waits in memory until that has ended\n");
+        fprintf(stderr, "squall: another process is reading the results file. New results stay in "
+                        "memory until it finishes\n");
     }
     return !interrupt_seen();
 }
@@ -201,7 +201,8 @@ static bool find_cells(struct campaign *campaign, struct err *err)
 /* The cells that other builds have stored are not gone on with. */
 static bool give_up_cells(struct campaign *campaign, const char *difference, struct err *err)
 {
-    fprintf(stderr, "squall: another build has stored '%s', and %s: all its runs are made anew\n",
+    fprintf(stderr,
+            "squall: the results of '%s' are from another build, and %s. Rerunning all runs\n",
             campaign->plan->name, difference);
     bool is_fine = true;
     for (uint32_t i = 0; i < campaign->plan->cell_count && is_fine; i++) {

@@ -34,7 +34,8 @@ bool folder_make(const char *path, struct err *err)
         char was = *at;
         *at = '\0';
         if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-            return err_set(err, ERR_SYSTEM, "cannot make folder '%s': %s", folder, strerror(errno));
+            return err_set(err, ERR_SYSTEM, "cannot create directory '%s': %s", folder,
+                           strerror(errno));
         }
         *at = was;
         if (was == '\0') {
@@ -65,7 +66,7 @@ static bool is_ours(const char *path)
 static bool check_ours(const char *path, struct err *err)
 {
     return is_ours(path) ||
-           err_set(err, ERR_INPUT, "'%s' is no results file of squall: remove it yourself", path);
+           err_set(err, ERR_INPUT, "'%s' is not a squall results file. Remove it manually", path);
 }
 
 /* A journal that a killed process left would be rolled back into the next file of this name. */
@@ -109,8 +110,8 @@ static bool take_lock(struct folder *folder, struct err *err)
     }
     drop_lock(folder);
     return err_set(err, ERR_SYSTEM,
-                   "another campaign is using this folder, '%s': wait for it to end, or write to "
-                   "another one with --out",
+                   "another campaign is using the directory '%s'. Wait for it to finish, or choose "
+                   "another directory with --out",
                    folder->name);
 }
 
@@ -134,7 +135,7 @@ static bool check_structure(const struct folder *folder, struct err *err)
     return results_query(folder->results, sql, NULL, 0, keep_complaint, complaint, err) &&
            (strcmp(complaint, "ok") == 0 ||
             err_set(err, ERR_INPUT,
-                    "'%s' is damaged: keep a copy, then start a new file with --restart (%s)",
+                    "'%s' is corrupt. Keep a copy, then start a new file with --restart (%s)",
                     folder->path, complaint));
 }
 

@@ -102,11 +102,10 @@ static bool read_stamp(struct stamp *stamp, struct results *results, struct err 
     }
     stamp->content = hash_mix(stamp->content, stamp->campaign);
     stamp->invocation = hash_mix(stamp->invocation, stamp->content);
-    return is_unfinished == 0 ||
-           err_set(err, ERR_INPUT,
-                   "'%s' has started a new campaign and has not finished it; wait for that "
-                   "`squall run`, or repeat it",
-                   stamp->path);
+    return is_unfinished == 0 || err_set(err, ERR_INPUT,
+                                         "'%s' contains a new, unfinished campaign. Wait for that "
+                                         "`squall run` to finish, or rerun it",
+                                         stamp->path);
 }
 
 void stamp_read(struct stamp *stamp, const char *path, struct arena *arena)
@@ -234,8 +233,7 @@ static const char *check_shard(const struct stamp *shard, struct results *result
     }
     return arena_printf(arena, "'%s' is stale: the newer shard '%s' has %s; run `squall merge`",
                         own->path, shard->path,
-                        is_same ? "runs that are not merged"
-                                : "another scenario, other seeds or another build");
+                        is_same ? "unmerged runs" : "a different scenario, seed list or build");
 }
 
 const char *freshness_check(const char *path, struct arena *arena)

@@ -71,7 +71,8 @@ static void write_sbatch(const struct job_export *export, FILE *out)
                 "#SBATCH --cpus-per-task=%u\n"
                 "#SBATCH --output=squall-%%A-%%a.log\n"
                 "#SBATCH --open-mode=append\n"
-                "# For sbatch, in a folder that all machines share. When the array has ended:\n",
+                "# Submit with sbatch from a directory that all machines share. After the array "
+                "finishes, run:\n",
                 export->shards, export->jobs);
     add_each(&text, export, "merge", "#   ", "\n");
     add_each(&text, export, "gate", "#   ", "\n");
@@ -80,9 +81,9 @@ static void write_sbatch(const struct job_export *export, FILE *out)
         &text,
         " --shard \"$SLURM_ARRAY_TASK_ID/%u\" --record-only --jobs %u\n"
         "status=$?\n"
-        "# A task that the machine has ended goes on where it stopped.\n"
-        "if { [ $status -eq 5 ] || [ $status -ge 128 ]; } && [ \"${SLURM_RESTART_COUNT:-0}\""
-        " -lt 3 ]; then\n"
+        "# Requeue a task that was killed or ran out of resources. It resumes where it stopped.\n"
+        "if { [ $status -eq 5 ] || [ $status -ge 128 ]; } && [ \"${SLURM_RESTART_COUNT:-0}\" -lt 3 "
+        "]; then\n"
         "    scontrol requeue \"${SLURM_ARRAY_JOB_ID}_$SLURM_ARRAY_TASK_ID\"\n"
         "fi\n"
         "exit $status\n",
@@ -97,8 +98,8 @@ static void write_parallel(const struct job_export *export, FILE *out)
     struct text text;
     text_init(&text);
     text_add(&text, "#!/bin/sh\n"
-                    "# One shard at a time on each machine, on all its processors. For machines "
-                    "that share this folder:\n"
+                    "# Runs one shard at a time per machine, on all its cores. If the machines "
+                    "share this directory:\n"
                     "#   sh THIS --sshloginfile machines --workdir .\n"
                     "if [ \"${1-}\" = shard ]; then\n"
                     "    exec ");
@@ -119,8 +120,7 @@ static void write_make(const struct job_export *export, FILE *out)
 {
     struct text text;
     fprintf(out,
-            "# make -k -j N -f THIS: N shards at a time; a second call goes on with what is "
-            "missing.\n"
+            "# make -k -j N -f THIS runs N shards at a time. Run it again to resume.\n"
             "shards := $(addprefix shard-,$(shell seq %u))\n"
             ".PHONY: all $(shards)\n"
             "all: $(shards)\n",
@@ -146,10 +146,10 @@ static void write_k8s(const struct job_export *export, FILE *out)
         text_add(&words, ", ");
     }
     fprintf(out,
-            "# An image with squall and the scenarios, and a volume that all pods share: put in "
-            "yours, and call `kubectl create`.\n"
-            "# When the job has ended, `squall merge` and `squall gate` in the same folder judge "
-            "it.\n"
+            "# Set an image with squall and the scenarios, and a volume shared by all pods. Submit "
+            "with `kubectl create`.\n"
+            "# After the job finishes, run `squall merge` and `squall gate` in the same "
+            "directory.\n"
             "apiVersion: batch/v1\n"
             "kind: Job\n"
             "metadata: {generateName: squall-}\n"
@@ -255,10 +255,10 @@ static void write_github(const struct job_export *export, FILE *out)
 }
 
 const struct job_export_format job_export_formats[] = {
-    {"sbatch", "an array of Slurm", SHARDS_MAX, write_sbatch},
-    {"parallel", "GNU parallel, on one machine or by ssh", SHARDS_MAX, write_parallel},
+    {"sbatch", "a Slurm job array", SHARDS_MAX, write_sbatch},
+    {"parallel", "GNU parallel, on one machine or over ssh", SHARDS_MAX, write_parallel},
     {"make", "a makefile", SHARDS_MAX, write_make},
-    {"k8s", "an indexed job of Kubernetes", SHARDS_MAX, write_k8s},
-    {"github", "a workflow of GitHub Actions", 256, write_github},
+    {"k8s", "a Kubernetes indexed job", SHARDS_MAX, write_k8s},
+    {"github", "a GitHub Actions workflow", 256, write_github},
     {NULL, NULL, 0, NULL},
 };

@@ -129,7 +129,7 @@ static struct scenario *load(const char *name, struct diag *diag)
         (*find_nearest("scenarios", name, nearest, sizeof(nearest)) != '\0' ||
          *find_nearest(installed_scenarios(), name, nearest, sizeof(nearest)) != '\0')) {
         diag_error(diag, (struct spec_place){name, 0, 0}, 1,
-                   "there is no such file; did you mean the scenario '%s'?", nearest);
+                   "no such file; did you mean the scenario '%s'?", nearest);
         return NULL;
     }
     return scenario_load(file != NULL ? file : name, catalog_get(), diag); /* which says why not */

@@ -69,8 +69,8 @@ int experiment_begin(struct experiment *experiment, const struct experiment_kind
     if (!experiment->spec->metastability.is_asked && !kind->is_series) {
         struct err err = {0};
         err_set(&err, ERR_INPUT,
-                "'%s' has no 'metastability' block, and without the verdict of the four arms there "
-                "is nothing to show; add one, or --set metastability.within=30s",
+                "'%s' has no 'metastability' block, but this command needs the recovery test. Add "
+                "the block, or use --set metastability.within=30s",
                 options->scenario);
         close_plan(&experiment->base);
         return fail(&err);
@@ -148,7 +148,7 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
     }
     for (uint32_t i = 0; i < experiment->axis_count; i++) {
         if (strcmp(experiment->axes[i].path, axis.path) == 0) {
-            return err_set(err, ERR_INPUT, "--%s: '%s' is the axis --%s already", name, axis.path,
+            return err_set(err, ERR_INPUT, "--%s: '%s' is already the axis --%s", name, axis.path,
                            experiment->axes[i].name);
         }
     }
@@ -346,8 +346,8 @@ static bool check_sweep(struct experiment *experiment, struct err *err)
         }
         if (!is_known) {
             return err_set(err, ERR_INPUT,
-                           "the scenario sweeps '%s', which is no axis here: choose one value with "
-                           "--set %s=VALUE",
+                           "the scenario sweeps '%s', which is not an axis of this command. Choose "
+                           "one value with --set %s=VALUE",
                            axes[i].path, axes[i].path);
         }
     }
@@ -407,21 +407,21 @@ int experiment_run(struct experiment *experiment, const struct campaign_source *
     }
     int status = EXIT_HELD;
     if (outcome->is_interrupted) {
-        printf("interrupted; the same command goes on where it stopped\n");
+        printf("interrupted; rerun the same command to resume\n");
         status = EXIT_INTERRUPTED;
     } else if (outcome->is_late) {
-        printf("the time budget is used up; the same command goes on where it stopped\n");
+        printf("the time budget is exhausted; rerun the same command to resume\n");
         status = EXIT_UNKNOWN;
     }
     if (different > 0) {
-        printf("NONDETERMINISM: %lld runs came out differently when done again\n",
+        printf("NONDETERMINISM: %lld runs gave a different result when rerun\n",
                (long long)different);
         status = exit_worse(status, EXIT_NONDETERMINISM);
     }
     /* A search may come back to what it has run itself. */
     bool is_resumed = outcome->skipped > 0 && (source == NULL || outcome->runs == 0);
     if (is_resumed && !options->is_quiet) {
-        printf("%llu of the runs were done before; --restart throws them away\n",
+        printf("%llu runs were reused from earlier results; use --restart to discard them\n",
                (unsigned long long)outcome->skipped);
     }
     return status;

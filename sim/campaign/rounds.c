@@ -67,8 +67,8 @@ bool rounds_find(struct plan *plan, const char *out, const uint64_t **ends, stru
     *ends = made;
     if (!can_stop) {
         return err_set(err, ERR_INPUT,
-                       "--until-precise: '%s' asks for all its seeds; availability.precision and "
-                       "metastability.gate say when there are enough",
+                       "--until-precise: '%s' has no stopping rule. Set availability.precision or "
+                       "metastability.gate",
                        plan->name);
     }
     const char *folder = out != NULL ? out : arena_printf(&plan->arena, "out/%s", plan->name);

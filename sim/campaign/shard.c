@@ -52,7 +52,8 @@ static bool read_variable(const char *name, uint64_t *value, bool *is_set, struc
     const char *text = name == NULL ? NULL : getenv(name);
     *is_set = text != NULL && text[0] != '\0';
     return !*is_set || units_u64(text, value, NULL) ||
-           err_set(err, ERR_INPUT, "--shard auto: %s is '%.100s', which is no number", name, text);
+           err_set(err, ERR_INPUT, "--shard auto: %s is '%.100s', which is not a number", name,
+                   text);
 }
 
 /* Tasks of an array are numbered as its user likes, in equal steps or not: "--array=10-40:10". */
@@ -71,8 +72,8 @@ static bool number_task(struct place *place, struct err *err)
     if (place->index < first || last < first || (last - first) / step + 1 != place->count ||
         (place->index - first) % step != 0) {
         return err_set(err, ERR_INPUT,
-                       "--shard auto: the tasks of this Slurm array are not numbered in equal "
-                       "steps; write --shard I/N");
+                       "--shard auto: the task IDs of this Slurm array are not evenly spaced; use "
+                       "--shard I/N");
     }
     place->index = (place->index - first) / step;
     return true;
@@ -130,7 +131,7 @@ static bool ask_engines(uint64_t of, struct shard *shard, struct text *said, str
     }
     if (said->length == 0) {
         return err_set(err, ERR_INPUT,
-                       "--shard auto: no engine says which part is that of this process; write "
+                       "--shard auto: no job scheduler has set a shard index for this process; use "
                        "--shard I/N%s",
                        getenv("GITHUB_ACTIONS") == NULL
                            ? ""
@@ -141,21 +142,20 @@ static bool ask_engines(uint64_t of, struct shard *shard, struct text *said, str
     }
     if (machine.count == 0) {
         return err_set(err, ERR_INPUT,
-                       "--shard auto: %s does not say how many parts there are; write --shard "
-                       "auto/N",
+                       "--shard auto: %s does not provide the number of shards; use --shard auto/N",
                        text_of(said));
     }
     const uint64_t count = machine.count > SHARDS_MAX || process.count > SHARDS_MAX
                                ? UINT64_MAX
                                : machine.count * process.count;
     if (of != 0 && of != count) {
-        return err_set(err, ERR_INPUT, "--shard auto/%llu: there are %llu parts, by %s",
+        return err_set(err, ERR_INPUT, "--shard auto/%llu: there are %llu shards according to %s",
                        (unsigned long long)of, (unsigned long long)count, text_of(said));
     }
     if (count > SHARDS_MAX || machine.index >= machine.count) {
-        return err_set(err, ERR_INPUT, "--shard auto: part %llu of %llu, by %s",
-                       (unsigned long long)machine.index + 1, (unsigned long long)count,
-                       text_of(said));
+        return err_set(
+            err, ERR_INPUT, "--shard auto: shard %llu of %llu is out of range (set by %s)",
+            (unsigned long long)machine.index + 1, (unsigned long long)count, text_of(said));
     }
     shard->index = (uint32_t)(machine.index * process.count + process.index) + 1;
     shard->of = (uint32_t)count;

@@ -81,7 +81,7 @@ bool shard_merge_tell_absent(struct results *results, const struct plan *plan,
     for (uint32_t i = 0; i < counting.count && is_fine; i++) {
         const unsigned long long absent = counting.absent[i];
         if (absent > 0 && shown++ < ABSENT_SHOWN) {
-            text_printf(text, "  shard %u/%u lacks %llu %s\n", i + 1, counting.count, absent,
+            text_printf(text, "  shard %u/%u is missing %llu %s\n", i + 1, counting.count, absent,
                         absent == 1 ? "run" : "runs");
         }
     }

@@ -115,11 +115,11 @@ static bool remember(struct memory *memory, struct results *results, struct stor
     }
     if (stored->is_experiment) {
         return err_set(err, ERR_INPUT,
-                       "the results are those of an experiment, which expects nothing");
+                       "these results are from an experiment, which has no expected verdict");
     }
     return results_query(results, newest, NULL, 0, take_newest, memory, err) &&
            (memory->yaml != NULL ||
-            err_set(err, ERR_INPUT, "the results file holds no run: there is nothing to judge"));
+            err_set(err, ERR_INPUT, "the results file contains no runs to evaluate"));
 }
 
 /* ---------------------------------------------------------------------------------------- cells */
@@ -194,7 +194,7 @@ static bool open_scenario(struct stored *stored, const struct memory *memory, co
         stored->scenario != NULL && plan_build(&stored->plan, stored->scenario, &options, &diag);
     if (!is_fine) {
         err_set(err, ERR_INPUT, "the stored scenario cannot be read: %s",
-                diag.kept > 0 ? diag.entries[0].text : "its text is damaged");
+                diag.kept > 0 ? diag.entries[0].text : "its text is corrupt");
         scenario_free(stored->scenario);
     }
     diag_release(&diag);

@@ -49,7 +49,12 @@ static void list_models(void)
 {
     for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
         const struct sq_model *model = models_builtin[i];
-        printf("%-16s %s\n%-16s (%s)\n", model->name, model->description, "", model->version);
+        /* Only the first sentence: `squall explain model.NAME` prints the whole description. */
+        const char *end = strstr(model->description, ". ");
+        const size_t length =
+            end != NULL ? (size_t)(end + 1 - model->description) : strlen(model->description);
+        printf("%-16s %.*s\n%-16s (%s)\n", model->name, (int)length, model->description, "",
+               model->version);
     }
 }
 

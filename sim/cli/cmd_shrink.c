@@ -135,7 +135,8 @@ int cmd_shrink(int argc, char **argv)
         .jobs = jobs_usual(), .runs_max = RUNS_USUAL, .deadline_ns = INT64_MAX};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     const char *output = arguments.failure.output;
-    if (output != NULL && file_starts_with(output, SHRINK_HEADER)) {
+    if (output != NULL &&
+        (file_starts_with(output, SHRINK_HEADER) || file_starts_with(output, SHRINK_OLD_HEADER))) {
         arguments.failure.output_kind = OUTFILE_SCENARIO; /* an earlier result of this command */
     }
     struct failure failure;

@@ -40,7 +40,7 @@ struct zipf zipf_cache_find(struct zipf_cache *cache, uint32_t count, uint32_t t
         uint32_t capacity = cache->capacity > 0 ? cache->capacity * 2 : LAWS_INITIAL;
         struct zipf_law *laws = calloc(capacity, sizeof(*laws));
         if (laws == NULL) {
-            machine_refused("out of memory (%" PRIu32 " zipf laws)", capacity);
+            machine_refused("out of memory (%" PRIu32 " Zipf distributions)", capacity);
         }
         if (cache->count > 0) {
             memcpy(laws, cache->laws, cache->count * sizeof(*laws));

@@ -25,7 +25,7 @@ static int64_t *resize(int64_t *array, uint32_t room)
 {
     int64_t *larger = realloc(array, room * sizeof(*array));
     if (larger == NULL) {
-        machine_refused("out of memory (the last %u answers of a client)", room);
+        machine_refused("out of memory (the last %u responses of a client)", room);
     }
     return larger;
 }

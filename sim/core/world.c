@@ -13,9 +13,10 @@ void world_spin(struct world *world, const struct sq_env *node)
         return;
     }
     const struct sq_observer *observer = world->observer;
-    const char *name = node != NULL ? node->name : "the world";
-    const char *text = arena_printf(&world->arena, "%s went on for %llu steps at one instant", name,
-                                    (unsigned long long)world->steps_max);
+    const char *name = node != NULL ? node->name : "the simulation";
+    const char *text =
+        arena_printf(&world->arena, "%s ran for %llu steps without advancing virtual time", name,
+                     (unsigned long long)world->steps_max);
     world->is_spinning = true;
     world->stop_asked = true;
     if (observer->on_always != NULL) {

@@ -184,10 +184,10 @@ static const char to_code[] =
     "frame\n";
 static const char help[] =
     "echo \\n"
-    "  backtrace    how it came here\\n"
-    "  up, down     to who called, and back; info locals, print NAME show what they know\\n"
-    "  finish       out of the function, next, step from line to line\\n"
-    "  break NAME   stop there too when you continue\\n\\n\n";
+    "  backtrace    show the call stack\\n"
+    "  up, down     move between frames; info locals and print NAME show variables\\n"
+    "  finish       leave the function; next and step run one line\\n"
+    "  break NAME   set another breakpoint before you continue\\n\\n\n";
 
 /* A file without a name, so that nothing is left behind. */
 static bool write_script(bool has_crashed, char *path, size_t size)
@@ -223,7 +223,7 @@ bool breakpoint_debug(char **argv, uint64_t record, bool has_crashed, struct err
     execvp("gdb", words.items);
     vec_release(&words);
     return err_set(err, ERR_SYSTEM,
-                   errno == ENOENT ? "gdb is not installed: `apt-get install gdb` gets it; without "
-                                     "it --stop-before-failure shows the last events"
+                   errno == ENOENT ? "gdb is not installed. Install it with `apt-get install gdb`, "
+                                     "or use --stop-before-failure to print the last events"
                                    : "cannot start gdb");
 }

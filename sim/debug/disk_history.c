@@ -45,8 +45,9 @@
 
 static const char copy_script[] =
     "#!/bin/sh\n"
-    "# copy.sh DIR: copies the files of this node's disk to the new folder DIR. Large ones are in\n"
-    "# parts here, and whole there.\n"
+    "# copy.sh DIR: copies the files of this node's disk to the new directory DIR. Large files "
+    "are\n"
+    "# stored in parts and are reassembled there.\n"
     "mkdir \"$1\" || exit 255 # ends `git bisect run`\n"
     "cd \"$(dirname \"$0\")\" || exit 255\n"
     "[ -d disk ] || exit 0\n"
@@ -248,7 +249,7 @@ static void on_called(struct recorded *recorded, const struct disk_call *call)
     } else if (call->is_rotten) {
         touch(recorded, call->path, call->offset, call->offset + call->size);
         note_call(recorded, &recorded->main, call);
-        text_add(&recorded->main.events, ": a bit has flipped");
+        text_add(&recorded->main.events, ": bit flip");
     }
 }
 
@@ -459,9 +460,10 @@ static bool has_room(const struct recorded *recorded, const char *name)
         const bool is_above = size > length + 1 && other[length] == '/';
         const bool is_below = length > size && name[size] == '/';
         if ((is_above || is_below) && memcmp(name, other, is_above ? length : size) == 0) {
-            return err_set(recorded->export->err, ERR_SYSTEM,
-                           "the disk of %s has both '%s' and '%s', and a git repository cannot",
-                           recorded->node->env.name, name, other);
+            return err_set(
+                recorded->export->err, ERR_SYSTEM,
+                "the disk of %s has both '%s' and '%s', which a git repository cannot represent",
+                recorded->node->env.name, name, other);
         }
     }
     return true;
@@ -575,7 +577,7 @@ static bool take(struct recorded *recorded)
     recorded->is_synced = false;
     /* A signal cuts short what was being written; `run` ends then. */
     return is_fine && (ferror(recorded->import.to) == 0 || interrupt_seen() ||
-                       err_set(recorded->export->err, ERR_SYSTEM, "git has ended early"));
+                       err_set(recorded->export->err, ERR_SYSTEM, "git exited early"));
 }
 
 static bool take_all(struct export *export)
@@ -621,8 +623,8 @@ static bool run_to_start(struct export *export)
         if (from_ns > 0) {
             text_clear(&recorded->main.events);
             text_clear(&recorded->durable.events);
-            text_add(note(recorded, &recorded->main), "what was there");
-            text_add(note(recorded, &recorded->durable), "what was there");
+            text_add(note(recorded, &recorded->main), "initial contents");
+            text_add(note(recorded, &recorded->durable), "initial contents");
         }
         recorded->is_lively = true;
         recorded->is_other = true;
@@ -785,8 +787,8 @@ static bool copy_own(const struct export *export, const char *folder)
                       tag_own(recorded, path);
             git_import_prune(path);
             if (is_fine && recorded->is_raw) {
-                printf("  %s has not started since its power failed: git may find its repository "
-                       "damaged\n",
+                printf("  %s has not restarted since its power loss, so git may report its "
+                       "repository as corrupt\n",
                        recorded->node->env.name);
             }
         }
@@ -829,7 +831,7 @@ bool disk_history_is_free(const char *folder, struct err *err)
     }
     closedir(stream);
     return count <= 2 ||
-           err_set(err, ERR_INPUT, "'%s' is not empty: repositories are written to a new folder",
+           err_set(err, ERR_INPUT, "'%s' is not empty. Choose a new directory for the repositories",
                    folder); /* `.` and `..` */
 }
 
@@ -858,7 +860,7 @@ bool disk_history_write(const struct failure_trace *run, const struct disk_histo
     export->err = is_fine ? err : &ending; /* the first one counts */
     is_fine = end(export) && is_fine;
     if (is_fine && rename(unfinished, order->folder) != 0) {
-        is_fine = err_set(err, ERR_SYSTEM, "cannot make the folder '%s': %s", order->folder,
+        is_fine = err_set(err, ERR_SYSTEM, "cannot create directory '%s': %s", order->folder,
                           strerror(errno));
     }
     if (is_fine) {

@@ -95,7 +95,7 @@ bool git_import_begin(struct git_import *import, const char *folder, struct err 
 {
     import->to = NULL;
     if (!make_empty(folder)) {
-        return err_set(err, ERR_SYSTEM, "cannot make the repository '%s': %s", folder,
+        return err_set(err, ERR_SYSTEM, "cannot create repository '%s': %s", folder,
                        strerror(errno));
     }
     return git_import_resume(import, folder, err);
@@ -119,8 +119,9 @@ bool git_import_resume(struct git_import *import, const char *folder, struct err
     if (error != 0) {
         close(ends[1]);
         return err_set(err, ERR_SYSTEM,
-                       error == ENOENT ? "git is not installed: `apt-get install git` gets it"
-                                       : "cannot start git: %s",
+                       error == ENOENT
+                           ? "git is not installed. Install it with `apt-get install git`"
+                           : "cannot start git: %s",
                        strerror(error));
     }
     import->to = fdopen(ends[1], "w");
@@ -157,5 +158,5 @@ bool git_import_end(struct git_import *import, struct err *err)
     import->to = NULL;
     const bool has_ended = wait_for(import->pid);
     return (is_sent && is_closed && has_ended) ||
-           err_set(err, ERR_SYSTEM, "git could not store what it was given");
+           err_set(err, ERR_SYSTEM, "git failed to import the data");
 }

@@ -56,17 +56,17 @@ static void describe(const struct fleet *fleet, const struct fleet_event *event,
         return;
     case FLEET_EVENT_SHOCK:
         if (event->index == 0) {
-            snprintf(out, size, "a shock: all machines fail");
+            snprintf(out, size, "correlated failure of all machines");
         } else {
-            snprintf(out, size, "a shock: machines of %s fail",
+            snprintf(out, size, "correlated failure in %s",
                      name_of(fleet->spec, event->index, name, sizeof(name)));
         }
         return;
     case FLEET_EVENT_MAINTENANCE:
         if (fleet->absent == UINT32_MAX) {
-            snprintf(out, size, "maintenance ends, or is skipped");
+            snprintf(out, size, "maintenance ends or is skipped");
         } else {
-            snprintf(out, size, "machine %u is maintained", fleet->absent);
+            snprintf(out, size, "machine %u enters maintenance", fleet->absent);
         }
         return;
     case FLEET_EVENT_LEADER:
@@ -88,7 +88,7 @@ static void print_event(void *context, const struct fleet *fleet, const struct f
         return;
     }
     describe(fleet, event, what, sizeof(what));
-    printf("  %16.6f h  %-36s %2u of %u there%s\n", hours_of(event->time_ns), what,
+    printf("  %16.6f h  %-36s %2u of %u available%s\n", hours_of(event->time_ns), what,
            fleet_available_count(fleet), fleet->spec->machines,
            is_up == was_up ? ""
            : is_up         ? "  UP"
@@ -160,7 +160,7 @@ static void print_outage(const struct estimate_trajectory *trajectory)
         printf("  no outage\n");
         return;
     }
-    printf("  longest outage %.6g h, from %.6f h on\n", hours_of(trajectory->outage_ns),
+    printf("  longest outage %.6g h, starting at %.6f h\n", hours_of(trajectory->outage_ns),
            hours_of(trajectory->outage_from_ns));
 }
 
@@ -173,15 +173,17 @@ int replay_trajectory(const struct plan *plan, const struct cell *cell,
     struct err err = {0};
     uint32_t service = 0;
     if (!fleet->is_asked) {
-        err_set(&err, ERR_INPUT, "'%s' has no fleet, so no trajectories of one", plan->name);
+        err_set(&err, ERR_INPUT,
+                "'%s' has no availability estimate, so it has no trajectories to replay",
+                plan->name);
         return fail(&err);
     }
     const enum spec_estimator estimator =
         fleet->estimator == SPEC_ESTIMATOR_AUTO ? estimate_choose(fleet, NULL) : fleet->estimator;
     if (estimator != SPEC_ESTIMATOR_RESTART) {
         err_set(&err, ERR_INPUT,
-                "%s is the path of a trajectory of the estimator restart, and this fleet is asked "
-                "by another: add '--set availability.estimator=restart'",
+                "%s is a trajectory path of the 'restart' estimator, but this scenario uses "
+                "another estimator. Add '--set availability.estimator=restart'",
                 path->text);
         return fail(&err);
     }
@@ -215,7 +217,7 @@ void replay_print_estimate(const struct cell *cell, const struct estimate_sums *
     const double confidence = (double)cell->spec.fleet.confidence_millionths / 1e6;
     const struct estimate estimate = estimate_of(sums, confidence);
     printf("  %s: %s %.6g, %.4g .. %.4g by %s, %llu hits\n", sums->service,
-           cell->spec.fleet.placement.is_asked ? "share of losses that cost data"
+           cell->spec.fleet.placement.is_asked ? "fraction of failures that lose data"
                                                : "unavailability",
            estimate.unavailability, estimate.interval.low, estimate.interval.high,
            estimate_method_name(sums->method), (unsigned long long)estimate.hits);

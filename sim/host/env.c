@@ -428,9 +428,8 @@ static void charge_memory(struct node *node, size_t size)
 {
     if (!has_room(node, size)) {
         char text[128];
-        snprintf(text, sizeof(text),
-                 "%s was killed: it needs more than its memory of %" PRIu64 " MiB", node->env.name,
-                 node->group->host.memory_bytes >> 20);
+        snprintf(text, sizeof(text), "%s was killed: out of memory (limit %" PRIu64 " MiB)",
+                 node->env.name, node->group->host.memory_bytes >> 20);
         node_die(node, "crash:SIGKILL", text);
     }
 }
@@ -468,7 +467,7 @@ static void check_state(struct node *node, enum heap_block_state state)
 {
     if (state != HEAP_BLOCK_LIVE) {
         node->last_words =
-            state == HEAP_BLOCK_FREED ? "freed a block twice" : "freed what is no block of memory";
+            state == HEAP_BLOCK_FREED ? "freed a block twice" : "freed an invalid pointer";
         abort();
     }
 }

@@ -223,7 +223,7 @@ __attribute__((noinline)) static void go_on(struct heap *heap, size_t taken)
         part++;
     }
     if (part >= parts) {
-        machine_refused("a node's heap has no room beyond %zu GiB", part_start(parts) >> 30);
+        machine_refused("a node's heap cannot grow beyond %zu GiB", part_start(parts) >> 30);
     }
     use_part(heap, part);
 }

@@ -40,7 +40,7 @@ static void put_pods(struct import *import, const struct yaml_node *pods, struct
             const long ordinal =
                 dash == NULL || !isdigit((unsigned char)dash[1]) ? -1 : strtol(dash + 1, NULL, 10);
             if (ordinal < 0 || ordinal >= 1000) {
-                import_miss(import, names->items[j], "the pod '%s': no node is named so", name);
+                import_miss(import, names->items[j], "the pod '%s': no node has this name", name);
                 continue;
             }
             text_printf(&nodes, "%sn%ld", nodes.length > 0 ? ", " : "", ordinal + 1);
@@ -94,7 +94,7 @@ static void put_common(const struct fault *fault)
         units_format_duration(duration_ns, text, sizeof(text));
         outline_put(fault->draft, "duration", text, NULL);
     } else {
-        outline_put(fault->draft, "duration", "forever", "it has none: until it is deleted");
+        outline_put(fault->draft, "duration", "forever", "no duration given: lasts until deleted");
     }
     import_until(import, fault->time->at_ns + duration_ns);
     import_skip(import, fault->spec, "containerNames");
@@ -128,7 +128,7 @@ static const char *bandwidth_of(struct import *import, const struct yaml_node *n
             return arena_printf(import->arena, "%.*s%s", (int)digits, text, units[i].ours);
         }
     }
-    import_miss(import, node, "'%s' is no bandwidth of tc", text);
+    import_miss(import, node, "'%s' is not a valid tc bandwidth", text);
     return NULL;
 }
 
@@ -141,12 +141,12 @@ static void put_sides(const struct fault *fault)
         outline_put_text(fault->draft, "direction", direction);
     }
     if (target == NULL) {
-        outline_put(fault->draft, "clients", "true", "all that the pods send");
+        outline_put(fault->draft, "clients", "true", "all outgoing traffic of the pods");
         return;
     }
     const struct yaml_node *mode = import_take(import, target, "mode");
     if (mode != NULL && (mode->kind != YAML_SCALAR || strcmp(mode->text, "all") != 0)) {
-        import_miss(import, mode, "the mode of the target: all of it");
+        import_miss(import, mode, "the target's mode: all targets are used");
     }
     struct outline *side = outline_new(import->arena);
     put_selector(import, target, side);
@@ -176,7 +176,8 @@ static void put_netem(const struct fault *fault, const char *action)
     } else if (strcmp(action, "bandwidth") == 0) {
         const struct yaml_node *rate = import_take(import, from, "rate");
         const char *value = rate == NULL ? NULL : bandwidth_of(import, rate);
-        outline_put(to, "rate", value == NULL ? "1mbit" : value, value == NULL ? "yours" : NULL);
+        outline_put(to, "rate", value == NULL ? "1mbit" : value,
+                    value == NULL ? "placeholder" : NULL);
     } else {
         const struct import_field share[] = {{action, action, IMPORT_PERCENT},
                                              {"correlation", "correlation", IMPORT_PERCENT}};
@@ -268,7 +269,7 @@ static void put_errno(const struct fault *fault)
     const bool is_known = number == EIO || number == ENOSPC;
     outline_put(fault->draft, "errno", number == ENOSPC ? "ENOSPC" : "EIO", NULL);
     if (!is_known) {
-        import_miss(import, error, "errno %s, for which EIO stands", text);
+        import_miss(import, error, "errno %s: EIO is used instead", text);
     }
 }
 
@@ -313,7 +314,7 @@ static bool read_time(struct fault *fault)
             (strcmp(id->text, "CLOCK_REALTIME") == 0 || strcmp(id->text, "CLOCK_MONOTONIC") == 0)) {
             text_printf(&ids, "%s%s", ids.length > 0 ? ", " : "", id->text);
         } else {
-            import_miss(import, id, "a clock besides CLOCK_REALTIME and CLOCK_MONOTONIC");
+            import_miss(import, id, "a clock other than CLOCK_REALTIME and CLOCK_MONOTONIC");
         }
     }
     if (ids.length > 0) {
@@ -345,7 +346,7 @@ static bool read_stress(struct fault *fault)
     const int64_t slow = percent < 1 ? 101 : percent > 99000 ? 99100 : 100 + percent;
     outline_put(fault->draft, "slowdown",
                 arena_printf(import->arena, "%" PRId64 ".%02" PRId64 "x", slow / 100, slow % 100),
-                arena_printf(import->arena, "one processor, shared with %s workers at %s%%",
+                arena_printf(import->arena, "one CPU, shared with %s workers at %s%%",
                              count == NULL ? "1" : count, share == NULL ? "100" : share));
     return true;
 }
@@ -360,7 +361,8 @@ static bool read_pod(struct fault *fault)
     begin(fault, "NodeChaos", "kill");
     const bool is_away = strcmp(action, "pod-failure") == 0;
     if (!is_away) {
-        outline_put(fault->draft, "duration", POD_RESTART, "until the next one runs: yours");
+        outline_put(fault->draft, "duration", POD_RESTART,
+                    "placeholder: time until the replacement pod runs");
     }
     put_common(fault);
     return true;

@@ -82,14 +82,15 @@ static void read_schedule(struct import *import, const struct yaml_node *spec,
     import_skip(import, spec, "historyLimit|startingDeadlineSeconds");
     const struct yaml_node *policy = import_take(import, spec, "concurrencyPolicy");
     if (policy != NULL && policy->kind == YAML_SCALAR && strcmp(policy->text, "Allow") == 0) {
-        import_miss(import, policy, "concurrencyPolicy Allow: a fault waits until it is over");
+        import_miss(import, policy,
+                    "concurrencyPolicy Allow: a fault does not start again until it has ended");
     }
     const struct yaml_node *when = import_take(import, spec, "schedule");
     const struct yaml_node *type = import_take(import, spec, "type");
     if (when != NULL && when->kind == YAML_SCALAR) {
         time.every_ns = interval_of(when->text);
         if (time.every_ns == 0) {
-            import_miss(import, when, "schedule '%s': it strikes once", when->text);
+            import_miss(import, when, "schedule '%s': the fault is injected once", when->text);
         }
     }
     if (type == NULL || type->kind != YAML_SCALAR) {

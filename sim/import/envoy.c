@@ -126,7 +126,7 @@ static void put_backoff(struct import *import, const struct yaml_node *policy,
     import_fields(import, backoff, retry, fields, ARRAY_COUNT(fields));
     if (base_ns > 0 && outline_find(retry, "maxBackoff") == NULL) {
         units_format_duration(10 * base_ns, text, sizeof(text));
-        outline_put(retry, "maxBackoff", text, "ten times base_interval");
+        outline_put(retry, "maxBackoff", text, "10 times base_interval");
     }
 }
 
@@ -139,7 +139,7 @@ static void put_route(struct import *import, const struct yaml_node *route, stru
     import_fields(import, route, client, deadlines, ARRAY_COUNT(deadlines));
     const struct outline *deadline = outline_find(client, "deadline");
     if (deadline != NULL && strcmp(deadline->value, "0s") == 0) {
-        outline_put(client, "deadline", "none", "0: there is none");
+        outline_put(client, "deadline", "none", "0 disables the timeout");
     }
     const struct yaml_node *policy = import_take(import, route, "retry_policy");
     if (policy == NULL) {
@@ -198,7 +198,7 @@ static void put_thresholds(struct import *import, const struct yaml_node *breake
         const char *priority = import_take_text(import, threshold, "priority");
         import_skip(import, threshold, "track_remaining");
         if (priority != NULL && strcmp(priority, "HIGH") == 0) {
-            import_miss(import, threshold, "limits of the priority HIGH");
+            import_miss(import, threshold, "limits for priority HIGH");
             import_skip(
                 import, threshold,
                 "max_connections|max_pending_requests|max_requests|max_retries|retry_budget");
@@ -301,7 +301,7 @@ void envoy_read(struct import *import, const struct yaml_node *document)
         put_cluster(import, left, client);
         if (outline_find(client, "retry") != NULL) {
             outline_put(outline_at(client, "retry"), "preset", "envoy",
-                        "the file has a budget for retries, and none");
+                        "the file has a retry budget but no retry policy");
         }
     }
     search_release(&search);

@@ -158,13 +158,13 @@ const char *import_value(struct import *import, const struct yaml_node *node, en
 {
     static const char *const wanted[] = {
         [IMPORT_DURATION] = "duration", [IMPORT_MS] = "duration",  [IMPORT_PERCENT] = "percentage",
-        [IMPORT_SHARE] = "share",       [IMPORT_COUNT] = "number", [IMPORT_DECIMAL] = "number",
-        [IMPORT_FLAG] = "true or false"};
+        [IMPORT_SHARE] = "fraction",    [IMPORT_COUNT] = "number", [IMPORT_DECIMAL] = "number",
+        [IMPORT_FLAG] = "boolean"};
     const char *none = NULL;
     const char *text = node->kind == YAML_SCALAR ? node->text : "";
     const char *value = value_of(import, text, form, remark == NULL ? &none : remark);
     if (value == NULL) {
-        import_miss(import, node, "'%s' is no %s that can be read", text, wanted[form]);
+        import_miss(import, node, "'%s' is not a valid %s", text, wanted[form]);
     }
     return value;
 }

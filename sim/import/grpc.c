@@ -131,7 +131,7 @@ static void read_method(struct import *import, const struct yaml_node *method, b
         import_fields(import, hedging, policy, hedges, ARRAY_COUNT(hedges));
         const struct outline *attempts = outline_find(policy, "maxAttempts");
         if (attempts != NULL && strtoul(attempts->value, NULL, 10) > ATTEMPTS_MAX) {
-            outline_put(policy, "maxAttempts", "5", "gRPC makes no more");
+            outline_put(policy, "maxAttempts", "5", "gRPC's upper limit");
         }
         put_codes(import, import_take(import, hedging, "nonFatalStatusCodes"), policy, "nonFatal");
     }

@@ -24,18 +24,17 @@
 #define REST_NS        (30 * NS_PER_S) /* to see whether it comes back */
 
 const struct import_kind import_kinds[] = {
-    {"chaos-mesh", "manifests of Chaos Mesh, also Schedule and Workflow", chaos_mesh_is,
+    {"chaos-mesh", "Chaos Mesh manifests, including Schedule and Workflow", chaos_mesh_is,
      chaos_mesh_read, NULL, NULL},
-    {"grpc", "a service config of gRPC", grpc_is, grpc_read, NULL, NULL},
-    {"k6", "options of k6: JSON, or the script that exports them", k6_is, k6_read, k6_is_script,
+    {"grpc", "a gRPC service config", grpc_is, grpc_read, NULL, NULL},
+    {"k6", "k6 options: JSON, or the script that exports them", k6_is, k6_read, k6_is_script,
      k6_read_script},
-    {"envoy", "routes and clusters of Envoy: policies of clients", envoy_is, envoy_read, NULL,
+    {"envoy", "Envoy routes and clusters, as client policies", envoy_is, envoy_read, NULL, NULL},
+    {"resilience4j", "a Resilience4j application.yml", resilience4j_is, resilience4j_read, NULL,
      NULL},
-    {"resilience4j", "an application.yml", resilience4j_is, resilience4j_read, NULL, NULL},
-    {"toxiproxy", "proxies with their toxics", toxiproxy_is, toxiproxy_read, NULL, NULL},
-    {"outages", "a table (CSV) of outages: how long machines live", NULL, NULL, outages_is,
-     outages_read},
-    {"latencies", "a table (CSV) of measured times: the network", NULL, NULL, latencies_is,
+    {"toxiproxy", "Toxiproxy proxies and their toxics", toxiproxy_is, toxiproxy_read, NULL, NULL},
+    {"outages", "a CSV table of outages, for MTTF and MTTR", NULL, NULL, outages_is, outages_read},
+    {"latencies", "a CSV table of measured latencies, for the network", NULL, NULL, latencies_is,
      latencies_read},
     {NULL, NULL, NULL, NULL, NULL, NULL},
 };
@@ -94,7 +93,7 @@ static bool parse_documents(struct import *import, struct vec *documents)
         at = end;
     }
     return documents->count > 0 || diag_error(import->diag, (struct spec_place){import->path, 0, 0},
-                                              1, "there is nothing in the file");
+                                              1, "the file is empty");
 }
 
 /* ------------------------------------------------------------------------------- kinds */
@@ -113,7 +112,7 @@ static const struct import_kind *kind_named(const struct import *import, const c
         }
     }
     diag_error(import->diag, (struct spec_place){0}, 1,
-               "'%s' is no kind of file: `squall import --help` has them", name);
+               "unknown file kind '%s'; see `squall import --help`", name);
     return NULL;
 }
 
@@ -138,8 +137,8 @@ static const struct import_kind *kind_of_documents(const struct import *import,
         }
     }
     diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
-               "cannot tell what kind of file this is: write it before the name, `squall import "
-               "envoy FILE`; `squall import --help` has the kinds");
+               "cannot detect the kind of this file. Specify it before the file name, as in "
+               "`squall import envoy FILE`; `squall import --help` lists the kinds");
     return NULL;
 }
 
@@ -205,7 +204,7 @@ static void add_loads(struct import *import)
             has_rate = has_rate || outline_find(load, rates[i]) != NULL;
         }
         if (!has_rate) {
-            outline_put(load, "rate", "100/s", "yours");
+            outline_put(load, "rate", "100/s", "placeholder");
         }
     }
 }
@@ -215,7 +214,7 @@ static void add_system(struct import *import)
     struct outline *system = outline_at(import->draft, "system");
     const uint32_t nodes = import->nodes > 3 ? import->nodes : 3;
     outline_put(system, "model", import->has_policies ? "server" : "raft-sqlite",
-                "yours: squall list models");
+                "placeholder: see squall list models");
     outline_put(system, "nodes", arena_printf(import->arena, "%" PRIu32, nodes), NULL);
 }
 
@@ -228,7 +227,8 @@ static void add_judgement(struct import *import)
         struct outline *check = outline_item(outline_list(import->draft, "checks"));
         outline_put(outline_at(check, "always"), "invariant", "no-lost-acked-write", NULL);
     }
-    outline_put(outline_at(import->draft, "thresholds"), "success", "[\"rate > 50%\"]", "yours");
+    outline_put(outline_at(import->draft, "thresholds"), "success", "[\"rate > 50%\"]",
+                "placeholder");
 }
 
 static void complete(struct import *import)
@@ -254,7 +254,8 @@ static bool has_any(struct import *import)
 {
     return !outline_is_empty(import->draft) ||
            diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
-                      "nothing in it can be taken over%s%.*s", import->missed_count > 0 ? ";" : "",
+                      "the file contains nothing that can be imported%s%.*s",
+                      import->missed_count > 0 ? ";" : "",
                       (int)strcspn(text_of(&import->missed) + 1, "\n"),
                       import->missed_count > 0 ? text_of(&import->missed) + 3 : "");
 }
@@ -275,7 +276,7 @@ static struct outline *new_scenario(struct arena *arena)
 static void write_all(struct import *import, struct text *out)
 {
     if (import->missed_count > 0) {
-        text_add(out, "# Not taken over from ");
+        text_add(out, "# Not imported from ");
         outline_add_remark(out, import->path);
         text_printf(out, ":\n%s", text_of(&import->missed));
         if (import->missed_count > MISSED_MAX) {

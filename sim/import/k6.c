@@ -112,7 +112,7 @@ void k6_read_script(struct import *import)
     struct text yaml;
     if (object == NULL) {
         diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
-                   "there is no 'export const options = {...}' in the script");
+                   "the script has no 'export const options = {...}'");
         return;
     }
     text_init(&yaml);
@@ -166,7 +166,7 @@ static void read_load(struct import *import, const struct yaml_node *from, struc
     if (known != NULL) {
         outline_put(load, "executor", known, NULL);
     } else if (executor != NULL) {
-        import_miss(import, executor, "the executor %s: its users go on until the end",
+        import_miss(import, executor, "the executor %s: its users run until the end of the test",
                     executor->kind == YAML_SCALAR ? executor->text : "");
     }
     import_skip(import, from, "preAllocatedVUs|maxVUs|gracefulStop|gracefulRampDown|tags|env");

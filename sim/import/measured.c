@@ -176,8 +176,8 @@ static bool read_outage(struct import *import, const struct header *header, char
             : table_read_instant(fields[END], header->unit_ns[END], header->separator);
     if (begin_ns < 0 || end_ns < begin_ns) {
         return diag_error(import->diag, place, 1,
-                          "no outage: '%s' to '%s'; write times as '2024-05-31T12:00:00', and a "
-                          "duration with its unit, '12m'",
+                          "invalid outage from '%s' to '%s'; write times like "
+                          "'2024-05-31T12:00:00', and durations with a unit, like '12m'",
                           fields[BEGIN], *fields[END] != '\0' ? fields[END] : fields[DURATION]);
     }
     map_put(&outages->machines, hash_text(fields[MACHINE]), 1);
@@ -197,8 +197,8 @@ static void put_outages(struct import *import, const struct outages *outages)
     char text[32];
     if (up_ns <= 0 || outages->down_ns == 0) {
         diag_error(import->diag, (struct spec_place){import->path, 0, 0}, 1,
-                   "the outages leave no time in which a machine was up, or none in which it was "
-                   "down: it takes two of them, one after the other");
+                   "the outages contain no uptime or no downtime. Provide at least two outages "
+                   "that do not overlap");
         return;
     }
     const int64_t round_ns = NS_PER_S;
@@ -224,7 +224,7 @@ void outages_read(struct import *import)
     map_init(&outages.machines);
     if (header.columns[BEGIN] == NO_COLUMN) {
         diag_error(import->diag, place, 1,
-                   "the first line names no columns: write one such as 'start,end,machine'");
+                   "the first line is not a header. Add one such as 'start,end,machine'");
     } else {
         bool is_fine = true;
         row = table_next_row(&at, &place.line);

@@ -132,7 +132,7 @@ static void put_limits(struct import *import, const struct yaml_node *limiter,
         {"maxConcurrentCalls", "maxConcurrency", IMPORT_COUNT}};
     if (limiter == NULL) {
         outline_put(client, "timeout", "none", "no time limiter");
-        outline_put(client, "deadline", "30s", "yours");
+        outline_put(client, "deadline", "30s", "placeholder");
     } else {
         import_skip(import, limiter, "eventConsumerBufferSize|cancelRunningFuture");
         import_fields(import, limiter, client, times, ARRAY_COUNT(times));

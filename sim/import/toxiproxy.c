@@ -55,11 +55,11 @@ static struct outline *begin(const struct toxic *toxic, const char *action)
                     arena_printf(import->arena, "n%" PRIu32, toxic->node), NULL);
     }
     if (strcmp(action, "reset") == 0) { /* of each new connection: again and again */
-        outline_put(fault, "every", "1s", "yours");
-        outline_put(fault, "between", "[10s, 40s]", "yours");
+        outline_put(fault, "every", "1s", "placeholder");
+        outline_put(fault, "between", "[10s, 40s]", "placeholder");
     } else {
-        outline_put(fault, "at", "10s", "yours");
-        outline_put(fault, "duration", "30s", "yours");
+        outline_put(fault, "at", "10s", "placeholder");
+        outline_put(fault, "duration", "30s", "placeholder");
     }
     import_until(import, BEGIN_NS + DURATION_NS);
     return fault;
@@ -92,7 +92,7 @@ static void read_bandwidth(const struct toxic *toxic)
     const char *value = rate == NULL ? NULL : import_value(toxic->import, rate, IMPORT_COUNT, NULL);
     outline_put(outline_at(fault, "bandwidth"), "rate",
                 arena_printf(toxic->import->arena, "%sKB/s", value == NULL ? "1" : value),
-                value == NULL ? "yours" : NULL);
+                value == NULL ? "placeholder" : NULL);
 }
 
 static void name_timeout(const struct toxic *toxic)

@@ -24,9 +24,8 @@
 
 #define WHY_BYTES 100 /* "a word of why": the replay tells the rest */
 
-static const char head[] =
-    "# Seeds that broke a check once: `squall run` begins with them, `squall corpus` looks after "
-    "them.\n";
+static const char head[] = "# Regression seeds that once failed a check. `squall run` runs them "
+                           "first; `squall corpus` manages them.\n";
 
 /* --------------------------------------------------------------------------------- words of a line
  */
@@ -153,11 +152,10 @@ bool corpus_parse(struct corpus *corpus, const char *path, const char *text, str
         line.is_seed = words[0] != '#' && read_seed(words, &corpus->arena, &line.seed);
         vec_append(&corpus->lines, &line);
         if (!line.is_seed && is_meant(words)) {
-            err_set(
-                err, ERR_INPUT,
-                "%s:%u: '%.200s' is no regression: write file, cell, check, seed and why, as in "
-                "'first.yaml - linearizable 0x2a a read was stale'",
-                path, corpus->lines.count, words);
+            err_set(err, ERR_INPUT,
+                    "%s:%u: '%.200s' is not a valid regression entry. Write file, cell, check, "
+                    "seed and reason, as in 'first.yaml - linearizable 0x2a a read was stale'",
+                    path, corpus->lines.count, words);
             corpus_close(corpus);
             return false;
         }
@@ -422,7 +420,7 @@ static bool put_first(struct vec *ranges, uint32_t count, struct plan *plan, str
     }
     if (ranges->count > SEEDS_RANGES_MAX || total > INT64_MAX) {
         return err_set(err, ERR_INPUT,
-                       "%u regressions are too many: take some out with `squall corpus prune "
+                       "too many regression seeds (%u). Remove some with `squall corpus prune "
                        "--passing`, or run with --no-regressions",
                        count);
     }
@@ -461,13 +459,12 @@ bool corpus_begin(const struct corpus *corpus, bool is_part, struct plan *plan, 
         if (lack == CORPUS_WHOLE && is_new(&ranges, line->seed.seed)) {
             vec_append(&ranges, &(struct seed_range){line->seed.seed, 1});
         } else if (lack != CORPUS_WHOLE && !is_part) {
-            is_fine =
-                err_set(err, ERR_INPUT,
-                        "%s:%u: '%s' has no %s any longer, so nobody can say whether seed "
-                        "0x%" PRIx64 " passes: mend the line, take it out with `squall corpus "
-                        "prune`, or run with --no-regressions",
-                        corpus->path, i + 1, file,
-                        corpus_name_lack(&line->seed, lack, &plan->arena), line->seed.seed);
+            is_fine = err_set(err, ERR_INPUT,
+                              "%s:%u: '%s' no longer has the %s, so regression seed 0x%" PRIx64
+                              " cannot be checked. Fix the line, remove it with `squall corpus "
+                              "prune`, or run with --no-regressions",
+                              corpus->path, i + 1, file,
+                              corpus_name_lack(&line->seed, lack, &plan->arena), line->seed.seed);
         }
     }
     *count = ranges.count;

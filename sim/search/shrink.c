@@ -378,15 +378,15 @@ static void add_counts(struct text *out, const struct shrink_found *found)
     const struct shrink_size *before = &found->before;
     const struct shrink_size *after = &found->after;
     char lengths[2][32];
-    text_printf(
-        out,
-        "# Left of it: faults %u of %u, nodes %u of %u, operations %llu of %llu, time %s of "
-        "%s; found in %llu runs%s.\n",
-        after->faults, before->faults, after->nodes, before->nodes,
-        (unsigned long long)after->operations, (unsigned long long)before->operations,
-        units_format_duration(after->length_ns, lengths[0], sizeof(lengths[0])),
-        units_format_duration(before->length_ns, lengths[1], sizeof(lengths[1])),
-        (unsigned long long)found->runs, found->is_whole ? "" : ", too few to be done");
+    text_printf(out,
+                "# Reduced to: faults %u of %u, nodes %u of %u, operations %llu of %llu, time %s "
+                "of %s; found in %llu runs%s.\n",
+                after->faults, before->faults, after->nodes, before->nodes,
+                (unsigned long long)after->operations, (unsigned long long)before->operations,
+                units_format_duration(after->length_ns, lengths[0], sizeof(lengths[0])),
+                units_format_duration(before->length_ns, lengths[1], sizeof(lengths[1])),
+                (unsigned long long)found->runs,
+                found->is_whole ? "" : ", stopped before the search was complete");
 }
 
 /* The smallest scenario as a file. */
@@ -400,7 +400,7 @@ static void write_scenario(struct shrink *shrink, const struct shrink_options *o
     tree = fault_count(shrink) == 0 ? tree_edit_drop(arena, tree, "faults") : tree;
     const unsigned long long seed = shrink->run.seed;
     tree = tree_edit_put(arena, tree, "seeds", arena_printf(arena, "%llu..%llu", seed, seed));
-    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, and still breaks %s:\n",
+    text_printf(&found->scenario, SHRINK_HEADER " '%s', seed 0x%llx, still violates %s:\n",
                 spec->name, (unsigned long long)options->seed, shrink->trials.check);
     add_comment(&found->scenario, shrink->run.violation.message);
     add_counts(&found->scenario, found);

@@ -8,7 +8,9 @@
 #include "sim/search/trials.h"
 
 /* The start of every scenario that shrinking writes. */
-#define SHRINK_HEADER "# What is left of"
+#define SHRINK_HEADER "# Minimized from"
+/* The same in files written by earlier versions. */
+#define SHRINK_OLD_HEADER "# What is left of"
 
 struct shrink_size {
     uint32_t faults; /* injections */

@@ -34,14 +34,14 @@ static bool is_path(const char *name)
 static bool find_file(const char *name, const char *base, char path[PATH_SIZE], struct err *err)
 {
     if (is_refusing) {
-        return err_set(err, ERR_INPUT, "the plug-in '%s' is not opened, as --no-plugins says",
+        return err_set(err, ERR_INPUT, "the plugin '%s' was not loaded because of --no-plugins",
                        name);
     }
     bool is_relative = name[0] != '/' && base != NULL && base[0] != '\0';
     int length =
         snprintf(path, PATH_SIZE, "%s%s%s", is_relative ? base : "", is_relative ? "/" : "", name);
     if (length < 0 || (size_t)length >= PATH_SIZE) {
-        return err_set(err, ERR_INPUT, "path of plug-in '%s' is too long", name);
+        return err_set(err, ERR_INPUT, "the path of plugin '%s' is too long", name);
     }
     if (strchr(path, '/') == NULL) {
         char local[PATH_SIZE];
@@ -69,7 +69,7 @@ static bool find_checker(struct spec_checker *checker, const char *name, const c
     const char *wrong = checker->table->refuse != NULL ? checker->table->refuse(checker->options)
                         : checker->options[0] != '\0'  ? "it takes no options"
                                                        : NULL;
-    return wrong == NULL || err_set(err, ERR_INPUT, "plug-in '%s': %s", name, wrong);
+    return wrong == NULL || err_set(err, ERR_INPUT, "plugin '%s': %s", name, wrong);
 }
 
 static const struct sq_model *find_model(void *context, const char *name, const char *base,
@@ -88,8 +88,8 @@ static const struct sq_model *find_model(void *context, const char *name, const 
     for (const struct models_absent *absent = models_absent; absent->name != NULL; absent++) {
         if (strcmp(absent->name, name) == 0) {
             err_set(err, ERR_INPUT,
-                    "the model '%s' is not in this squall, which was built without %s: `make deps "
-                    "all` builds one with it",
+                    "the model '%s' is not available because squall was built without %s. Rebuild "
+                    "it with `make deps all`",
                     name, absent->library);
             return NULL;
         }
@@ -99,7 +99,8 @@ static const struct sq_model *find_model(void *context, const char *name, const 
         err_set(err, ERR_INPUT, "unknown model '%s'; did you mean '%s'?", name, nearest);
     } else {
         err_set(err, ERR_INPUT,
-                "unknown model '%s'; `squall list models` shows them, './name.so' loads a plug-in",
+                "unknown model '%s'; run `squall list models` to list the models, or write "
+                "'./name.so' to load a plugin",
                 name);
     }
     return NULL;
@@ -149,8 +150,8 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
     const struct spec_place place = {spec->file, 0, 0};
     if (catalog_runs_programs(spec) && !may_run_programs && !runs_nothing) {
         diag_error(diag, place, 1,
-                   "it runs programs of this machine ('model: process'), in folders of their own "
-                   "and without a network: --allow-processes lets it");
+                   "this scenario runs programs on this machine ('model: process'), in separate "
+                   "directories and without network access. Pass --allow-processes to permit this");
         return false;
     }
     for (uint32_t i = 0; i < spec->group_count && !runs_nothing; i++) {
@@ -212,7 +213,7 @@ static const struct sq_model absent = {
     .size = sizeof(struct sq_model),
     .name = "absent",
     .version = "",
-    .description = "a model that is not there",
+    .description = "placeholder for a model that is not available",
     .signal = take_signal,
 };
 

@@ -62,7 +62,7 @@ static _Noreturn void tell(const char *what, int status)
     }
     putchar('\n');
     print_violations(judge_violations(runner->judge));
-    fputs("  what came before: ", stdout);
+    fputs("  preceding events: ", stdout);
     replay_line(stdout, runner->cell, runner->sets, runner->set_count, NULL, runner->seed);
     printf(" --trace text --until %llu\n", (unsigned long long)world_event(runner->world) - 1);
     fflush(stdout);

@@ -202,9 +202,10 @@ static void violate(const struct result_episode *row, const struct spec_fleet *f
         *violation = (struct result_violation){
             .time_ns = row->at_ns, .event = RESULT_EVENT_NONE, .node = SQ_NODE_NONE};
         result_copy_text(violation->check, sizeof(violation->check), EPISODE_CHECK);
-        snprintf(violation->message, sizeof(violation->message),
-                 "the clients were not served again within %s of a transition: --episode %s#%u",
-                 window, row->class_, (unsigned)row->number);
+        snprintf(
+            violation->message, sizeof(violation->message),
+            "service did not recover within %s of a transition; replay it with --episode %s#%u",
+            window, row->class_, (unsigned)row->number);
     }
     if (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN) {
         result->verdict = VERDICT_FAIL;
@@ -238,12 +239,12 @@ static void doubt(const struct spec_fleet *fleet, uint32_t unsettled, struct run
     row->is_unknown = true;
     if (unsettled == 0) {
         result_copy_text(row->why, sizeof(row->why),
-                         "clients are not served while all machines are up either: the load is too "
-                         "much, or time.warmup too short");
+                         "requests fail even while all machines are up. Reduce the load or "
+                         "increase time.warmup");
     } else {
         snprintf(row->why, sizeof(row->why),
-                 "in %u of %u episodes clients were served neither before the transition nor after "
-                 "it: make availability.episodes.settle longer than %s, or the load lighter",
+                 "in %u of %u episodes requests failed both before and after the transition. "
+                 "Increase availability.episodes.settle (now %s) or reduce the load",
                  (unsigned)unsettled, (unsigned)result->episodes.count,
                  units_format_duration(fleet->episodes.settle_ns, settle, sizeof(settle)));
     }

@@ -119,7 +119,7 @@ static void tell_signal(const struct node *node, int number, const void *address
 {
     const bool is_access = number == SIGSEGV || number == SIGBUS;
     if (is_access && fiber_has_overflowed(node->running->fiber, address)) {
-        snprintf(text, size, "the stack of %s is full (%zu MiB)", node->env.name,
+        snprintf(text, size, "stack overflow in %s (limit %zu MiB)", node->env.name,
                  node->world->fibers.stack_bytes >> 20);
     } else if (node->last_words != NULL) {
         snprintf(text, size, "%s %s", node->env.name, node->last_words);

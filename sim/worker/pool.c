@@ -77,7 +77,7 @@ static bool hire(struct pool *pool, struct worker *worker, struct err *err)
 {
     int pair[2];
     if (socketpair(AF_UNIX, SOCK_STREAM, 0, pair) != 0) {
-        return err_set(err, ERR_SYSTEM, "cannot make a socket for a worker: %s", strerror(errno));
+        return err_set(err, ERR_SYSTEM, "cannot create a socket for a worker: %s", strerror(errno));
     }
     fflush(stdout);
     fflush(stderr);
@@ -251,8 +251,8 @@ static bool is_refused(struct worker *worker, int status)
     }
     if (!is_crash) {
         snprintf(worker->refusal, sizeof(worker->refusal),
-                 "SIG%s from outside has ended its process%s", sigabbrev_np(WTERMSIG(status)),
-                 WTERMSIG(status) == SIGKILL ? ", as when memory is short" : "");
+                 "its process was killed by an external SIG%s%s", sigabbrev_np(WTERMSIG(status)),
+                 WTERMSIG(status) == SIGKILL ? ", possibly because memory ran out" : "");
     }
     return worker->refusal[0] != '\0';
 }
@@ -263,12 +263,11 @@ static bool repeat_order(struct pool *pool, struct worker *worker, struct err *e
     struct order order = finish_order(worker);
     const struct cell *cell = &pool->options->plan->cells[order.cell];
     if (order.is_repeated) {
-        return err_set(
-            err, ERR_SYSTEM,
-            "cannot run seed 0x%016llx of '%s'%s%s, tried twice: %s; when the machine has "
-            "room for it, or with fewer --jobs, the same command goes on",
-            (unsigned long long)order.seed, cell->spec.name, cell->label[0] == '\0' ? "" : " with ",
-            cell->label, worker->refusal);
+        return err_set(err, ERR_SYSTEM,
+                       "cannot run seed 0x%016llx of '%s'%s%s after 2 attempts: %s. Free resources "
+                       "or use fewer --jobs, then rerun the same command to resume",
+                       (unsigned long long)order.seed, cell->spec.name,
+                       cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
     }
     order.is_repeated = true;
     vec_append(&pool->again, &order);
@@ -371,7 +370,7 @@ static bool digest_input(struct pool *pool, struct worker *worker, struct err *e
         memcpy(&answer, bytes + at, sizeof(answer));
         const size_t size = answer_size(worker, &answer, bytes + at);
         if (size == 0) {
-            return err_set(err, ERR_SYSTEM, "a worker sent a malformed answer");
+            return err_set(err, ERR_SYSTEM, "a worker sent a malformed response");
         }
         if (worker->input.length - at < size) {
             break;

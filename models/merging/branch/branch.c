@@ -35,7 +35,8 @@
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_TEXT, "register", NULL,
-                     "of the values, which says what becomes of updates on both sides"},
+                     "data type of the values, which determines how concurrent updates merge; "
+                     "tree: 10 keys form one value, and each key has its own type"},
     BRANCH_OPTIONS,
 };
 
@@ -329,7 +330,7 @@ void branch_post(struct branch *branch, int64_t value)
 }
 
 static const struct sq_signal signals[] = {
-    {"checkout", "the content of that many commits ago becomes the newest commit", NULL, NULL},
+    {"checkout", "restores the content of `value` commits ago as the newest commit", NULL, NULL},
     BRANCH_SIGNALS,
 };
 
@@ -420,7 +421,7 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     BRANCH_NAMES,
-    {SQ_NAME_COUNTER, "branch.conflicts", "values in which the sides of a merge disagreed"},
+    {SQ_NAME_COUNTER, "branch.conflicts", "values with conflicting updates in a merge"},
     MERGE_LAWS_NAME,
 };
 
@@ -429,7 +430,12 @@ const struct sq_model model_branch = {
     .size = sizeof(struct sq_model),
     .name = "branch",
     .version = "1",
-    .description = "a git repository on each node, which answers alone and merges later",
+    .description = "An eventually consistent store with a git repository on each node. Nodes serve "
+                   "requests locally, exchange commits by push and pull, and merge each value by "
+                   "its data type. Replicas converge once writes stop and all are connected, and "
+                   "clients that stay on one node get causal consistency. Reads can be stale, a "
+                   "retry can be applied twice, and acknowledged writes survive a power loss only "
+                   "with `fsync: committed` and `syncNames: true`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -25,53 +25,61 @@ enum branch_option {
 
 /* Options common to all models built on `branch`. Each model defines its own first option. */
 #define BRANCH_OPTIONS                                                                             \
-    [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", "all|hub",                           \
-                         "who merges with whom: any two, or each with the first node"},            \
+    [OPTION_TOPOLOGY] =                                                                            \
+        {"topology", SQ_OPTION_CHOICE, "all", "all|hub",                                           \
+         "which nodes merge: any pair (all), or each node with the first node (hub)"},             \
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1us..1d",                          \
-                         "between two pulls of a node"},                                           \
+                         "time between two pulls by a node"},                                      \
     [OPTION_AT_ONCE] = {"atOnce", SQ_OPTION_BOOLEAN, "false", NULL,                                \
-                        "push each commit when it is made, besides"},                              \
+                        "also push each commit as soon as it is created"},                         \
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..65536",                                  \
-                      "requests that share a commit, if that many wait"},                          \
-    [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,                          \
-                            "updates that may wait before more are refused as overloaded"},        \
-    [OPTION_FSYNC] = {"fsync", SQ_OPTION_CHOICE, "default",                                        \
-                      "default|none|loose-object|reference|committed|all",                         \
-                      "git's core.fsync; the default syncs neither loose objects nor refs"},       \
-    [OPTION_SYNC_NAMES] = {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                          \
-                           "sync folders before and after a ref moves, which git never does"},     \
+                      "maximum number of queued requests per commit"},                             \
+    [OPTION_QUEUE_LIMIT] =                                                                         \
+        {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,                                             \
+         "maximum number of queued updates; further ones are rejected as overloaded"},             \
+    [OPTION_FSYNC] =                                                                               \
+        {"fsync", SQ_OPTION_CHOICE, "default",                                                     \
+         "default|none|loose-object|reference|committed|all",                                      \
+         "git's core.fsync; default syncs neither loose objects nor refs, committed syncs both"},  \
+    [OPTION_SYNC_NAMES] =                                                                          \
+        {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                                            \
+         "sync directories before and after a ref is updated, which git never does"},              \
     [OPTION_CACHED_OBJECTS] = {"cachedObjects", SQ_OPTION_COUNT, "4096", "1..1048576",             \
-                               "objects that a node keeps in memory"},                             \
-    [OPTION_SQUASH] = {"squash", SQ_OPTION_CHOICE, "known", "known|any",                           \
-                       "what a squash may take: only what every node is known to have, or any "    \
-                       "history, whoever is away"}
+                               "objects that each node caches in memory"},                         \
+    [OPTION_SQUASH] = {                                                                            \
+        "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
+        "history that a squash may remove. known: only commits that every node was known to have " \
+        "10 pulls ago. any: also commits that an absent node needs; it may then have no common "   \
+        "ancestor with the others, and counters count twice"}
 
 #define BRANCH_SIGNALS                                                                             \
-    {"squash", "commits that many generations ago lose their parents; what is older is removed",   \
+    {"squash", "removes the history older than `value` generations, leaving a shallow repository", \
      NULL, NULL},                                                                                  \
     {                                                                                              \
-        "collect", "removes objects that the head does not reach", NULL, NULL                      \
+        "collect", "garbage-collects objects that are unreachable from the head", NULL, NULL       \
     }
 
 #define BRANCH_FLAW(code, name, description) {SQ_NAME_PROBE, name, description},
 #define BRANCH_NAMES                                                                               \
     {SQ_NAME_GAUGE, "branch.generation",                                                           \
-     "commits from the first to the head, on the longest way"},                                    \
-        {SQ_NAME_GAUGE, "branch.kept-bytes", "bytes of objects after a squash or a collection"},   \
-        {SQ_NAME_COUNTER, "branch.commits", "commits of requests"},                                \
+     "length of the longest path from the first commit to the head"},                              \
+        {SQ_NAME_GAUGE, "branch.kept-bytes",                                                       \
+         "bytes of objects left after a squash or garbage collection"},                            \
+        {SQ_NAME_COUNTER, "branch.commits", "commits created for requests"},                       \
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
-         "merges of two histories; nodes may make the same one"},                                  \
+         "merges of two histories; several nodes may create the same merge"},                      \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
-         "merges that may lack a common commit, as it was squashed"},                              \
+         "merges whose common ancestor may have been removed by a squash"},                        \
         {SQ_NAME_COUNTER, "branch.sent-bytes", "bytes sent to other nodes"},                       \
-        {SQ_NAME_COUNTER, "branch.collected", "objects that nobody needed any more"},              \
+        {SQ_NAME_COUNTER, "branch.collected", "unreachable objects that were removed"},            \
         {SQ_NAME_COUNTER, "branch.replaced-heads",                                                 \
-         "heads that were not whole after a power loss"},                                          \
+         "heads that were incomplete after a power loss and were replaced"},                       \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
-            "histories had crossed too often: an older common ancestor stood for a merge"},        \
+            "a merge used an older common ancestor because of too many criss-cross merges"},       \
     {                                                                                              \
-        SQ_NAME_PROBE, "branch.criss-cross", "two histories had several nearest common ancestors"  \
+        SQ_NAME_PROBE, "branch.criss-cross",                                                       \
+            "two histories had several merge bases (a criss-cross merge)"                          \
     }
 
 enum branch_topology { TOPOLOGY_ALL, TOPOLOGY_HUB };

@@ -41,30 +41,32 @@
 #define MESSAGE_OPERATION " operation "
 
 static const struct sq_option options[CONTENT_OPTION_COUNT] = {
-    [CONTENT_FIND_BY] = {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
-                         "name: by the hash of its bytes, at whoever has it; place: at the first "
-                         "node, which has everything"},
+    [CONTENT_FIND_BY] =
+        {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
+         "how objects are located. name: by content hash, from any node that has them. place: by "
+         "address, from the first node only and without verification"},
     [CONTENT_HOLDERS] = {"holders", SQ_OPTION_COUNT, "0", "0..nodes",
-                         "nodes that keep each thing, besides the publisher, which keeps all; 0: "
-                         "every node"},
+                         "nodes that store each object in addition to the publisher, which stores "
+                         "all; 0: every node"},
     [CONTENT_ASK_FIRST] = {"askFirst", SQ_OPTION_CHOICE, "listed", "listed|random|fastest",
-                           "which holder a client's node asks first: the one that follows from the "
-                           "name, any, or the one whose last answer came soonest"},
+                           "holder that a node queries first: the one derived from the hash "
+                           "(listed), a random one, or the one with the fastest last response"},
     [CONTENT_ASK_NEXT] = {"askNext", SQ_OPTION_DURATION, "50ms", NULL,
-                          "after so long without an answer the next one is asked as well"},
+                          "time without a response after which the next holder is also queried"},
     [CONTENT_CHECKED] = {"checked", SQ_OPTION_BOOLEAN, "true", NULL,
-                         "an answer that has another name is none, and the next node is asked"},
+                         "verify the hash of each response, and query the next node on a mismatch"},
     [CONTENT_KEEP] = {"keep", SQ_OPTION_BOOLEAN, "true", NULL,
-                      "whoever fetched a thing keeps it, and has it for others from then on"},
+                      "nodes cache the objects that they fetch and serve them to other nodes"},
     [CONTENT_POINTER_LIFE] = {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
-                              "for so long a node takes the newest edition that it knows for the "
-                              "newest; 0s: each read asks the publisher"},
+                              "how long a node caches the pointer to the newest edition; 0s: every "
+                              "read queries the publisher"},
     [CONTENT_STALE_READS] = {"staleReads", SQ_OPTION_BOOLEAN, "true", NULL,
-                             "reads go on with an old edition when the publisher is silent; false: "
-                             "they fail"},
+                             "serve reads from an old edition when the publisher does not respond; "
+                             "false: such reads fail"},
     [CONTENT_WARM] = {"warm", SQ_OPTION_COUNT, "0", "0..100000",
-                      "keys that are in the first edition, which every node has from the start"},
-    [CONTENT_LEVELS] = {"levels", SQ_OPTION_COUNT, "3", "1..8", "links from an edition to a value"},
+                      "number of keys in the first edition, which every node has from the start"},
+    [CONTENT_LEVELS] = {"levels", SQ_OPTION_COUNT, "3", "1..8",
+                        "number of links in the path from an edition to a value"},
 };
 
 enum job_kind { JOB_UPDATE, JOB_KEEP, JOB_POINT };
@@ -516,16 +518,17 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lie",
-     .description = "1: it answers other nodes with other bytes than those asked for, until it is "
-                    "told 0 or starts again"},
+     .description =
+         "1: the node sends corrupt objects to other nodes until it gets the value 0 or restarts"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "content.edition", "number of the newest edition that the node knows"},
-    {SQ_NAME_COUNTER, "content.fetched", "things that were had from another node"},
-    {SQ_NAME_COUNTER, "content.lies", "answers whose bytes had another name"},
-    {SQ_NAME_PROBE, "content.lie-found", "an answer had another name than what was asked for"},
-    {SQ_NAME_PROBE, "content.publisher-silent", "nobody said which edition is the newest"},
+    {SQ_NAME_GAUGE, "content.edition", "number of the newest edition known to the node"},
+    {SQ_NAME_COUNTER, "content.fetched", "objects fetched from another node"},
+    {SQ_NAME_COUNTER, "content.lies", "responses that did not match the requested hash"},
+    {SQ_NAME_PROBE, "content.lie-found", "a response did not match the requested hash"},
+    {SQ_NAME_PROBE, "content.publisher-silent",
+     "the publisher did not respond to a query for the newest edition"},
 };
 
 const struct sq_model model_content = {
@@ -533,7 +536,12 @@ const struct sq_model model_content = {
     .size = sizeof(struct sq_model),
     .name = "content",
     .version = "1",
-    .description = "things named by the hash of their bytes, from whoever has them; or by place",
+    .description =
+        "A content-addressed store, like git's objects or IPFS. The first node publishes editions, "
+        "and other nodes fetch objects by hash from any holder. An acknowledged update is durable "
+        "on the publisher and applied once; with `pointerLife: 0s` and `staleReads: false` the "
+        "store is linearizable. Updates need the publisher, and a holder that was down fetches "
+        "missed objects only on demand.",
     .options = options,
     .option_count = CONTENT_OPTION_COUNT,
     .boot = boot,

@@ -34,23 +34,26 @@ enum {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TYPE] =
-        {"type", SQ_OPTION_CHOICE, "last-writer", VALUES_KINDS,
-         "of the values, which says what becomes of updates that did not see each other"},
-    [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
-                         "who talks to whom: any two, or neighbours alone"},
+    [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "last-writer", VALUES_KINDS,
+                     "data type of the values, which determines how concurrent updates merge; "
+                     "multi-value keeps concurrent writes until the next write"},
+    [OPTION_TOPOLOGY] =
+        {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
+         "which nodes gossip: any pair (all), or only neighbours in the given shape"},
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1us..1d",
-                         "between two greetings of a node, each to one that chance picks"},
+                         "time between two gossip rounds of a node, each with a random peer"},
     [OPTION_PAUSES] = {"pauses", SQ_OPTION_CHOICE, "even", "even|random",
-                       "between greetings: each as long as the interval, or of an exponential law "
-                       "with that mean, as in theories of gossip"},
-    [OPTION_SEND] = {"send", SQ_OPTION_CHOICE, "deltas", "deltas|states",
-                     "what the other lacks, or all there is"},
-    [OPTION_REMOVALS] = {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
-                         "that a node knows one by one; who missed older ones gets a whole state"},
+                       "time between gossip rounds: exactly `interval` (even), or exponentially "
+                       "distributed with that mean (random), as in gossip theory"},
+    [OPTION_SEND] =
+        {"send", SQ_OPTION_CHOICE, "deltas", "deltas|states",
+         "send only the updates that the peer lacks (deltas), or the full state (states)"},
+    [OPTION_REMOVALS] =
+        {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
+         "tombstones that a node keeps; a peer that missed older removals gets the full state"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "memory", "memory|written|synced",
-                        "where an update is when it is answered: in memory, which a crash empties, "
-                        "in a file, or in one that was synced"},
+                        "where an update is stored before it is acknowledged: in memory (lost in a "
+                        "crash), written to a file, or synced to disk"},
 };
 
 enum storage { STORAGE_MEMORY, STORAGE_WRITTEN, STORAGE_SYNCED };
@@ -176,7 +179,7 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
     {SQ_NAME_COUNTER, "crdt.conflicts",
-     "writes of registers that came to a node beside one that had not seen them"},
+     "register writes that were concurrent with another write at a node"},
     MERGE_LAWS_NAME,
 };
 
@@ -185,7 +188,12 @@ const struct sq_model model_crdt = {
     .size = sizeof(struct sq_model),
     .name = "crdt",
     .version = "1",
-    .description = "counters, sets and registers on each node, which answers alone and gossips",
+    .description =
+        "Replicated counters, sets, registers, logs and queues (CRDTs, Shapiro et al. 2011). Each "
+        "node serves requests from memory and gossips with the others. Nodes that received the "
+        "same updates have the same state, in any delivery order, and removed elements never "
+        "reappear. Reads can be stale, a retry at another node increments a counter twice, and "
+        "without `storage: synced` an acknowledged update can be lost with its node.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

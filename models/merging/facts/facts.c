@@ -40,19 +40,23 @@ enum facts_option {
 };
 
 static const struct sq_option options[FACTS_OPTION_COUNT] = {
-    [FACTS_ORDER] =
-        {"order", SQ_OPTION_CHOICE, "causes", "causes|clocks",
-         "what makes a fact the newer one: that who said it knew the other, or the time "
-         "of day at the nodes, so the last writer wins"},
+    [FACTS_ORDER] = {"order", SQ_OPTION_CHOICE, "causes", "causes|clocks",
+                     "how facts are ordered: causally (causes), or by the nodes' wall-clock time, "
+                     "so that the last writer wins (clocks)"},
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
-                     "statements for the signal 'say', as 'member(bob, staff) from 10s. not "
-                     "member(bob, staff) from 24s.'"},
-    [FACTS_QUESTIONS] = {"questions", SQ_OPTION_TEXT, "", NULL,
-                         "for the signal 'ask', with the rules that they need, as 'member(Who, "
-                         "staff) at 30s known 30s?'"},
-    [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
-                     "comparisons of facts after which a question is given up"},
+                     "Datalog statements for the signal 'say', such as 'member(bob, staff) from "
+                     "10s for ann. not member(bob, staff) from 24s until 2h.'; 'for' restricts the "
+                     "readers, and times count from the start of the run"},
+    [FACTS_QUESTIONS] =
+        {"questions", SQ_OPTION_TEXT, "", NULL,
+         "Datalog queries for the signal 'ask', with the rules that they need, such as "
+         "'member(Who, staff) at 30s known 30s as ann?'. 'at' is the valid time and 'known' the "
+         "time of the node's knowledge (default: now); 'as' names the reader. Variables begin with "
+         "a capital, and rules cannot use 'not'"},
+    [FACTS_STEPS] =
+        {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
+         "maximum number of fact comparisons per query; the query then ends with partial results"},
 };
 
 struct facts {
@@ -551,8 +555,8 @@ static void ask(struct branch *branch, int64_t number)
  */
 
 static const struct sq_signal signals[] = {
-    {"say", "the node says the statement of that number in 'facts'", NULL, NULL},
-    {"ask", "the node answers the question of that number in 'questions'", NULL, NULL},
+    {"say", "the node asserts statement number `value` of the option 'facts'", NULL, NULL},
+    {"ask", "the node evaluates query number `value` of the option 'questions'", NULL, NULL},
     BRANCH_SIGNALS,
 };
 
@@ -603,15 +607,15 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_COUNTER, "facts.lost",
-     "updates that are not read, though nobody who knew them has said something else"},
+     "lost updates: no longer visible, although no causally later update replaced them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "of these, updates in whose place something is read that was replaced already"},
-    {SQ_NAME_COUNTER, "facts.beside", "updates that stand beside others that did not know them"},
-    {SQ_NAME_INVARIANT, "facts.understood", "what 'facts' and 'questions' say means something"},
-    {SQ_NAME_COUNTER, "facts.given-up", "questions that took more than 'stepsMax'"},
+     "lost updates that were hidden by a value that had already been replaced"},
+    {SQ_NAME_COUNTER, "facts.beside", "updates kept as siblings of concurrent updates"},
+    {SQ_NAME_INVARIANT, "facts.understood", "the options 'facts' and 'questions' are valid"},
+    {SQ_NAME_COUNTER, "facts.given-up", "queries that exceeded 'stepsMax'"},
 #define NAME(number)                                                                               \
     {                                                                                              \
-        SQ_NAME_GAUGE, QUESTION_GAUGE(number), "answers to question " #number                      \
+        SQ_NAME_GAUGE, QUESTION_GAUGE(number), "number of results of query " #number               \
     }
     NAME(1),
     NAME(2),
@@ -630,8 +634,11 @@ const struct sq_model model_facts = {
     .size = sizeof(struct sq_model),
     .name = "facts",
     .version = "1",
-    .description = "facts that are never overwritten, in order of their causes, and questions to "
-                   "them",
+    .description = "An append-only, bitemporal store of facts with Datalog queries. It is built on "
+                   "`branch`, has the same guarantees, and merges replicas by taking the union of "
+                   "their facts. With `order: causes` no update is lost, because concurrent "
+                   "updates are kept as siblings. Clients read only one of the siblings, and a "
+                   "retry at a node that has not received the first attempt is applied again.",
     .options = options,
     .option_count = FACTS_OPTION_COUNT,
     .boot = boot,

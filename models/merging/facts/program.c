@@ -83,12 +83,12 @@ static bool take_quoted(struct reader *reader)
         end++;
     }
     if (*end != '\'') {
-        return fail(reader, reader->place, "this quote has no end in its line");
+        return fail(reader, reader->place, "unterminated quote");
     }
     reader->token = TOKEN_NAME;
     reader->word = (struct word){reader->at + 1, (size_t)(end - reader->at - 1)};
     reader->at = end + 1;
-    return reader->word.size > 0 || fail(reader, reader->place, "there is nothing in these quotes");
+    return reader->word.size > 0 || fail(reader, reader->place, "empty quoted string");
 }
 
 static bool take(struct reader *reader)
@@ -113,7 +113,7 @@ static bool take(struct reader *reader)
         reader->token = TOKEN_MARK;
         reader->at = begin + 1;
     } else {
-        return fail(reader, begin, "'%c' means nothing here; texts stand in 'quotes'", *begin);
+        return fail(reader, begin, "unexpected character '%c'; put strings in 'quotes'", *begin);
     }
     reader->word = (struct word){begin, (size_t)(reader->at - begin)};
     return true;
@@ -132,7 +132,7 @@ static bool is_mark(const struct reader *reader, const char *mark)
 static bool expect_mark(struct reader *reader, const char *mark, const char *where)
 {
     return is_mark(reader, mark) ? take(reader)
-                                 : fail(reader, reader->place, "'%s' belongs %s, not '%.*s'", mark,
+                                 : fail(reader, reader->place, "expected '%s' %s, not '%.*s'", mark,
                                         where, SHOWN(reader));
 }
 
@@ -151,7 +151,7 @@ static bool find_variable(struct reader *reader, struct word word, int32_t *vari
         }
     }
     if (clause->variable_count == PROGRAM_VARIABLES_MAX) {
-        return fail(reader, word.data, "this is variable %d, and a clause has at most %d",
+        return fail(reader, word.data, "this is variable %d, but a clause can have at most %d",
                     PROGRAM_VARIABLES_MAX + 1, PROGRAM_VARIABLES_MAX);
     }
     *variable = (int32_t)clause->variable_count;
@@ -168,7 +168,7 @@ static bool read_term(struct reader *reader, struct program_atom *atom)
     struct program_term *term = &atom->terms[atom->term_count++];
     *term = (struct program_term){PROGRAM_CONSTANT, reader->word};
     if (reader->token != TOKEN_NAME && reader->token != TOKEN_VARIABLE) {
-        return fail(reader, reader->place, "a name or a variable belongs here, not '%.*s'",
+        return fail(reader, reader->place, "expected a name or a variable, not '%.*s'",
                     SHOWN(reader));
     }
     return (reader->token == TOKEN_NAME || find_variable(reader, reader->word, &term->variable)) &&
@@ -186,10 +186,10 @@ static bool read_atom(struct reader *reader, struct program_atom *atom)
         .relation = reader->word, .is_denied = is_denied, .place = reader->place};
     if (reader->token != TOKEN_NAME) {
         return fail(reader, reader->place,
-                    "the name of a relation belongs here, as in member(bob, staff), not '%.*s'",
+                    "expected a relation name, as in member(bob, staff), not '%.*s'",
                     SHOWN(reader));
     }
-    if (!take(reader) || !expect_mark(reader, "(", "behind the name of a relation") ||
+    if (!take(reader) || !expect_mark(reader, "(", "after the relation name") ||
         !read_term(reader, atom)) {
         return false;
     }
@@ -198,7 +198,7 @@ static bool read_atom(struct reader *reader, struct program_atom *atom)
             return false;
         }
     }
-    return expect_mark(reader, ")", "behind the last term");
+    return expect_mark(reader, ")", "after the last term");
 }
 
 static bool read_atoms(struct reader *reader)
@@ -206,7 +206,7 @@ static bool read_atoms(struct reader *reader)
     struct program_clause *clause = reader->clause;
     do {
         if (clause->atom_count == PROGRAM_ATOMS_MAX) {
-            return fail(reader, reader->place, "a clause has at most %d conditions or facts",
+            return fail(reader, reader->place, "a clause can have at most %d conditions or facts",
                         PROGRAM_ATOMS_MAX);
         }
         if ((clause->atom_count > 0 && !take(reader)) ||
@@ -243,7 +243,7 @@ static bool read_time(struct reader *reader, sq_time *time)
         }
     }
     return fail(reader, reader->place,
-                "a time since the start of the run belongs here, as 30s or 250ms, not '%.*s'",
+                "expected a time since the start of the run, such as 30s or 250ms, not '%.*s'",
                 SHOWN(reader));
 }
 
@@ -252,8 +252,7 @@ static bool read_names(struct reader *reader, uint32_t most)
     struct program_clause *clause = reader->clause;
     do {
         if ((clause->reader_count > 0 && !take(reader)) || reader->token != TOKEN_NAME) {
-            return fail(reader, reader->place, "the name of a reader belongs here, not '%.*s'",
-                        SHOWN(reader));
+            return fail(reader, reader->place, "expected a reader name, not '%.*s'", SHOWN(reader));
         }
         if (clause->reader_count == most) {
             return fail(reader, reader->place, "there are more than %u readers", most);
@@ -294,7 +293,7 @@ static bool read_rest(struct reader *reader)
                 return false;
             }
         } else {
-            return fail(reader, place, "'%.*s' means nothing behind a %s, which may have %s",
+            return fail(reader, place, "unexpected '%.*s' after a %s, which accepts %s",
                         (int)word.size, word.data, is_question ? "question" : "statement",
                         is_question ? "'at TIME', 'known TIME' and 'as NAME'"
                                     : "'from TIME', 'until TIME' and 'for NAMES'");
@@ -313,10 +312,10 @@ static bool make_head(struct reader *reader)
             continue;
         }
         if (clause->head.term_count == PROGRAM_TERMS_MAX) {
-            return fail(reader, reader->variables[i].data,
-                        "a question asks for at most %d variables; write _ for those that do not "
-                        "matter",
-                        PROGRAM_TERMS_MAX);
+            return fail(
+                reader, reader->variables[i].data,
+                "a question can have at most %d variables; write _ for those that you do not need",
+                PROGRAM_TERMS_MAX);
         }
         clause->head.terms[clause->head.term_count++] =
             (struct program_term){(int32_t)i, reader->variables[i]};
@@ -331,13 +330,14 @@ static bool check_facts(struct reader *reader)
         const struct program_atom *atom = &clause->atoms[i];
         if (atom->term_count != 2) {
             return fail(reader, atom->place,
-                        "a fact has a subject and a value, as member(bob, staff)");
+                        "a fact needs a subject and a value, as in member(bob, staff)");
         }
         for (uint32_t j = 0; j < atom->term_count; j++) {
             if (atom->terms[j].variable != PROGRAM_CONSTANT) {
-                return fail(reader, atom->terms[j].word.data,
-                            "'%.*s' is a variable, and a fact has none; texts stand in 'quotes'",
-                            (int)atom->terms[j].word.size, atom->terms[j].word.data);
+                return fail(
+                    reader, atom->terms[j].word.data,
+                    "'%.*s' is a variable, which a fact cannot contain; put strings in 'quotes'",
+                    (int)atom->terms[j].word.size, atom->terms[j].word.data);
             }
         }
     }
@@ -358,7 +358,7 @@ static bool check_head(struct reader *reader)
     for (uint32_t i = 0; i < clause->head.term_count; i++) {
         const struct program_term *term = &clause->head.terms[i];
         if (term->variable != PROGRAM_CONSTANT && (bound >> term->variable & 1) == 0) {
-            return fail(reader, term->word.data, "no condition says what %.*s is",
+            return fail(reader, term->word.data, "variable %.*s is not bound by any condition",
                         (int)term->word.size, term->word.data);
         }
     }
@@ -425,7 +425,7 @@ static bool check_terms(struct reader *reader, const struct program *program)
                 j < clause->atom_count ? &clause->atoms[j] : &clause->head;
             const uint32_t expected = terms_of(program, atom->relation);
             if (atom->term_count != expected && !word_is(atom->relation, "?")) {
-                return fail(reader, atom->place, "'%.*s' has %u terms here, and %u %s",
+                return fail(reader, atom->place, "'%.*s' has %u terms here, but %u %s",
                             (int)atom->relation.size, atom->relation.data, atom->term_count,
                             expected, expected == 2 ? "as a fact" : "in its first rule");
             }

@@ -113,9 +113,9 @@ sq_node gossip_peer(struct sq_env *env, enum gossip_topology topology);
 /* For sq_model.names. */
 #define GOSSIP_NAMES                                                                               \
     {SQ_NAME_COUNTER, "gossip.sent-bytes", "bytes sent to other nodes"},                           \
-        {SQ_NAME_COUNTER, "gossip.sent-deltas", "times that a node sent what another one lacked"}, \
+        {SQ_NAME_COUNTER, "gossip.sent-deltas", "deltas sent to other nodes"},                     \
     {                                                                                              \
-        SQ_NAME_COUNTER, "gossip.sent-states", "times that it sent all it had instead"             \
+        SQ_NAME_COUNTER, "gossip.sent-states", "full states sent instead of a delta"               \
     }
 
 /* -------------------------------------------------------------------------------- serialisation */

@@ -46,33 +46,35 @@ enum {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "register", "register|counter|set|log|queue",
-                     "what the continuous query makes of the changes of a key: the latest, their "
-                     "sum, or the elements that they leave"},
+                     "how the continuous query folds the changes of a key: the latest value "
+                     "(register), their sum (counter), or the remaining elements"},
     [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
-                         "who has subscribed to whom: any two, or neighbours alone, who pass on "
-                         "what they have heard"},
+                         "which nodes subscribe to each other: every pair (all), or only "
+                         "neighbours, which forward the changes that they receive"},
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                         "at which a node says how far its log goes, and reminds who missed "
-                         "something"},
+                         "time between a node's announcements of its log position, which let peers "
+                         "request missed changes"},
     [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "without a word from a node until answers no longer count its data as "
-                            "covered"},
-    [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "reads that would cover less of the data are refused"},
+                            "time without a message from a node after which responses no longer "
+                            "count its data as covered"},
+    [OPTION_HARVEST_MIN] =
+        {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
+         "minimum harvest: reads that would cover a smaller fraction of the data are rejected"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "synced", "synced|written",
-                        "where a change is when it is answered: in the log on the medium, or in "
-                        "the page cache, which a power loss takes"},
+                        "where a change is stored before it is acknowledged: on disk (synced), or "
+                        "in the page cache (written), which a power loss discards"},
     [OPTION_CONSUMER] = {"consumer", SQ_OPTION_GROUP, "", NULL,
-                         "group that results are published to, each node's to the one of the same "
-                         "place there; empty: none"},
+                         "group that receives the query results; each node publishes to the node "
+                         "with the same index; empty: none"},
     [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
-                         "keys that share a result: the sum of what they read as, under the number "
-                         "of the first one divided by this"},
-    [OPTION_RESULT_RATE] = {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
-                            "results that a consumer takes at most; 0/s: all"},
-    [OPTION_REMIND_AFTER] = {"remindAfter", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                             "after a consumer has refused a result, or let it time out, until it "
-                             "is reminded of it"},
+                         "number of consecutive keys whose values are summed into one result; the "
+                         "result's key is the first key divided by this number"},
+    [OPTION_RESULT_RATE] =
+        {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
+         "maximum rate of results per consumer; changes in between are coalesced; 0/s: unlimited"},
+    [OPTION_REMIND_AFTER] =
+        {"remindAfter", SQ_OPTION_DURATION, "1s", "1ms..1d",
+         "delay before the current result is resent after a consumer rejected it or timed out"},
 };
 
 enum { TIMER_HEARTBEAT, TIMER_REMINDER }; /* from TIMER_REMINDER on: a result */
@@ -476,8 +478,8 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"ignore",
-     "1: the node's consumer wants no results from now on; 0: it wants the latest of all that it "
-     "has missed",
+     "1: the node's consumer stops accepting results; 0: it resumes with the latest version of "
+     "each missed result",
      NULL, NULL},
 };
 
@@ -485,9 +487,10 @@ static const struct sq_name names[] = {
     GOSSIP_NAMES,
     VIEWS_NAMES,
     RESULTS_NAMES,
-    {SQ_NAME_GAUGE, "harvest", "nodes whose latest changes an answer covers, out of 1000"},
+    {SQ_NAME_GAUGE, "harvest",
+     "fraction of the nodes whose latest changes a response covers, in thousandths"},
     {SQ_NAME_GAUGE, "living.view-age-us",
-     "how old the oldest part of an answer may be, microseconds"},
+     "maximum age of the oldest data in a response, in microseconds"},
 };
 
 const struct sq_model model_living = {
@@ -495,7 +498,12 @@ const struct sq_model model_living = {
     .size = sizeof(struct sq_model),
     .name = "living",
     .version = "1",
-    .description = "a log of changes on each node, channels between them, and views that follow",
+    .description =
+        "A change log on each node, with materialized views that continuous queries keep up to "
+        "date. Nodes subscribe to each other's logs and can publish query results to a consumer "
+        "group. Every acknowledged change eventually appears exactly once in every log, in causal "
+        "order, and equal logs give equal views. Reads can be stale, and the nodes' clocks decide "
+        "which of two concurrent writes wins.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

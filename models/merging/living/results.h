@@ -50,22 +50,23 @@ void results_tick(struct results *results);
 
 /* For sq_model.names. */
 #define RESULTS_NAMES                                                                              \
-    {SQ_NAME_COUNTER, "living.results", "results that a consumer has taken"},                      \
+    {SQ_NAME_COUNTER, "living.results", "results accepted by a consumer"},                         \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "changes that had no result of their own, as a later one came first"},                    \
+         "changes that were coalesced into the result of a later change"},                         \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
-         "results that a consumer refused, or did not answer in time"},                            \
-        {SQ_NAME_COUNTER, "living.reminders", "times that it was reminded of one"},                \
+         "results that a consumer rejected or did not acknowledge in time"},                       \
+        {SQ_NAME_COUNTER, "living.reminders", "results resent to a consumer"},                     \
         {SQ_NAME_GAUGE, "living.result-age-us",                                                    \
-         "since the first change in a result came, until a consumer had it, microseconds"},        \
-        {SQ_NAME_GAUGE, "living.results-waiting", "results of which a consumer lacks the latest"}, \
+         "time from the first change in a result to its delivery to a consumer, in microseconds"}, \
+        {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
+         "results whose latest version a consumer has not received"},                              \
         {SQ_NAME_INVARIANT, "living.result-is-sum",                                                \
-         "a result is what the keys of its group read as together"},                               \
+         "each result is the sum of the values of its keys"},                                      \
         {SQ_NAME_INVARIANT, "living.published-once",                                               \
-         "a consumer takes no change of a view twice"},                                            \
+         "a consumer never accepts the same change of a view twice"},                              \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.failure-reminded",                                              \
-            "a consumer is reminded of each result that it did not take"                           \
+            "every result that a consumer did not accept is resent"                                \
     }
 
 #endif

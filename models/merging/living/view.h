@@ -72,13 +72,12 @@ void views_log(struct views *views, const struct views_request *request, struct 
 
 /* For sq_model.names. */
 #define VIEWS_NAMES                                                                                \
-    {SQ_NAME_COUNTER, "living.conflicts",                                                          \
-     "times that a register took in writes which did not know each other"},                        \
+    {SQ_NAME_COUNTER, "living.conflicts", "concurrent writes merged into a register"},             \
         {SQ_NAME_COUNTER, "living.late-changes",                                                   \
-         "changes that came behind later ones, so that a view was made anew"},                     \
+         "changes that arrived out of order and caused a view to be recomputed"},                  \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.view-is-fold",                                                  \
-            "a view is the fold of all changes that its node's log has of the key"                 \
+            "each view equals the fold of all changes to its key in the node's log"                \
     }
 
 #endif

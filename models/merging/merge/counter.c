@@ -106,7 +106,7 @@ static enum sq_status apply(struct merge_buffer *out, struct merge_buffer *answe
 
 const struct merge_type merge_counter = {
     .name = "counter",
-    .description = "the sum of what all have added",
+    .description = "the sum of all increments",
     .steps = MERGE_STEP(SQ_STEP_READ) | MERGE_STEP(SQ_STEP_ADD),
     .is_order_free = true,
     .merge = merge,

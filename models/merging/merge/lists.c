@@ -148,7 +148,8 @@ static enum sq_status apply_to_queue(struct merge_buffer *out, struct merge_buff
 
 const struct merge_type merge_register = {
     .name = "register",
-    .description = "whoever had seen more writes wins; the others stay beside it until the next",
+    .description =
+        "the write that had seen more writes wins; concurrent writes are kept until the next write",
     .steps = MERGE_STEP(SQ_STEP_READ) | MERGE_STEP(SQ_STEP_WRITE) | MERGE_STEP(SQ_STEP_COMPARE),
     .is_order_free = true,
     .merge = merge_writes,
@@ -157,7 +158,8 @@ const struct merge_type merge_register = {
 
 const struct merge_type merge_set = {
     .name = "set",
-    .description = "what anybody added and nobody removed who had seen that",
+    .description =
+        "all added elements, except those removed by a client that had seen the addition",
     .steps = MERGE_STEP(SQ_STEP_INCLUDE) | MERGE_STEP(SQ_STEP_TAKE) | MERGE_STEP(SQ_STEP_LIST),
     .is_order_free = true,
     .merge = merge_members,
@@ -166,7 +168,7 @@ const struct merge_type merge_set = {
 
 const struct merge_type merge_log = {
     .name = "log",
-    .description = "all entries, each behind those that its writer had seen",
+    .description = "all entries, each after the entries that its writer had seen",
     .steps = MERGE_STEP(SQ_STEP_APPEND) | MERGE_STEP(SQ_STEP_LIST),
     .is_order_free = true,
     .merge = merge_entries,
@@ -175,7 +177,7 @@ const struct merge_type merge_log = {
 
 const struct merge_type merge_queue = {
     .name = "queue",
-    .description = "as a log, without what either side has taken",
+    .description = "like a log, without the elements that either side dequeued",
     .steps = MERGE_STEP(SQ_STEP_APPEND) | MERGE_STEP(SQ_STEP_TAKE) | MERGE_STEP(SQ_STEP_LIST),
     .is_order_free = true,
     .merge = merge_entries,

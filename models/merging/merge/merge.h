@@ -94,7 +94,8 @@ enum merge_outcome merge_lawfully(const struct merge_type *type, struct merge_bu
 /* For sq_model.names of models that call merge_lawfully. */
 #define MERGE_LAWS_NAME                                                                            \
     {                                                                                              \
-        SQ_NAME_INVARIANT, "merge.laws", "merges keep the laws of merging on all states reached"   \
+        SQ_NAME_INVARIANT, "merge.laws",                                                           \
+            "the merge function satisfies the merge laws on all reached states"                    \
     }
 
 /* Iterates over the texts of a register, set, log, queue or rope, in order. `rest` is the unread

@@ -113,7 +113,8 @@ static enum sq_status apply(struct merge_buffer *out, struct merge_buffer *answe
 
 const struct merge_type merge_rope = {
     .name = "rope",
-    .description = "lines where they were put, without those that either side has removed",
+    .description =
+        "lines of text that keep their positions, without the lines that either side removed",
     .steps = MERGE_STEP(SQ_STEP_APPEND) | MERGE_STEP(SQ_STEP_TAKE) | MERGE_STEP(SQ_STEP_LIST),
     .is_order_free = false,
     .merge = merge,

@@ -320,7 +320,7 @@ static enum sq_status apply(struct merge_buffer *out, struct merge_buffer *answe
 
 const struct merge_type merge_tree = {
     .name = "tree",
-    .description = "each value by its own type",
+    .description = "each value is merged by its own type",
     .steps = MERGE_STEP(SQ_STEP_READ) | MERGE_STEP(SQ_STEP_WRITE) | MERGE_STEP(SQ_STEP_COMPARE) |
              MERGE_STEP(SQ_STEP_ADD) | MERGE_STEP(SQ_STEP_APPEND) | MERGE_STEP(SQ_STEP_LIST) |
              MERGE_STEP(SQ_STEP_TAKE) | MERGE_STEP(SQ_STEP_INCLUDE),

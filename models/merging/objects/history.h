@@ -43,10 +43,10 @@ enum sq_status history_squash(struct repository *repository, const struct object
 
 /* The kinds of damage that `git fsck` finds after a power loss. */
 #define HISTORY_FLAW_MAP(X)                                                                        \
-    X(HISTORY_WHOLE, "git.whole", "a repository was whole when its node started")                  \
-    X(HISTORY_STALE_LOCK, "git.stale-lock", "a ref was locked by a process that is gone")          \
-    X(HISTORY_MISSING_REF, "git.missing-ref", "a ref was gone, and its commits were there")        \
-    X(HISTORY_BROKEN_REF, "git.broken-ref", "the file of a ref held no name")                      \
+    X(HISTORY_WHOLE, "git.whole", "a repository was intact when its node started")                 \
+    X(HISTORY_STALE_LOCK, "git.stale-lock", "a ref had a stale lock from a dead process")          \
+    X(HISTORY_MISSING_REF, "git.missing-ref", "a ref was missing although its commits existed")    \
+    X(HISTORY_BROKEN_REF, "git.broken-ref", "a ref file contained no object name")                 \
     X(HISTORY_MISSING_OBJECT, "git.missing-object", "a ref reached an object that is missing")     \
     X(HISTORY_EMPTY_OBJECT, "git.empty-object", "a ref reached an object whose file is empty")     \
     X(HISTORY_TORN_OBJECT, "git.torn-object", "a ref reached an object whose file is corrupt")

@@ -39,22 +39,24 @@ enum {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_BROADCAST] = {"broadcastPeriod", SQ_OPTION_DURATION, "1500ms", "1ms..<downPeriod",
-                          "between two broadcasts of what is new at a node"},
+                          "time between two broadcasts of a node's deltas"},
     [OPTION_SILENT] = {"maxSilentPeriods", SQ_OPTION_COUNT, "10", "0..1000000",
-                       "that a node lets pass without a broadcast, as nothing is new; the next one "
-                       "has one in any case"},
+                       "broadcast periods that a node may skip when it has no changes; it then "
+                       "sends a heartbeat"},
     [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "0s", "0s..<permdownPeriod",
-                     "without a word from a node until its people are no longer shown; 0s: 2 * "
+                     "time without a message from a node after which its users are hidden; 0s: 2 * "
                      "broadcastPeriod * maxSilentPeriods, as in Phoenix"},
-    [OPTION_PERMDOWN] = {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
-                         "without a word from a node until it is forgotten for good"},
+    [OPTION_PERMDOWN] =
+        {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
+         "time without a message from a node after which it is removed permanently"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
-                       "for which a node gathers who knows more, before it asks them"},
+                       "broadcast periods during which a node collects its peers' clocks before it "
+                       "requests missing updates"},
     [OPTION_DELTAS] = {"maxDeltaSize", SQ_OPTION_COUNT, "10000", "0..1073741824",
-                       "people who left that a node knows one by one; who missed older ones gets "
-                       "all there is"},
+                       "departures that a node remembers individually; a peer that missed older "
+                       "ones gets the full state"},
     [OPTION_STAY] = {"stay", SQ_OPTION_DURATION, "1m", "1ms..365d",
-                     "that a person stays connected after his latest update at a node"},
+                     "how long a user stays connected after their latest update at a node"},
 };
 
 enum { TIMER_HEARTBEAT, TIMER_PEOPLE }; /* from TIMER_PEOPLE on: the key of a person */
@@ -515,17 +517,17 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"stop",
-     "the node says goodbye and ends its process, which starts again when the fault is over; the "
-     "value means nothing",
+     "the node notifies its peers and exits; it restarts when the fault ends; the value is ignored",
      NULL, NULL},
 };
 
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
-    {SQ_NAME_GAUGE, "presence.online", "people that a node shows as online"},
-    {SQ_NAME_GAUGE, "harvest", "nodes whose people an answer knows of, out of 1000"},
+    {SQ_NAME_GAUGE, "presence.online", "users that a node shows as online"},
+    {SQ_NAME_GAUGE, "harvest",
+     "fraction of the live nodes whose users a response covers, in thousandths"},
     {SQ_NAME_INVARIANT, "presence.no-ghost-of-old-process",
-     "nobody is known who was connected to a process that has a successor"},
+     "no node lists a user who was connected to a process that has since been restarted"},
 };
 
 const struct sq_model model_presence = {
@@ -533,7 +535,11 @@ const struct sq_model model_presence = {
     .size = sizeof(struct sq_model),
     .name = "presence",
     .version = "1",
-    .description = "who is online, by heartbeats and deltas, as Phoenix Tracker has it",
+    .description =
+        "Presence tracking with heartbeats and deltas, as in Phoenix Tracker. An update connects a "
+        "user (the key) to a node, and a read asks any node whether that user is online. While all "
+        "nodes are connected, they agree two broadcast periods after the last join or leave. Users "
+        "of a crashed node are still shown as online until `downPeriod` has passed.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

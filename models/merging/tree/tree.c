@@ -27,29 +27,31 @@
 #define CACHED 4096 /* objects */
 
 static const struct sq_option options[TREE_OPTION_COUNT] = {
-    [TREE_STRATEGY] = {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
-                       "when others have committed since a transaction began: set puts the tree as "
-                       "it saw it, with its own changes; test-and-set aborts it; merge has the "
-                       "changes of both, and aborts it when they are of one value"},
+    [TREE_STRATEGY] =
+        {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
+         "how a transaction commits after concurrent commits. set: overwrites the tree with its "
+         "own snapshot and changes. test-and-set: aborts. merge: combines the changes, and aborts "
+         "(txn-conflict) if both changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
-                   "of the values, as in 'branch'; tree: of each the one that its first step asks "
-                   "for"},
+                   "data type of the values, as in the model 'branch'; tree: each value gets the "
+                   "type that its first step needs"},
     [TREE_MERGE_VALUES] = {"mergeValues", SQ_OPTION_BOOLEAN, "false", NULL,
-                           "merge: changes of one value are merged by its type, if they agree"},
+                           "with strategy merge: merge compatible changes to the same value by its "
+                           "type instead of aborting"},
     [TREE_STEP_TIME] = {"stepTime", SQ_OPTION_DURATION, "1ms", NULL,
-                        "what a client takes between two steps of its transaction, which is open "
-                        "meanwhile"},
-    [TREE_OPEN_MAX] = {"openMax", SQ_OPTION_COUNT, "1000", NULL,
-                       "transactions that may be open before more are refused as overloaded"},
+                        "client delay between two steps of an open transaction"},
+    [TREE_OPEN_MAX] =
+        {"openMax", SQ_OPTION_COUNT, "1000", NULL,
+         "maximum number of open transactions; further ones are rejected as overloaded"},
     [TREE_FSYNC] = {"fsync", SQ_OPTION_BOOLEAN, "true", NULL,
-                    "all is synced before an answer; false: as on a tmpfs, which outlives the "
-                    "process and not the host"},
+                    "sync all data before responding; false: like a tmpfs, data survives a process "
+                    "crash but not a power loss"},
     [TREE_KEEP_WATCHES] = {"keepWatches", SQ_OPTION_BOOLEAN, "true", NULL,
-                           "who watches, and what was told, is on the disk; false: a store that "
-                           "starts again knows nobody"},
+                           "store watches and their last delivered revision on disk; false: a "
+                           "restart loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                       "events without an answer are sent again, what was told is noted, and "
-                       "watchers ask whether they know everything"},
+                       "period at which unacknowledged events are resent, deliveries are recorded, "
+                       "and watchers poll for missed events"},
 };
 
 /* One of the two. */
@@ -211,16 +213,16 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "tree.revision",
-     "number of the newest revision; on a node that watches, of the last it was told of"},
+     "newest revision; on a watching node, the last revision that it was notified of"},
     {SQ_NAME_GAUGE, "tree.lost",
-     "transactions that were committed, and that others have undone by 'set'"},
-    {SQ_NAME_COUNTER, "tree.committed", "transactions that changed something"},
-    {SQ_NAME_COUNTER, "tree.aborted", "transactions that were refused, as others were faster"},
-    {SQ_NAME_COUNTER, "tree.merged", "transactions that were merged with those of others"},
-    {SQ_NAME_COUNTER, "tree.watch-events", "events that were sent to those who watch"},
-    {SQ_NAME_PROBE, "tree.watch-resumed", "a store that started had something to tell from before"},
+     "committed transactions that another transaction overwrote with the strategy 'set'"},
+    {SQ_NAME_COUNTER, "tree.committed", "committed transactions that changed data"},
+    {SQ_NAME_COUNTER, "tree.aborted", "transactions aborted because of a concurrent commit"},
+    {SQ_NAME_COUNTER, "tree.merged", "transactions merged with concurrent ones"},
+    {SQ_NAME_COUNTER, "tree.watch-events", "events sent to watchers"},
+    {SQ_NAME_PROBE, "tree.watch-resumed", "the store restarted with undelivered watch events"},
     {SQ_NAME_INVARIANT, "tree.watch-told",
-     "who watches a path was told of all that was committed there"},
+     "every watcher is notified of all commits under its path"},
     MERGE_LAWS_NAME,
 };
 
@@ -229,7 +231,12 @@ const struct sq_model model_tree = {
     .size = sizeof(struct sq_model),
     .name = "tree",
     .version = "1",
-    .description = "a configuration tree with transactions and watches, as Xen's store on Irmin",
+    .description =
+        "A configuration tree with transactions and watches, like Xen's store on Irmin. The first "
+        "node is the store, and each other node watches its own subtree. Acknowledged transactions "
+        "are durable, `merge` gives snapshot isolation, `test-and-set` gives serializability, and "
+        "watched changes are delivered at least once. Retried transactions are not deduplicated, "
+        "and a watcher may see only the newest of several changes.",
     .options = options,
     .option_count = TREE_OPTION_COUNT,
     .boot = boot,

@@ -14,22 +14,21 @@
 static bool check_table(const struct sq_checker *checker, const char *path, struct err *err)
 {
     if (checker == NULL) {
-        return err_set(err, ERR_INPUT, "plug-in '%s': " SQ_CHECKER_SYMBOL "() returned nothing",
-                       path);
+        return err_set(err, ERR_INPUT, "plugin '%s': " SQ_CHECKER_SYMBOL "() returned NULL", path);
     }
     if (checker->abi_version < ABI_OLDEST || checker->abi_version > SQ_ABI_VERSION) {
         return err_set(
             err, ERR_INPUT,
-            "plug-in '%s' was built for ABI version %u, this squall has version %u; rebuild it",
+            "plugin '%s' was built for ABI version %u, but this squall has version %u; rebuild it",
             path, checker->abi_version, SQ_ABI_VERSION);
     }
     if (checker->size != sizeof(*checker)) {
         return err_set(err, ERR_INPUT,
-                       "plug-in '%s': its struct sq_checker has %u bytes, expected %zu; rebuild it",
+                       "plugin '%s': its struct sq_checker has %u bytes, expected %zu; rebuild it",
                        path, checker->size, sizeof(*checker));
     }
     return checker->begin != NULL ||
-           err_set(err, ERR_INPUT, "plug-in '%s': the checker has no begin function", path);
+           err_set(err, ERR_INPUT, "plugin '%s': the checker has no begin function", path);
 }
 
 const struct sq_checker *checker_load(const char *path, struct err *err)

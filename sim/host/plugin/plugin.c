@@ -95,38 +95,38 @@ static void add(const struct sq_model *model, const struct sq_model *(*entry)(vo
 bool plugin_check(const struct sq_model *model, const char *path, struct err *err)
 {
     if (model == NULL) {
-        return err_set(err, ERR_INPUT, "plug-in '%s': " SQ_PLUGIN_SYMBOL "() returned nothing",
-                       path);
+        return err_set(err, ERR_INPUT, "plugin '%s': " SQ_PLUGIN_SYMBOL "() returned NULL", path);
     }
     if (model->abi_version < PLUGIN_ABI_OLDEST || model->abi_version > SQ_ABI_VERSION) {
         return err_set(
             err, ERR_INPUT,
-            "plug-in '%s' was built for ABI version %u, this squall has version %u; rebuild it",
+            "plugin '%s' was built for ABI version %u, but this squall has version %u; rebuild it",
             path, model->abi_version, SQ_ABI_VERSION);
     }
     const size_t size = spec_size(model->abi_version);
     if (model->size != size) {
         return err_set(err, ERR_INPUT,
-                       "plug-in '%s': its struct sq_model has %u bytes, expected %zu; rebuild it",
+                       "plugin '%s': its struct sq_model has %u bytes, expected %zu; rebuild it",
                        path, model->size, size);
     }
     if (model->name == NULL || model->boot == NULL) {
         return err_set(err, ERR_INPUT,
-                       "plug-in '%s': the model needs at least a name and a boot function", path);
+                       "plugin '%s': the model needs at least a name and a boot function", path);
     }
     for (uint32_t i = 0; i < model->option_count; i++) {
         if (model->options == NULL || model->options[i].name == NULL) {
-            return err_set(err, ERR_INPUT, "plug-in '%s': its option %u has no name", path, i + 1);
+            return err_set(err, ERR_INPUT, "plugin '%s': its option %u has no name", path, i + 1);
         }
     }
     for (uint32_t i = 0; i < spec_signal_count(model); i++) {
         if (model->signals == NULL || model->signals[i].name == NULL) {
-            return err_set(err, ERR_INPUT, "plug-in '%s': its signal %u has no name", path, i + 1);
+            return err_set(err, ERR_INPUT, "plugin '%s': its signal %u has no name", path, i + 1);
         }
     }
     for (uint32_t i = 0; i < spec_name_count(model); i++) {
         if (model->names[i].name == NULL || model->names[i].kind > SQ_NAME_INVARIANT) {
-            return err_set(err, ERR_INPUT, "plug-in '%s': its name %u has no text or no kind", path,
+            return err_set(err, ERR_INPUT,
+                           "plugin '%s': entry %u of its names table has no name or no kind", path,
                            i + 1);
         }
     }
@@ -136,17 +136,17 @@ bool plugin_check(const struct sq_model *model, const char *path, struct err *er
 void *plugin_open(const char *path, const char *symbol, struct err *err)
 {
     if (access(path, R_OK) != 0) {
-        err_set(err, ERR_INPUT, "cannot read plug-in '%s'", path);
+        err_set(err, ERR_INPUT, "cannot read plugin '%s'", path);
         return NULL;
     }
     void *object = dlopen(path, RTLD_NOW | RTLD_LOCAL);
     if (object == NULL) {
-        err_set(err, ERR_INPUT, "cannot load plug-in '%s': %s", path, dlerror());
+        err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
         return NULL;
     }
     void *found = dlsym(object, symbol);
     if (found == NULL) {
-        err_set(err, ERR_INPUT, "plug-in '%s' exports no %s()", path, symbol);
+        err_set(err, ERR_INPUT, "plugin '%s' does not export %s()", path, symbol);
         dlclose(object);
     }
     return found;
