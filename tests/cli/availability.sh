@@ -61,7 +61,7 @@ expect 0 'digest [0-9a-f]{16}, [0-9]+ events, until' -- \
 expect 2 'is no path of a trajectory' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/x
 expect 2 'branch 99999, number 2 of the path, is never made' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999
 expect 2 "no service 'reads'" -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3 --service reads
-expect 2 'has no fleet' -- squall replay tiny.yaml --seed 42/3
+expect 2 'has no availability estimate' -- squall replay tiny.yaml --seed 42/3
 expect 2 '18/1/9 is the path of a trajectory of the estimator restart' -- \
     squall replay fleet.yaml --set availability.estimator=crude --seed 18/1/9
 expect 0 'writes: unavailability 0.000[0-9]+' 'digest is the stored one' -- squall replay fleet.yaml --seed 3 --out f-is
@@ -103,7 +103,7 @@ sweep: {availability.placement.policy: [copysets, random]}
 seeds: 1..3
 END
 expect 0 'mine +-9[0-9.]+ points of loss' '!a year' -- squall run placement.yaml
-expect 0 'mine: share of losses that cost data 0.9' -- squall replay placement.yaml --cell policy=random
+expect 0 'mine: fraction of failures that lose data 0.9' -- squall replay placement.yaml --cell policy=random
 expect 0 -- squall report placement
 holds 'the page speaks of loss' grep -q 'difference of the chance of a loss' out/placement/report/index.html
 expect 0 'crews=1 +writes .* (6|8|12|18|26|39|58|87|130)  [0-9]+ hits' 'for that it is 14 % wider' '[0-9]+ runs were not needed' \
@@ -176,7 +176,7 @@ expect 0 'digest is the stored one' 'NOT RECOVERED' -- sh -c "$line"
 expect 3 'NOT VALIDATED: too few failures' -- \
     squall run parts.yaml --seed 1 --set availability.validate.duration=1m --out parts-short
 # Who is not served while nothing is wrong does not fail to recover.
-expect 3 'metastable-candidate: clients are not served while all machines are up either' '99 % of the downtime: clients miss it while' \
+expect 3 'metastable-candidate: requests fail even while all machines are up' '99 % of the downtime: clients miss it while' \
     'nor are clients served' '!candidates for' -- squall run parts.yaml --seed 1 --set system.model=server --set load.steady.rate=40/s \
     --set 'system.options={serviceTime: 100ms}' --set availability.validate=null --out parts-ill
 # A disagreement is planted: the sum is that of episodes whose clients wait for 1 s, the clients of the long run wait 300 ms;

@@ -57,7 +57,7 @@ sed 's/normal/full/' mine >regressions.txt
 expect 0 ": 0 of $seeds taken out$" -- squall corpus prune other.yaml
 expect 0 ': it passes$' "$seeds of $seeds taken out$" -- squall corpus prune other.yaml --passing
 echo 'other.yaml - linearizable' >regressions.txt
-expect 2 "regressions.txt:1: 'other.yaml - linearizable' is no regression" -- squall run other.yaml
+expect 2 "regressions.txt:1: 'other.yaml - linearizable' is not a valid regression entry" -- squall run other.yaml
 expect 2 "not 'remove'" -- squall corpus remove
 expect 2 'what to do' -- squall corpus
 cd .. || exit 2

@@ -18,12 +18,12 @@ expect 1 'power-loss blackout .* 1 time:' '!sqlite.integrity' '!warning' -- squa
 expect 1 'seed 0x0' -- squall replay small.yaml
 expect 0 -- squall shrink -q lossy -j1 -o smaller.yaml
 expect 0 -- cmp small.yaml smaller.yaml
-expect 0 'too few to be done' 'and still breaks no-lost-acked-write' -- \
+expect 0 'stopped before the search was complete' ', still violates no-lost-acked-write' -- \
     squall shrink -q lossy --check no-lost-acked-write --max-runs 8
 expect 2 'seed 0x1 breaks no check: there is nothing to shrink' -- squall shrink tiny.yaml --seed 1
 expect 2 'breaks no sqlite.integrity: there is nothing' -- squall shrink lossy --check sqlite.integrity
 expect 2 "which run\\? write --seed SEED, or name results instead of 'lossy.yaml'" -- squall shrink lossy.yaml
-expect 0 '^squall: seed 0x[0-9a-f]+$' 'still breaks no-lost-acked-write' -- \
+expect 0 '^squall: seed 0x[0-9a-f]+$' 'still violates no-lost-acked-write' -- \
     squall shrink -q lossy.yaml --out lossy --max-runs 1
 expect 2 'holds no such run that fails' -- squall shrink lossy --seed 999
 

@@ -80,7 +80,7 @@ faults: [{name: gone, kind: NodeChaos, action: kill, mode: all, selector: {role:
 checks: [{always: {invariant: leader-stays}}]
 seeds: 1
 END
-expect 1 'leader-stays: nobody leads at the end' -- squall run deposed.yaml
+expect 1 'leader-stays: there is no leader at the end of the run' -- squall run deposed.yaml
 
 # ---------------------------------------------------------------------------------------------- invariants of models
 scenario compaction.yaml <<'END'

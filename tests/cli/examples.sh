@@ -32,7 +32,7 @@ END
 expect 0 'causal \.+ 5 of 5 ' -- squall run islands.yaml
 plugin -o transactions.so "$root/models/example/transactions.c"
 cp "$root/models/example/transactions.yaml" .
-expect 0 'strict-serializable: G1a: .* has failed$' ' dirtyReads=false +10 +10 +0 ' ' dirtyReads=true +10 +0 +10 ' -- \
+expect 0 'strict-serializable: G1a: .* aborted$' ' dirtyReads=false +10 +10 +0 ' ' dirtyReads=true +10 +0 +10 ' -- \
     squall run transactions.yaml
 expect 2 "does not support the steps of this workload, 'take'" -- squall check transactions.yaml --set load.transactions.workload.type=queue
 scenario crashes.yaml <<'END'

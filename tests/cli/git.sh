@@ -103,7 +103,7 @@ END
         holds "git finds nothing wrong in $(basename "$shipped")" sh sound.sh shipped
         rm -rf shipped
     done
-    expect 0 'n[1-3] has not started since its power failed: git may find' -- \
+    expect 0 'n[1-3] has not restarted since its power loss, so git may report' -- \
         squall replay lossy-branch.yaml --until 1.6s --git dark
     # Names that git refuses, or that would lead out of the clone.
     plugin -o names.so "$root/tests/plugins/names.c"

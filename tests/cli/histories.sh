@@ -37,11 +37,11 @@ expect 0 -- squall check-history h -m kv -c sequential
 expect 0 -- squall check-history h -m kv -c causal
 expect 2 'use --model kv' -- squall check-history h -m append
 { op append '"b"' '"b"'; op get nil '"ab"'; } >h
-expect 1 'read -> "ab" fits into no order' -- squall check-history h -m kv
+expect 1 'read -> "ab" cannot be placed in any valid order' -- squall check-history h -m kv
 expect 0 -- squall check-history h -m kv --initial '"a"'
 expect 3 'undecided' -- squall check-history h -m kv --initial '"a"' --budget 1
 op put 5 5 >h
-expect 2 'a value of kv is a string, not 5' -- squall check-history h -m kv
+expect 2 'kv values must be strings, not 5' -- squall check-history h -m kv
 
 # Logs. Messages show the offsets of the file.
 sends()
@@ -59,7 +59,7 @@ for level in linearizable elements; do
     expect 3 'No read succeeded' -- squall check-history h -m log -c $level
 done
 { sends; op poll '[[:poll]]' '[[:poll {1 [[20 :b]]}]]'; } >h
-expect 1 'at offset 20, and for #2 it was at 30' -- squall check-history h -m log -c elements
+expect 1 'at offset 20, but #2 saw it at offset 30' -- squall check-history h -m log -c elements
 
 # Banks. Account 2 has no transfer.
 transfer='{:from 0 :to 1 :amount 6}'

@@ -16,13 +16,13 @@ untouched()
     holds "'$1' is left as it was" cmp "$1" kept/results.sqlite
 }
 head -c 5000 j1/results.sqlite >"cut"
-untouched cut 2 'damaged or cut short'
+untouched cut 2 'corrupt or truncated'
 untouched tiny.yaml 2 'not a SQLite database'
 python3 -c 'import sqlite3
 sqlite3.connect("foreign.db").execute("CREATE TABLE a(b)")'
 untouched foreign.db 2 'a SQLite database of another program'
 cp foreign.db kept/results.sqlite
-expect 2 'no results file of squall: remove it yourself' -- squall run tiny.yaml --out kept --restart
+expect 2 'not a squall results file. Remove it manually' -- squall run tiny.yaml --out kept --restart
 holds 'restart spares what is not ours' cmp foreign.db kept/results.sqlite
 cp j1/results.sqlite newer
 python3 -c 'import sqlite3
@@ -36,7 +36,7 @@ expect 2 "no results for 'nowhere'" -- squall report nowhere
 
 # ---------------------------------------------------------------------------------------------- a full disk
 squall run tiny.yaml --out full -q >/dev/null
-expect 5 "cannot write 'full/results.sqlite': the (system could not|disk is full)" 'run the same command again' '!PASS' -- \
+expect 5 "cannot write 'full/results.sqlite': (I/O error|the disk is full)" 'rerun the same command' '!PASS' -- \
     sh -c 'ulimit -f 400; squall run tiny.yaml --out full --seed 1..3000'
 holds 'what was done before is kept' [ "$(rows full/results.sqlite 'SELECT count(*) FROM run')" -ge 4 ]
 holds 'and sound' [ "$(rows full/results.sqlite 'PRAGMA integrity_check')" = ok ]
@@ -44,7 +44,7 @@ expect 0 'of the runs were done before' '^PASS' -- squall run tiny.yaml --out fu
 mkdir tight
 if mount -t tmpfs -o size=400k none tight 2>/dev/null; then
     squall run tiny.yaml --out tight/out --seed 1..100 -q >/dev/null
-    expect 5 'the disk is full: free some space' '!PASS' -- squall run tiny.yaml --out tight/out --seed 1..3000
+    expect 5 'the disk is full. Free some space' '!PASS' -- squall run tiny.yaml --out tight/out --seed 1..3000
     holds 'what fitted is kept' [ "$(rows tight/out/results.sqlite 'SELECT count(*) FROM run')" -ge 100 ]
     umount tight
 fi
@@ -86,7 +86,7 @@ for how in KILL TERM XCPU; do
     holds "SIG$how twice: the seed is named" grep -q "cannot run seed 0x0*2 of 'broken'.*SIG$how from outside" stood.log
     holds "SIG$how twice: nothing is stored" [ "$(rows "m-$how/results.sqlite" 'SELECT count(*) FROM run')" = 0 ]
 done
-expect 5 "cannot run seed 0x0*[1-4] of 'tiny', tried twice: out of memory" '!PASS|FAIL' -- \
+expect 5 "cannot run seed 0x0*[1-4] of 'tiny' after 2 attempts: out of memory" '!PASS|FAIL' -- \
     sh -c 'ulimit -v 150000; squall run tiny.yaml --set system.model=raft-sqlite --out m-memory'
 expect 0 '4 of 4' '!done before' -- squall run tiny.yaml --set system.model=raft-sqlite --out m-memory
 expect 0 '40 of 40' '^PASS' -- sh -c 'ulimit -n 10; squall run tiny.yaml --seed 1..40 --jobs 12 --out m-files'
@@ -103,8 +103,8 @@ fi
 
 # ---------------------------------------------------------------------------------------------- one folder, one campaign
 stand alone
-expect 5 "another campaign is using this folder, 'alone'" '!PASS' -- squall run tiny.yaml --out alone
-expect 5 "another campaign is using this folder, 'alone'" '!PASS' -- squall run tiny.yaml --out alone --restart
+expect 5 "another campaign is using the directory 'alone'" '!PASS' -- squall run tiny.yaml --out alone
+expect 5 "another campaign is using the directory 'alone'" '!PASS' -- squall run tiny.yaml --out alone --restart
 kill -KILL $pid
 wait $pid 2>/dev/null
 expect 0 '^PASS' -- squall run tiny.yaml --out alone

@@ -17,7 +17,7 @@ checks:
 seeds: 1..2
 END
 expect 1 '✓ always +sql \.+ .* 40 comparisons' '✗ always +few ' '✓ always +sound ' \
-    'few: n1 at 1?[0-9.]+m?s: SELECT count\(\*\) FROM kv returns [6-9], and must return at most 5' -- squall run sql.yaml
+    'few: n1 at 1?[0-9.]+m?s: SELECT count\(\*\) FROM kv returned [6-9], expected at most 5' -- squall run sql.yaml
 expect 0 'first violation: few' 'stopped' -- squall replay sql.yaml --seed 1 --stop-before-failure
 digest=$(squall replay sql.yaml --seed 1 2>&1 | sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p')
 # A plug-in is found from another folder, as the results know where they were made.
@@ -39,9 +39,9 @@ asked()
 }
 asked 2 'sql.yaml.*|--set.* error: a question is a SELECT' 'DELETE FROM kv'
 asked 2 'near "kv": syntax error' 'SELECT key FORM kv WHERE 1'
-asked 2 'more than one statement' 'SELECT 1; SELECT 2'
-asked 3 'fails: no such table: kvs; there are: kv, ' 'SELECT * FROM kvs'
-expect 3 'n1 cannot be asked: there is no SQLite database' -- squall run echo.yaml --out asked-echo \
+asked 2 'only one statement is allowed' 'SELECT 1; SELECT 2'
+asked 3 'fails: no such table: kvs; available: kv, ' 'SELECT * FROM kvs'
+expect 3 'n1 cannot be queried: no SQLite database was found' -- squall run echo.yaml --out asked-echo \
     --set 'checks=[{always: {sql: SELECT 1}}]'
 expect 2 'error: near "kv": syntax error' -- squall check sql.yaml \
     --set 'checks=[{always: {sql: SELECT key FORM kv}}]'
@@ -54,11 +54,11 @@ checked()
 }
 checked 0 '✓ always +late \.+ 2 of 2 +1[0-9]+ comparisons' './late.so, options: 250'
 checked 0 '2 of the runs were done before' './late.so, options: 250'
-checked 1 'late: key [0-9]+ was answered after [0-9]+ ms' './late.so, options: 1'
-checked 2 'late.so.: how many milliseconds may an answer take' './late.so'
-checked 2 'mine.so. exports no squall_checker_v1' './mine.so'
-checked 2 "cannot read plug-in '.*gone.so'" './gone.so'
-expect 2 "the plug-in './late.so' is not opened" -- squall check sql.yaml --no-plugins \
+checked 1 'late: the response for key [0-9]+ took [0-9]+ ms' './late.so, options: 1'
+checked 2 'late.so.: specify the maximum latency in milliseconds' './late.so'
+checked 2 'mine.so. does not export squall_checker_v1' './mine.so'
+checked 2 "cannot read plugin '.*gone.so'" './gone.so'
+expect 2 "the plugin './late.so' was not loaded" -- squall check sql.yaml --no-plugins \
     --set 'checks=[{always: {plugin: ./late.so, options: 9}}]'
 expect 0 'digest is the expected one' -- squall replay sql.yaml --seed 1 --out nowhere --expect-hash "$digest" \
     --set 'checks=[{always: {plugin: ./late.so, options: 250}}]'

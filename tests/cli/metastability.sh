@@ -76,7 +76,7 @@ metastability: {trigger: [freeze], probe: {kind: shed, to: 10%, for: 45s}, withi
 seeds: 1..2
 END
 expect 2 'tiny.yaml. has no .metastability. block' -- squall map tiny.yaml
-expect 2 "scenario sweeps 'client.retry.maxAttempts', which is no axis here" -- squall map storm.yaml --trigger 1s..2s/2
+expect 2 "scenario sweeps 'client.retry.maxAttempts', which is not an axis of this command" -- squall map storm.yaml --trigger 1s..2s/2
 expect 2 '--load: no range is known for this scenario' -- \
     squall map clock.yaml --set system.model=sqlite-single --set system.options={} --trigger 1s..2s/2
 expect 2 "--load: '2s' has another unit" -- squall map clock.yaml --load 1/s..2s
@@ -111,7 +111,7 @@ holds 'map: its data' grep -q '^200,1.5,.*,1,NaN,NaN,2,0,2,0,2,0,0,1,' out/clock
 cp -r out/clock-map/report first-report
 expect 0 'out/clock-map/report/index.html' -- squall report out/clock-map
 holds 'map: the report is the same again' diff -r first-report out/clock-map/report
-expect 0 '24 of the runs were done before' "digest $map_digest" -- \
+expect 0 '24 runs were reused' "digest $map_digest" -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 -j1
 expect 0 "digest $map_digest" -- squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 -j1 --out map1
 expect 0 '^  [1-9][0-9]* runs were not made' -- \
@@ -120,7 +120,7 @@ holds 'map, its edge alone: the rows of the whole one' diff first-report/data/ma
 holds 'map, its edge alone: what was not run is marked' grep -q '^140,1,.*,2$' edge/report/data/map.csv
 expect 0 "digest $map_digest" '!were not made' -- squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --out edge
 expect 2 "--points takes 'all' or 'edge', not 'some'" -- squall map clock.yaml --points some
-expect 3 'the time budget is used up' 'points tell nothing' -- \
+expect 3 'the time budget is exhausted' 'points tell nothing' -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --time-budget 0s --out map0
 expect 0 '200/s +\.# ' 'has no probe arm' -- sh -c 'squall map clock.yaml --load 200/s --trigger 1s,2s --arms stuck --out maps &&
     squall replay clock.yaml --set metastability.probe=none --arm probe 2>&1 | grep "has no probe arm"'
@@ -134,11 +134,11 @@ kill -INT $pid
 wait $pid
 status=$?
 holds 'map, Ctrl-C: status 130' [ $status -eq 130 ]
-holds 'map, Ctrl-C: it says so' grep -q '^interrupted; the same command goes on' half.log
+holds 'map, Ctrl-C: it says so' grep -q '^interrupted; rerun the same command to resume' half.log
 before=$(rows half/results.sqlite 'SELECT count(*) FROM run')
 holds 'map, Ctrl-C: results are kept' [ "$before" -gt 0 ]
 holds 'map, Ctrl-C: it was in the middle' [ "$before" -lt 5760 ]
-expect 0 'runs were done before' -- squall map clock.yaml --load 140/s..290/s/2 --trigger 0.5s..4s/2 --seeds 1 --out half
+expect 0 'runs were reused' -- squall map clock.yaml --load 140/s..290/s/2 --trigger 0.5s..4s/2 --seeds 1 --out half
 
 # The closed form of the shortest freeze that sticks, R = 1: T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho + 1)].
 expect 0 '^ +520/s +1 of 1' '^ +950/s +1 of 1' -- squall tip clock.yaml --set system.options.serviceTime=1ms \
@@ -154,7 +154,7 @@ holds 'tip: the closed form' python3 -c "$closed" tips/report/data/tip.csv
 expect 0 'seed 1 +1\.2[12]' 'seed 2 +1\.2[12]' '2 of 2 ' -- squall tip clock.yaml --trigger 0.9s..1.6s
 tip_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 runs_before=$(rows out/clock-tip/results.sqlite 'SELECT count(*) FROM run')
-expect 0 'of the runs were done before' "digest $tip_digest" -- squall tip clock.yaml --trigger 0.9s..1.6s -j1
+expect 0 'runs were reused' "digest $tip_digest" -- squall tip clock.yaml --trigger 0.9s..1.6s -j1
 holds 'tip: nothing is run again' [ "$(rows out/clock-tip/results.sqlite 'SELECT count(*) FROM run')" = "$runs_before" ]
 holds 'tip: a search is short' [ "$runs_before" -le 22 ]
 expect 3 'sticks at the smallest' -- squall tip clock.yaml --trigger 1.5s..2s --seeds 1 --out tip1
@@ -215,7 +215,7 @@ expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 cells × 1 seed' '^ +tip
 loop_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 loop_run=$(sed -n 's/^  a run     //p' "$log")
 expect 0 'digest is the stored one' -- sh -c "$loop_run"
-expect 0 '2 of the runs were done before' "digest $loop_digest" -- \
+expect 0 '2 runs were reused' "digest $loop_digest" -- \
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 -j1
 holds 'hysteresis: a picture for each cell' [ "$(ls out/hysteresis-hysteresis/report/img | grep -c hysteresis-)" -eq 2 ]
 holds 'hysteresis: its data' grep -q '^310,0,0,' out/hysteresis-hysteresis/report/data/hysteresis-1-up.csv
@@ -245,7 +245,7 @@ expect 0 '^ +120/s +1 of 1 +3[3-5][.5]*s +33s +\+[012]\.' '^ +135/s +1 of 1 +7[5
     '^ +160/s +0 of 1 +> 250s +never +as expected' 'largest difference to theory [0-2]\.?[0-9]*s, over 2 points' -- \
     squall recovery clock.yaml --load 120/s,135/s,160/s --trigger 10s --seeds 1 --set time.limit=135s
 recovery_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
-expect 0 '3 of the runs were done before' "digest $recovery_digest" -- \
+expect 0 '3 runs were reused' "digest $recovery_digest" -- \
     squall recovery clock.yaml --load 120/s,135/s,160/s --trigger 10s --seeds 1 --set time.limit=135s -j1
 holds 'recovery: its data' grep -q '^120,3[345]' out/clock-recovery/report/data/recovery-median-1.csv
 holds 'recovery: what is not back' grep -q '^160,250,' out/clock-recovery/report/data/recovery-censored-1.csv

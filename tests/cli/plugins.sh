@@ -21,7 +21,7 @@ for how in segfault:crash:SIGSEGV overflow:crash:SIGSEGV double-free:crash:SIGAB
     line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
     expect 1 "seed 0x0000000000000002: fail, $reason" "FAIL   $reason at .*, n1: " 'digest is the stored one' -- sh -c "$line"
 done
-expect 1 'the stack of n1 is full' -- squall run broken.yaml --set system.options.how=overflow --out b-overflow
+expect 1 'stack overflow in n1' -- squall run broken.yaml --set system.options.how=overflow --out b-overflow
 expect 0 '^PASS' -- squall run broken.yaml --set 'expect.violated=["crash:SIGSEGV"]' --out expected-crash
 expect 1 'process.restarted \.+ hit in 1 run' -- squall run broken.yaml --set 'system.host.restart={delay: 100ms}' \
     --set 'checks=[{sometimes: {probe: process.restarted}}]' --out restarted
@@ -31,9 +31,9 @@ for how in loop block; do
         squall run broken.yaml --set system.options.how=$how --out "b-$how"
     if [ $how != block ]; then
         line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
-        expect 1 'seed 0x0000000000000002: error, hang' 'in the code of n1: [a-z_]+ in broken.so$' 'what came before: squall replay' -- \
+        expect 1 'seed 0x0000000000000002: error, hang' 'in the code of n1: [a-z_]+ in broken.so$' 'preceding events: squall replay' -- \
             sh -c "$line"
-        before=$(sed -n 's/^  what came before: \(squall replay .*\)/\1/p' "$log")
+        before=$(sed -n 's/^  preceding events: \(squall replay .*\)/\1/p' "$log")
     fi
 done
 expect 0 'n1 +cpu' 'stopped' -- sh -c "$before"
@@ -53,14 +53,14 @@ refused()
 {
     expect 2 "^echo.yaml|--set" "$2" '^[0-9]+ error' -- squall run echo.yaml --set "system.model=$1" --out refused
 }
-refused ./gone.so "cannot read plug-in '.*gone.so'"
-refused ./tiny.yaml 'cannot load plug-in .*invalid ELF header'
-refused ./symbol.so 'symbol.so. exports no squall_plugin_v1'
+refused ./gone.so "cannot read plugin '.*gone.so'"
+refused ./tiny.yaml 'cannot load plugin .*invalid ELF header'
+refused ./symbol.so 'symbol.so. does not export squall_plugin_v1'
 abi=$(sed -n 's/^#define SQ_ABI_VERSION //p' "$root/sim/include/squall.h")
-refused ./foreign.so "was built for ABI version $((abi + 41)), this squall has version $abi; rebuild it"
+refused ./foreign.so "was built for ABI version $((abi + 41)), but this squall has version $abi; rebuild it"
 refused ./shorter.so 'its struct sq_model has 16 bytes, expected [0-9]+; rebuild it'
 refused ./boot.so 'the model needs at least a name and a boot function'
-refused ./nothing.so 'squall_plugin_v1\(\) returned nothing'
+refused ./nothing.so 'squall_plugin_v1\(\) returned NULL'
 expect 0 'echo  ./mine.so \(1\)' '^PASS' -- squall run echo.yaml --set 'faults=[]' --out plain
 expect 0 'echo  ./older.so \(1\)' 'older.forgot \.+ hit in 4 runs' '^PASS' -- squall run echo.yaml \
     --set system.model=./older.so --set 'faults=[{name: it, kind: AppChaos, signal: forget, at: 1s}]' \
@@ -83,7 +83,7 @@ sed 's/mine.so/mark.so/' echo.yaml >mark.yaml
 for command in check run replay doctor 'predict --simulate' 'map --load 1/s..2/s/2 --trigger 1s..2s/2' 'tip --load 1/s' \
     'hysteresis --load 1/s..3/s/3' 'recovery --load 1/s'; do
     # shellcheck disable=SC2086 # the words of a command
-    expect 2 "mark.yaml:4:17: error: the plug-in './mark.so' is not opened, as --no-plugins says" -- \
+    expect 2 "mark.yaml:4:17: error: the plugin './mark.so' was not loaded because of --no-plugins" -- \
         squall $command mark.yaml --no-plugins
 done
 holds 'a refused plug-in is not opened' [ ! -e marked ]

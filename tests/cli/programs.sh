@@ -66,7 +66,7 @@ system: {model: process, nodes: 2, options: {command: [./ticking$$], protocol: n
 load: {all: {rate: 1/s}}
 checks: [{always: {invariant: process.runs}}]
 END
-expect 2 "it runs programs of this machine .*--allow-processes lets it" -- squall run ticking.yaml --out ticking
+expect 2 "this scenario runs programs on this machine .*Pass --allow-processes" -- squall run ticking.yaml --out ticking
 expect 0 'sound' -- squall check ticking.yaml
 expect 0 'same [0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
 expect 2 "still' is linked statically, so squall cannot load its library into it" -- \

@@ -274,7 +274,7 @@ while second=$(program_of $campaign) && [ "$second" = "$first" ]; do sleep 0.05;
 kill -KILL "$second"
 wait $campaign
 holds 'SIGKILL from outside is a host error' [ $? -eq 5 ]
-holds 'the message names the signal' grep -q 'tried twice: n1: the program was killed: SIGKILL from outside' killed.txt
+holds 'the message names the signal' grep -q 'after 2 attempts: n1: the program was killed: SIGKILL from outside' killed.txt
 has_no_runs 'SIGKILL from outside'
 
 TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \

@@ -56,11 +56,11 @@ expect 0 'nothing to stop before: no check fails' 'pass' -- squall replay tiny.y
 expect 0 'nothing to stop before: it holds' -- squall replay tiny.yaml --stop-before-failure=linearizable
 expect 0 "nothing to stop before: the run has no check 'linear'" -- squall replay tiny.yaml --stop-before-failure=linear
 expect 0 'nothing to stop before: no check fails' -- squall replay tiny.yaml --gdb
-expect 5 'gdb is not installed: .apt-get install gdb' -- env PATH="$work/bin" squall replay echo.yaml --gdb
+expect 5 'gdb is not installed. Install it with .apt-get install gdb' -- env PATH="$work/bin" squall replay echo.yaml --gdb
 if gdb -q -batch -ex run --args true 2>&1 | grep -q 'exited normally'; then
     expect 0 '^n1 at 1\.[0-9]*s, event [0-9]+: send to steady: answer: ok' '^#[0-9]+ .* request ' -- \
         sh -c 'echo backtrace | squall replay echo.yaml --seed 1 --gdb'
-    expect 0 '^n1 at 5[0-9]*ns, event ' 'backtrace    how it came here' -- \
+    expect 0 '^n1 at 5[0-9]*ns, event ' 'backtrace    show the call stack' -- \
         squall replay echo.yaml --seed 1 --gdb --until 500ms </dev/null
     expect 0 'received signal SIGSEGV' '^#0 .* request ' -- squall replay broken.yaml --seed 2 --gdb </dev/null
     expect 0 '^n1 at .*: log broken.never does not hold$' 'request' -- \
@@ -135,9 +135,9 @@ cat >bank.edn <<'END'
 END
 expect 0 'elements: 1 comparison' -- squall check-history bank.edn -m bank -c elements --initial '{0 100}'
 expect 0 'linearizable: 1 comparison' -- squall check-history bank.edn -m bank --initial '{0 100}'
-expect 1 'wrong-total' 'together 100, but at first it was 90' -- \
+expect 1 'wrong-total' 'the total is 100, but the initial total was 90' -- \
     squall check-history bank.edn -m bank -c elements --initial '{0 90}'
-expect 2 'a bank begins with \{ACCOUNT BALANCE' -- squall check-history bank.edn -m bank --initial 100
+expect 2 'the initial state of a bank must be \{ACCOUNT BALANCE' -- squall check-history bank.edn -m bank --initial 100
 
 # Histories of others.
 cat >cas.edn <<'END'
@@ -178,7 +178,7 @@ for step in '0 write x 1' '0 write y 1' '1 read y 1' '1 read x null'; do
     printf '{"process":%s,"type":"ok","f":"%s","value":["%s",%s]}\n' "$1" "$2" "$3" "$4"
 done >causal.json
 for promise in causal causal-convergence causal-memory pram sequential; do
-    expect 1 "which breaks $promise|$promise: " '#6 had to know that #0 wrote 1 to key "x"' -- \
+    expect 1 "which breaks $promise|$promise: " '#6 must see that #0 wrote 1 to key "x"' -- \
         squall check-history causal.json -m register -c "$promise"
 done
 expect 3 'monotonic-writes: 0 comparisons' -- squall check-history causal.json -m register -c monotonic-writes
@@ -189,16 +189,16 @@ cat >set.edn <<'END'
 {:process 1, :type :invoke, :f :read}
 {:process 1, :type :ok, :f :read, :value []}
 END
-expect 1 '^  lost$' '#0 added 5; #2 began after that and did not' -- squall check-history set.edn -m set -c elements
+expect 1 '^  lost$' '#0 added 5; #2 began later and did not see it' -- squall check-history set.edn -m set -c elements
 expect 0 'sequential: [1-9]' -- squall check-history set.edn -m set -c sequential
 expect 3 '0 comparisons' -- squall check-history set.edn -m set -c read-your-writes
 sed 's/process 1/process 0/' set.edn >own.edn
-expect 1 '#2 had to know that #0 added 5' -- squall check-history own.edn -m set -c read-your-writes
+expect 1 '#2 must see that #0 added 5' -- squall check-history own.edn -m set -c read-your-writes
 # What no other judge knows is decided if it is linearizable.
 sed 's/ 95, 1 5}/ 95, 1 4}/' bank.edn >lossy.edn
 expect 0 'snapshot-isolation: 1 comparison' -- \
     squall check-history bank.edn -m bank -c snapshot-isolation --initial '{0 100}'
-expect 3 'not judged for this workload unless it is linearizable, which it is not' -- \
+expect 3 'this workload can be checked only if it is linearizable, and it is not' -- \
     squall check-history lossy.edn -m bank -c snapshot-isolation --initial '{0 100}'
 # unreadable FILE PATTERN
 unreadable()
@@ -206,11 +206,11 @@ unreadable()
     expect 2 "$2" '^1 error$' -- squall check-history "$1" --model cas-register
 }
 head -n 4 cas.edn | tr -d ')' >cut.edn
-unreadable cut.edn '^cut.edn:5:1: error: the text ends too early: the list of all records is not closed'
+unreadable cut.edn '^cut.edn:5:1: error: unexpected end of input: the list of records is not closed'
 sed 's/\[0 2\]/[0 2/' cas.edn >bad.edn
-unreadable bad.edn "^bad.edn:4:68: error: '}' stands where ']' is missing"
+unreadable bad.edn "^bad.edn:4:68: error: found '}', expected ']'"
 sed 's/:f :cas/:f :swap/' cas.edn >bad.edn
-unreadable bad.edn '^bad.edn:4:39: error: :swap is no operation of cas-register, which has read, write, cas'
+unreadable bad.edn '^bad.edn:4:39: error: :swap is not an operation of cas-register, which has read, write, cas'
 unreadable none.edn '^none.edn: error: cannot open the file'
 unreadable out/tiny/results.sqlite 'this is a database'
 expect 2 "unknown model 'regster'; did you mean 'register'" -- squall check-history cas.edn -m regster

@@ -84,7 +84,7 @@ expect 0 '30 of the runs were done before' -- ./rebuilt run known.yaml
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
 expect 0 'stored by other code, with the digest 00000000deadbeef' -- squall replay known.yaml --seed 3
 expect 4 'NONDETERMINISM' -- ./rebuilt replay known.yaml --seed 3
-expect 0 "another build has stored 'known'" 'had the digest 00000000deadbeef' '!done before' -- squall run known.yaml
+expect 0 "the results of 'known' are from another build" 'had the digest 00000000deadbeef' '!done before' -- squall run known.yaml
 expect 0 '30 of the runs were done before' '!another build' -- squall run known.yaml
 # Results from before there were identities, as commit 12339da has written them. Runs were judged in another way then, and
 # stay by themselves; what a fleet of machines comes to was not.

@@ -26,7 +26,7 @@ expect 2 'tiny: PASS' 'WRONG INPUT \(exit 2\)' -- squall run bad.yaml tiny.yaml 
 expect 3 '4 runs were not done \(time budget\)' '\? always +linearizable \.+ 0 of 0' '^UNKNOWN \(exit 3\)' -- \
     squall run tiny.yaml --time-budget 0s --out o5
 expect 0 '^PASS' -- squall run tiny.yaml --time-budget 1h --out o5
-expect 2 "cannot make folder|cannot open" '!PASS' -- sh -c 'squall run tiny.yaml --out tiny.yaml; [ $? -eq 5 ] && exit 2'
+expect 2 "cannot create directory|cannot open" '!PASS' -- sh -c 'squall run tiny.yaml --out tiny.yaml; [ $? -eq 5 ] && exit 2'
 
 # jobs: the same results
 squall run tiny.yaml --seed 1..60 --jobs 1 --out j1 >j1.log

@@ -29,11 +29,11 @@ expect 0 '40 of 40 runs are the same bit for bit' -- squall compare at-once othe
 # what a machine on its own says is no pass, but a failure is one
 expect 3 'runs are those of other shards' 'UNKNOWN' -- squall run two.yaml --seed 1..5 --shard 1/3 --out alone
 expect 0 -- part --shard 1/2 --set load.steady.rate=60/s
-expect 2 "a setting is 'rate: 60/s' there, and 'rate: .*; --restart throws away" -- squall merge other parts/shard-1-of-2
-expect 2 "the list of seeds is '1..20' there, and '1..5' here" -- squall merge alone alone parts/shard-1-of-3
-expect 2 'it holds no campaign of .squall run.' -- sh -c 'cp -r at-once old && python3 -c "import sqlite3
+expect 2 "a setting is 'rate: 60/s' there, but 'rate: .*; --restart throws away" -- squall merge other parts/shard-1-of-2
+expect 2 "the list of seeds is '1..20' there, but '1..5' here" -- squall merge alone alone parts/shard-1-of-3
+expect 2 'it contains no .squall run. campaign' -- sh -c 'cp -r at-once old && python3 -c "import sqlite3
 with sqlite3.connect(\"old/results.sqlite\") as old: old.execute(\"DROP TABLE outcome\")" && squall merge new old'
-expect 2 'no engine says which part' -- env -u CI_NODE_TOTAL squall run tiny.yaml --shard auto
+expect 2 'no job scheduler has set a shard index' -- env -u CI_NODE_TOTAL squall run tiny.yaml --shard auto
 expect 2 'from 1/N to N/N' -- squall run tiny.yaml --shard 4/3
 # The jobs that start them; words of the user's stay what they are.
 expect 0 '^two  2 cells × 20 seeds .1..20. = 40 runs' 'for each of 4 shards' -- squall plan two.yaml --seed 1..20 --out at-once --shards 4

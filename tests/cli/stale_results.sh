@@ -50,7 +50,7 @@ squall run -q -j1 store.yaml --shard 1/2 --record-only >"$log"
 touch -d '+2 hours' "$merged"
 cp "$merged" before.sqlite
 expect 3 "is stale: the newer shard 'out/store/shard-1-of-2/" 'UNKNOWN' -- squall gate -q store
-expect 2 "shard-2-of-2/results.sqlite' is of another campaign than 'out/store/shard-1-of-2|shard-1-of-2/results.sqlite' is of another" \
+expect 2 "shard-2-of-2/results.sqlite' belongs to a different campaign than 'out/store/shard-1-of-2|shard-1-of-2/results.sqlite' belongs to a different" \
     -- squall merge store
 unchanged 'a merge of mixed shards'
 shards 2
@@ -64,11 +64,11 @@ expect 3 'is stale' -- squall gate good/store --baseline out
 expect 0 'warning: .* is stale' -- env GNUPLOT=true sh -c 'squall report store; exit 0'
 expect 0 'newer campaign: replaced' '^6 runs added' -- squall merge store
 expect 1 '^FAIL' '!stale' -- squall gate store
-expect 2 'is of another campaign' -- squall merge store good/store/shard-1-of-2 good/store/shard-2-of-2/../shard-1-of-2
+expect 2 'belongs to a different campaign' -- squall merge store good/store/shard-1-of-2 good/store/shard-2-of-2/../shard-1-of-2
 
 # Shards in another directory replace a merge only as a complete set.
 expect 0 -- squall merge elsewhere good/store
-expect 2 'is of another campaign' -- squall merge elsewhere out/store/shard-1-of-2
+expect 2 'belongs to a different campaign' -- squall merge elsewhere out/store/shard-1-of-2
 expect 0 'replaced' -- squall merge elsewhere out/store
 
 # Another number of shards leaves the old directories behind.
@@ -84,7 +84,7 @@ expect 0 '^PASS' -- squall gate store
 shards 3
 cp "$merged" before.sqlite
 expect 3 'is stale' -- squall gate store
-expect 2 'restart throws away' -- squall merge store out/store/shard-*-of-3
+expect 2 'restart to discard' -- squall merge store out/store/shard-*-of-3
 unchanged 'a merge over an unsharded run'
 expect 0 -- squall merge --restart store out/store/shard-*-of-3
 expect 0 '^PASS' -- squall gate store
@@ -95,7 +95,7 @@ squall run -q -j1 store.yaml --shard 1/2 --record-only >"$log"
 squall merge store >"$log"
 expect 0 -- squall gate store --min-runs 1
 shards 2
-expect 3 'runs that are not merged' -- squall gate store --min-runs 1
+expect 3 'unmerged runs' -- squall gate store --min-runs 1
 squall merge store >"$log"
 
 # A shard that was killed in a new campaign still describes the old one.
@@ -108,7 +108,7 @@ cp -r out killed
 sql killed/store/shard-1-of-2/results.sqlite "INSERT INTO shard SELECT 99, campaign, idx, of, engine, host, argv, started_at,
     NULL, 0, NULL FROM shard LIMIT 1; INSERT INTO shard_plan VALUES(99, 1, 1)"
 expect 3 'may be stale: .* has not finished' -- squall gate killed/store
-expect 2 'has not finished' -- squall merge killed/store
+expect 2 'new, unfinished campaign' -- squall merge killed/store
 
 # A file that an earlier squall merged has no record of its shards.
 cp -r good earlier
@@ -123,7 +123,7 @@ cp "$merged" before.sqlite
 : >empty.sqlite
 expect 2 "'empty.sqlite' is empty" -- squall merge --restart store empty.sqlite
 unchanged 'merge --restart with an empty file'
-expect 2 'is of another campaign' -- squall merge --restart store out/store/shard-1-of-2 earlier/store/shard-2-of-2
+expect 2 'belongs to a different campaign' -- squall merge --restart store out/store/shard-1-of-2 earlier/store/shard-2-of-2
 unchanged 'merge --restart with mixed shards'
 expect 5 'results.sqlite' -- sh -c 'ulimit -f 8; squall merge --restart store'
 unchanged 'merge --restart on a full disk'

@@ -75,7 +75,7 @@ expect 0 'to run it from the scenario file: squall replay types.yaml' -- cat ear
 echo 'seeds: 1..3' | sweep safe
 sed -i 's/"off"/full/' safe.yaml
 expect 1 -- squall run safe.yaml -j1 -q --set 'system.options.synchronous="off"'
-expect 0 'made with other settings' 'still breaks linearizable' -- squall shrink safe -j1 -q --max-runs 20
+expect 0 'made with other settings' 'still violates linearizable' -- squall shrink safe -j1 -q --max-runs 20
 expect 0 'made with other settings' 'update key' -- squall trace safe
 expect 0 'made with other settings' 'breaks linearizable' -- squall pinpoint safe -j1 -n 2
 expect 0 'repeat it with: squall replay out/safe/results.sqlite' -- squall replay safe.yaml

@@ -487,7 +487,7 @@ struct small_score {
 static inline bool small_is_explained(struct op_history *op_history, enum small_type type,
                                       const struct finding *finding)
 {
-    if (strstr(text_of(&finding->text), " like it before") != NULL) {
+    if (strstr(text_of(&finding->text), " earlier operations of the same kind") != NULL) {
         return true;
     }
     for (uint32_t i = 0; i < op_history->operations.count; i++) {

@@ -102,8 +102,8 @@ TEST(causal_delivery, a_process_that_begins_anew_has_nothing)
     hear_too(2, 2, 2, 1);
     fixture_finish(&f);
     CHECK_TEXT(fixture_message(&f),
-               "n3 has an update of no client without an update of no client, which n2 had before "
-               "it");
+               "n3 applied an update that no client issued without its causal dependency an update "
+               "that no client issued, which n2 had applied first");
     fixture_release(&f);
 }
 
@@ -118,7 +118,9 @@ TEST(causal_delivery, names_the_requests)
     hear(2, 1, 3); /* not all of it */
     hear(2, 2, 1);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "n3 has update #1 without update #0, which n2 had before it");
+    CHECK_TEXT(
+        fixture_message(&f),
+        "n3 applied update #1 without its causal dependency update #0, which n2 had applied first");
     fixture_release(&f);
 }
 

@@ -52,7 +52,7 @@ TEST(check_convergence, the_same_writes_in_another_order_leave_the_same)
     CHECK(judge_first_violation(f.judge) != NULL);
     fixture_finish(&f);
     CHECK_TEXT(fixture_message(&f),
-               "n2 holds 10 of key 7, and another replica held 11 after the same writes");
+               "n2 has value 10 for key 7, but another replica had 11 after the same writes");
     fixture_release(&f);
 }
 
@@ -70,7 +70,7 @@ TEST(check_convergence, who_got_the_same_updates_holds_the_same_at_once)
     fixture_see(&f, 1, SQ_SEE_STATE, 1, 51, 7);
     CHECK(judge_first_violation(f.judge) != NULL);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "n2 holds 0000000000000033, and another replica held "
+    CHECK_TEXT(fixture_message(&f), "n2 has state 0000000000000033, but another replica had "
                                     "0000000000000032 after the same updates");
     fixture_release(&f);
 }

@@ -478,9 +478,8 @@ TEST(check_raft, what_nodes_call_durable_must_be_on_their_disks)
     fixture_finish(&f);
     const struct result_violation *first = result_first_violation(&f.result);
     REQUIRE(first != NULL);
-    CHECK_TEXT(first->message,
-               "n1 committed entry 1 in term 1 while it was durable on 1 of 3 nodes; "
-               "2 more said so, but a power loss would take it");
+    CHECK_TEXT(first->message, "n1 committed entry 1 in term 1 while it was durable on 1 of 3 "
+                               "nodes; 2 more acknowledged it, but would lose it in a power loss");
     fixture_release(&f);
 }
 

@@ -53,9 +53,8 @@ TEST(check_members_caught_up, whoever_lacks_an_entry_is_found)
     strike(0, 1, 2);
     apply(2, 5, 9);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "n3 has applied all up to position 9 at the end, and 10 was committed "
-               "when the last fault ended");
+    CHECK_TEXT(fixture_message(&f), "n3 has applied only up to position 9 at the end, and 10 was "
+                                    "committed when the last fault ended");
     fixture_release(&f);
 }
 
@@ -84,7 +83,7 @@ TEST(check_members_caught_up, entries_that_are_no_commands_are_not_missed)
     apply(1, 1, 11);
     apply(2, 1, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "n3 has applied all up to position 10 at the end, and 11") !=
+    CHECK(strstr(fixture_message(&f), "n3 has applied only up to position 10 at the end, and 11") !=
           NULL);
     fixture_release(&f);
 }
@@ -111,7 +110,7 @@ TEST(check_members_caught_up, a_restart_begins_with_what_was_on_the_disk)
     fixture_life(&f, 2, SQ_LIFE_BOOT);
     fixture_see(&f, 2, SQ_SEE_RECOVERED, 6, 0, 0);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "n3 has applied all up to position 6") != NULL);
+    CHECK(strstr(fixture_message(&f), "n3 has applied only up to position 6") != NULL);
     fixture_release(&f);
 }
 
@@ -168,9 +167,8 @@ TEST(check_leader_stays, one_after_the_other_is_found)
         elect(at, at % 3, (uint64_t)at);
     }
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "n1 has led for the last 2.999s only, less than ten election time-outs "
-               "(10s): one of 6 elections since the last fault");
+    CHECK_TEXT(fixture_message(&f), "n1 has been leader for only 2.999s, less than 10 election "
+                                    "timeouts (10s): one of 6 elections since the last fault");
     fixture_release(&f);
 }
 
@@ -198,7 +196,7 @@ TEST(check_leader_stays, a_leader_that_died_without_a_successor_is_found)
     strike(0, 5, 6);
     fixture_life(&f, 0, SQ_LIFE_CRASH);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "nobody leads at the end");
+    CHECK_TEXT(fixture_message(&f), "there is no leader at the end of the run");
     fixture_release(&f);
 }
 

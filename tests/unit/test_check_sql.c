@@ -140,15 +140,14 @@ TEST(check_sql, a_violation_names_node_time_statement_and_rows)
     files[0] = "a.db";
     sqlite3 *open = make("a.db", "CREATE TABLE t(a, b); INSERT INTO t VALUES(1,'x'),(2,NULL);");
     CHECK_EQUAL(ask("SELECT a,\n  b FROM t", SPEC_SQL_NOTHING, NULL), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "n1 at 6s: SELECT a, b FROM t returns a=1 b=\"x\"; a=2 b=NULL, "
-                                    "and must return nothing");
+    CHECK_TEXT(fixture_message(&f),
+               "n1 at 6s: SELECT a, b FROM t returned a=1 b=\"x\"; a=2 b=NULL, expected nothing");
     const struct result_violation *first = result_first_violation(&f.result);
     CHECK_EQUAL(first->node, 0);
     CHECK_EQUAL(first->time_ns, 6 * NS_PER_S);
     fixture_release(&f);
     CHECK_EQUAL(ask("SELECT a FROM t", SPEC_SQL_AT_MOST, "1"), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f),
-               "n1 at 6s: SELECT a FROM t returns 2, and must return at most 1");
+    CHECK_TEXT(fixture_message(&f), "n1 at 6s: SELECT a FROM t returned 2, expected at most 1");
     fixture_release(&f);
     sqlite3_close(open);
     remove_all();
@@ -199,15 +198,15 @@ TEST(check_sql, what_nobody_can_answer_is_no_pass)
 {
     sqlite3 *open = make("a.db", "CREATE TABLE t(a);");
     sqlite3 *other = make("b.db", "CREATE TABLE u(a);");
-    check_doubt_of("SELECT * FROM t", "n1 cannot be asked: there is no SQLite database");
+    check_doubt_of("SELECT * FROM t", "n1 cannot be queried: no SQLite database was found");
     files[0] = "a.db";
     check_doubt_of("SELECT * FROM tt",
-                   "n1 at 6s: SELECT * FROM tt fails: no such table: tt; there are: t");
+                   "n1 at 6s: SELECT * FROM tt fails: no such table: tt; available: t");
     check_doubt_of("WITH x AS (SELECT 1) DELETE FROM t",
                    "n1 at 6s: WITH x AS (SELECT 1) DELETE FROM t fails: it may only read");
     files[1] = "b.db";
-    check_doubt_of("SELECT * FROM t", "n1 cannot be asked: there are several databases, 'a.db' and "
-                                      "'b.db': 'database' says which one is meant");
+    check_doubt_of("SELECT * FROM t", "n1 cannot be queried: found several databases, including "
+                                      "'a.db' and 'b.db'. Select one with 'database'");
     start("SELECT * FROM u", SPEC_SQL_NOTHING, NULL);
     sql.database = "b.db";
     fixture_begin(&f);
@@ -261,15 +260,16 @@ TEST(check_sql, a_statement_may_only_look)
         "WITH x(a) AS (SELECT 1) SELECT date('now') FROM x;\n",
     };
     static const char *const refused[][2] = {
-        {"SELECT 1; SELECT 2", "there is more than one statement"},
-        {"SELECT a FROM nowhere; DROP TABLE t", "there is more than one statement"},
+        {"SELECT 1; SELECT 2", "only one statement is allowed"},
+        {"SELECT a FROM nowhere; DROP TABLE t", "only one statement is allowed"},
         {"SELECT FROM", "near \"FROM\": syntax error"},
         {"DROP TABLE t", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
         {"ATTACH 'x' AS y", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
         {"", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
-        {"SELECT random()", "it may not call random(), randomblob() or load_extension()"},
+        {"SELECT random()",
+         "the statement must not call random(), randomblob() or load_extension()"},
         {"SELECT load_extension('x')",
-         "it may not call random(), randomblob() or load_extension()"},
+         "the statement must not call random(), randomblob() or load_extension()"},
         {"PRAGMA user_version=3", "it may only read, and this PRAGMA does more"},
         {"PRAGMA wal_checkpoint", "it may only read, and this PRAGMA does more"},
     };
@@ -293,7 +293,7 @@ TEST(check_sql, a_statement_without_an_end_is_ended)
                     "FROM r",
                     SPEC_SQL_EQUALS, "1"),
                 VERDICT_UNKNOWN);
-    CHECK(strstr(fixture_row(&f)->why, "takes more than 20000000 steps") != NULL);
+    CHECK(strstr(fixture_row(&f)->why, "exceeded the limit of 20000000 SQLite steps") != NULL);
     fixture_release(&f);
     sqlite3_close(open);
     remove_all();

@@ -178,8 +178,8 @@ TEST(confluence, shows_two_orders_that_disagree)
     }
     CHECK_TEXT(judge(&pair), "taken-back");
     CHECK_TEXT(text_of(&pair.finding.text),
-               "key x: n2 answered #2 with 1, having got #1 #0; in delivery order 1 n2 answered #2 "
-               "with 2, having got #0 #1; in the end it is 2");
+               "key x: n2 responded to #2 with 1, after receiving #1 #0; in delivery order 1 n2 "
+               "responded to #2 with 2, after receiving #0 #1; the final value is 2");
     close_pair(&pair);
 }
 
@@ -192,8 +192,8 @@ TEST(confluence, rather_shows_answers_that_exclude_each_other)
     complete_order(&pair.orders[0], "11111");
     complete_order(&pair.orders[1], "11111");
     CHECK_TEXT(judge(&pair), "taken-back");
-    CHECK_TEXT(text_of(&pair.finding.text), "key x: n1 answered #3 with 1; in delivery order 1 n1 "
-                                            "answered #3 with 2; in the end it is 2");
+    CHECK_TEXT(text_of(&pair.finding.text), "key x: n1 responded to #3 with 1; in delivery order 1 "
+                                            "n1 responded to #3 with 2; the final value is 2");
     close_pair(&pair);
 }
 

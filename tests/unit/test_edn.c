@@ -57,23 +57,28 @@ TEST(edn, values_are_read_as_clojure_and_json_write_them)
 TEST(edn, what_cannot_be_read_is_named_with_its_place)
 {
     static const char *const cases[][2] = {
-        {"{:a 1}\n{:b", "{:a 1}\n2:1: '}' is missing: this is never closed"},
-        {"[{:a 1}", "{:a 1}\n1:8: the text ends too early: the list of all records is not closed"},
-        {"{:a 1} #_", "{:a 1}\n1:10: the text ends too early"},
-        {"{:a [1 2}}", "1:9: '}' stands where ']' is missing"},
+        {"{:a 1}\n{:b", "{:a 1}\n"
+                        "2:1: unclosed collection: '}' is missing"},
+        {"[{:a 1}", "{:a 1}\n"
+                    "1:8: unexpected end of input: the list of records is not closed"},
+        {"{:a 1} #_", "{:a 1}\n"
+                      "1:10: unexpected end of input"},
+        {"{:a [1 2}}", "1:9: found '}', expected ']'"},
         {"{:a}", "1:4: the last key of this map has no value"},
-        {"{:a 1}]", "{:a 1}\n1:7: ']' ends nothing"},
-        {"[{}] {}", "{}\n1:6: something follows the list of all records"},
-        {"{:\xc3\xa4 \"x}", "1:5: this text has no second '\"'"},
-        {"{:a \"\\q\"}", "1:6: nobody knows this escape"},
-        {"{:a \"\\ud800\"}", "1:6: nobody knows this escape"},
+        {"{:a 1}]", "{:a 1}\n"
+                    "1:7: unmatched ']'"},
+        {"[{}] {}", "{}\n"
+                    "1:6: unexpected text after the list of records"},
+        {"{:\xc3\xa4 \"x}", "1:5: unterminated string: the closing '\"' is missing"},
+        {"{:a \"\\q\"}", "1:6: unknown escape sequence"},
+        {"{:a \"\\ud800\"}", "1:6: unknown escape sequence"},
         {"{:a # b}", "1:5: '#' without a tag"},
         {"{:a #b}", "1:7: a value is missing before '}'"},
-        {"{\"a\" 1}", "1:6: write ':' after a key"},
-        {"{\"a\":1, b:2}", "1:9: 'b' is no value of JSON: a text needs quotes"},
-        {"{\"a\":1, 2:2}", "1:9: a key is a text in quotes"},
+        {"{\"a\" 1}", "1:6: expected ':' after the key"},
+        {"{\"a\":1, b:2}", "1:9: 'b' is not a JSON value. Put strings in quotes"},
+        {"{\"a\":1, 2:2}", "1:9: expected a quoted string as the key"},
         {"{\"a\":}", "1:6: a value is missing before '}'"},
-        {"{\"a\"::1}", "1:6: no key stands before this ':'"},
+        {"{\"a\"::1}", "1:6: a key is missing before ':'"},
     };
     struct text out;
     text_init(&out);
@@ -84,7 +89,7 @@ TEST(edn, what_cannot_be_read_is_named_with_its_place)
     char deep[200];
     memset(deep, '(', sizeof(deep));
     retell(deep, sizeof(deep), &out);
-    CHECK_TEXT(text_of(&out), "1:66: more than 64 collections in each other");
+    CHECK_TEXT(text_of(&out), "1:66: collections are nested more than 64 deep");
     text_release(&out);
 }
 

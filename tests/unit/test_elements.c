@@ -123,21 +123,22 @@ static void check_words(const char *judge, const char *history, const char *word
 TEST(elements, the_element_is_named_in_words)
 {
     check_words("set", "?ix7; >lx7; >lx",
-                "#0 added 7 in key x, #1 found it; #2 began after that and did not, and nobody has "
-                "found it since");
-    check_words("set", "!ix7; >lx7", "#1 found 7 in key x, which nobody had added: #0 failed");
-    check_words(
-        "queue", "ax1; >tx",
-        "#0 put 1 in key x, nobody took it, and #1, which began later, found nothing there");
+                "#0 added 7 in key x, #1 read it; #2 began later and did not see it, nor did any "
+                "later read");
+    check_words("set", "!ix7; >lx7", "#1 found 7 in key x, which was never added: #0 failed");
+    check_words("queue", "ax1; >tx",
+                "#0 enqueued 1 in key x, it was never dequeued, but #1, which began later, found "
+                "the queue empty");
     check_words("log", "ax1=0; >ax2=1; >lx2",
-                "#2 found 2 in key x at offset 0, and for #1 it was at 1");
-    check_words("counter", "px5; >rx6",
-                "#1 (client 101): read key x -> 6, but by what was added it is between 5 and 5");
+                "#2 found 2 in key x at offset 0, but #1 saw it at offset 1");
+    check_words(
+        "counter", "px5; >rx6",
+        "#1 (client 101): read key x -> 6, but the increments allow only values between 5 and 5");
     check_words("bank", "px5 my5; >rx5 oy5",
-                "#1 found account y at -5, and nobody may take more than it has");
+                "#1 read account y with balance -5, but negative balances are not allowed");
     check_words("set", "ix1; ix2; >lx2; >lx12; ix3",
-                "there in the end: 2; never looked for: 1; missing for a while: 1, the longest: 1 "
-                "in key x, for 2ms");
+                "elements present at the end: 2; never read: 1; temporarily missing: 1, longest "
+                "delay: 1 in key x, for 2ms");
 }
 
 /* -------------------------------------------------------------------------------- side by side */

@@ -207,7 +207,7 @@ TEST(evidence, leader_stays_needs_a_leader)
             fixture_life(&f, 0, SQ_LIFE_PAUSE);
         }
         CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-        CHECK_TEXT(fixture_message(&f), "nobody leads at the end");
+        CHECK_TEXT(fixture_message(&f), "there is no leader at the end of the run");
         fixture_release(&f);
     }
 }

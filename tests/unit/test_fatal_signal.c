@@ -144,12 +144,12 @@ TEST(fatal_signal, whatever_ends_a_process_is_a_finding_and_the_others_go_on)
         const char *text;
     } expected[HOW_COUNT] = {
         [CRASH] = {"crash:SIGSEGV", "n2 died of SIGSEGV: end_it in the model"},
-        [OVERFLOW] = {"crash:SIGSEGV", "the stack of n2 is full"},
+        [OVERFLOW] = {"crash:SIGSEGV", "stack overflow in n2"},
         [ABORT] = {"crash:SIGABRT", "n2 aborted: end_it in the model"},
         [ASSERTION] = {"crash:SIGABRT", "n2 failed an assertion, start == 1 (tests/unit/"},
         [EXIT] = {"exit:3", "n2 called exit(3)"},
         [FREE_TWICE] = {"crash:SIGABRT", "n2 freed a block twice"},
-        [FREE_NOTHING] = {"crash:SIGABRT", "n2 freed what is no block of memory"},
+        [FREE_NOTHING] = {"crash:SIGABRT", "n2 freed an invalid pointer"},
     };
     if (!fatal_signal_watch(NULL)) {
         return; /* the sanitizer tells */
@@ -197,7 +197,7 @@ TEST(fatal_signal, who_needs_more_than_its_memory_is_killed)
     run(world, &fixture.spec, (struct script){0}, 11 * NS_PER_S);
     CHECK_EQUAL(seen.deaths, 1);
     CHECK_TEXT(seen.name, "crash:SIGKILL");
-    CHECK_TEXT(seen.text, "n1 was killed: it needs more than its memory of 10 MiB");
+    CHECK_TEXT(seen.text, "n1 was killed: out of memory (limit 10 MiB");
     CHECK_EQUAL(world->nodes[0].state, NODE_DOWN);
     world_free(world);
 }

@@ -108,8 +108,8 @@ TEST(linearizability, what_could_not_be_done_was_not)
     judge(locked, 2, &finding);
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
     CHECK_TEXT(text_of(&finding.text),
-               "#1 (client 1): change key 7 from nil to 1 fits into no order: 1 other can be "
-               "ordered, #0, which leaves 1; it contradicts\n"
+               "#1 (client 1): change key 7 from nil to 1 cannot be placed in any valid order: 1 "
+               "other operation can be ordered, #0, leaving the state 1; it contradicts\n"
                "  #0 (client 0): change key 7 from nil to 1");
     finding_release(&finding);
     const struct row poor[] = {{0, 1, SQ_STEP_ADD, 1, 0, UNKNOWN, 0},
@@ -167,19 +167,18 @@ TEST(linearizability, a_queue_gives_what_came_first_once)
     order[2].results[0] = 6;
     struct finding finding;
     judge(order, 4, &finding);
-    CHECK_TEXT(
-        text_of(&finding.text),
-        "#0 (client 0): append 5 to key 7 had finished before #1 (client 1): append 6 to key "
-        "7 began, but #3 (client 3): take key 7 -> 5 began after the end of #2 (client 2): "
-        "take key 7 -> 6");
+    CHECK_TEXT(text_of(&finding.text),
+               "#0 (client 0): append 5 to key 7 completed before #1 (client 1): append 6 to key 7 "
+               "began, but #3 (client 3): take key 7 -> 5 began after the completion of #2 (client "
+               "2): take key 7 -> 6");
     finding_release(&finding);
     order[3] = (struct row){6, 7, SQ_STEP_TAKE, 0, 0, {8}, 1, 0};
     judge(order, 4, &finding);
     CHECK_TEXT(text_of(&finding.text),
-               "#3 (client 3): take key 7 -> 8 took what nobody has appended");
+               "#3 (client 3): take key 7 -> 8 dequeued an element that was never enqueued");
     finding_release(&finding);
     judge(order, 3, &finding); /* 5 is never taken, though 6 is */
-    CHECK(strstr(text_of(&finding.text), "is still there after #2") != NULL);
+    CHECK(strstr(text_of(&finding.text), "its element was still queued after #2") != NULL);
     finding_release(&finding);
 }
 
@@ -194,7 +193,7 @@ TEST(linearizability, a_queue_is_empty_only_while_nothing_is_there)
     struct finding finding;
     judge(rows, 5, &finding);
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
-    CHECK(strstr(text_of(&finding.text), "found nothing, but was never without") != NULL);
+    CHECK(strstr(text_of(&finding.text), "found the queue empty, but it always held") != NULL);
     finding_release(&finding);
     rows[2].start = 6; /* now it may come when 5 has gone */
     rows[2].finish = 10;
@@ -226,7 +225,8 @@ TEST(linearizability, a_queue_is_decided_without_a_search)
                                  {2, 3, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0}};
     struct finding finding;
     judge(before, 2, &finding);
-    CHECK(strstr(text_of(&finding.text), "took what was appended only later") != NULL);
+    CHECK(strstr(text_of(&finding.text), "dequeued an element that was enqueued only later") !=
+          NULL);
     CHECK_EQUAL(finding.spent, 0);
     finding_release(&finding);
     /* A take that nobody heard of is too late for 5, which came before 6. */
@@ -235,7 +235,7 @@ TEST(linearizability, a_queue_is_decided_without_a_search)
                                {4, 5, SQ_STEP_TAKE, 0, 0, {6}, 1, 0},
                                {6, LATE, SQ_STEP_TAKE, 0, 0, UNKNOWN, 0}};
     judge(late, 4, &finding);
-    CHECK(strstr(text_of(&finding.text), "is still there after") != NULL);
+    CHECK(strstr(text_of(&finding.text), "its element was still queued after") != NULL);
     CHECK_EQUAL(finding.spent, 0);
     finding_release(&finding);
     const struct row gone[] = {{0, 1, SQ_STEP_APPEND, 5, 0, UNKNOWN, 0},
@@ -258,11 +258,12 @@ TEST(linearizability, a_violation_names_the_few_that_contradict_each_other)
     rows[3] = (struct row){6, 7, SQ_STEP_WRITE, 9, 0, UNKNOWN, 0};
     struct finding finding;
     judge(rows, 20, &finding);
-    CHECK_TEXT(text_of(&finding.text),
-               "#15 (client 15): read key 7 -> 9 fits into no order: 15 others can be ordered, the "
-               "last #11, #12, #13, #14, which leaves 3; it contradicts\n"
-               "  #3 (client 3): write 9 to key 7\n"
-               "  #14 (client 14): write 3 to key 7");
+    CHECK_TEXT(
+        text_of(&finding.text),
+        "#15 (client 15): read key 7 -> 9 cannot be placed in any valid order: 15 other operations "
+        "can be ordered, ending with #11, #12, #13, #14, leaving the state 3; it contradicts\n"
+        "  #3 (client 3): write 9 to key 7\n"
+        "  #14 (client 14): write 3 to key 7");
     CHECK_EQUAL(finding.operation_count, 3);
     CHECK_EQUAL(finding.operations[0], 15);
     CHECK_TEXT(finding.breaks, "linearizable");

@@ -37,7 +37,7 @@ TEST(plugin, of_a_newer_header_is_refused_and_of_an_older_one_runs)
         CHECK_EQUAL(plugin_check(&model, "m.so", &err), is_known);
         if (!is_known) {
             char text[128];
-            snprintf(text, sizeof(text), "built for ABI version %u, this squall has version %u",
+            snprintf(text, sizeof(text), "built for ABI version %u, but this squall has version %u",
                      version, SQ_ABI_VERSION);
             CHECK_EQUAL(err.code, ERR_INPUT);
             CHECK(strstr(err.text, text) != NULL);

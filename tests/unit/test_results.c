@@ -636,7 +636,7 @@ TEST(results, what_is_not_there_cannot_be_read)
     fresh_path();
     check_refused(RESULTS_READ, ERR_SYSTEM, "it cannot be opened");
     snprintf(path, sizeof(path), "/tmp/squall-no-such-folder/x.sqlite");
-    check_refused(RESULTS_APPEND, ERR_SYSTEM, "does its folder exist");
+    check_refused(RESULTS_APPEND, ERR_SYSTEM, "Check that its directory exists");
 }
 
 TEST(results, an_empty_file_is_filled_and_not_read)
@@ -676,7 +676,7 @@ TEST(results, a_newer_schema_is_refused)
     execute("PRAGMA user_version=3");
     check_refused(RESULTS_APPEND, ERR_INPUT, "newer squall");
     execute("PRAGMA user_version=0");
-    check_refused(RESULTS_READ, ERR_INPUT, "which no squall has written");
+    check_refused(RESULTS_READ, ERR_INPUT, "unknown schema version");
     remove_file();
 }
 
@@ -801,8 +801,8 @@ TEST(results, a_file_that_is_cut_short_is_refused)
     REQUIRE(stat(path, &stat_buffer) == 0);
     for (int part = 1; part < 4; part++) {
         CHECK_EQUAL(truncate(path, stat_buffer.st_size * part / 4), 0);
-        check_refused(RESULTS_READ, ERR_INPUT, "damaged or cut short");
-        check_refused(RESULTS_APPEND, ERR_INPUT, "damaged or cut short");
+        check_refused(RESULTS_READ, ERR_INPUT, "corrupt or truncated");
+        check_refused(RESULTS_APPEND, ERR_INPUT, "corrupt or truncated");
         CHECK_EQUAL(truncate(path, stat_buffer.st_size), 0);
     }
     remove_file();
@@ -868,10 +868,10 @@ static void fill_the_disk(void)
         is_fine = results_add_run(results, cell_id, &result, NULL, NULL, &err);
     }
     bool is_right = !is_fine && seed > 100 && err.code == ERR_SYSTEM &&
-                    strstr(err.text, "run the same command again") != NULL;
+                    strstr(err.text, "rerun the same command") != NULL;
     struct err later = {0};
     is_right = is_right && !results_add_run(results, cell_id, &result, NULL, NULL, &later) &&
-               strstr(later.text, "an earlier write has failed") != NULL;
+               strstr(later.text, "an earlier write failed") != NULL;
     is_right = is_right && results_close(results, &later);
     _exit(is_right ? 0 : 1);
 }
@@ -1005,7 +1005,7 @@ TEST(results, who_does_not_wait_for_a_reader_hears_what_is_lost)
     add_run(results, three, 1);
     struct err err = {0};
     CHECK(!results_commit(results, &err));
-    CHECK(strstr(err.text, "1 run is not kept: ") == err.text);
+    CHECK(strstr(err.text, "1 run was not saved: ") == err.text);
     close_fine(results);
     sqlite3_close(reader);
     remove_file();

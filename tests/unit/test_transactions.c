@@ -232,7 +232,7 @@ TEST(transactions, the_shortest_cycle_is_told_edge_by_edge)
     finding_init(&finding);
     judge("ax1; >ax2; >lx21", TRANSACTIONS_STRICT_SERIALIZABLE, &finding);
     CHECK_TEXT(text_of(&finding.text), "#1 appended 2 to key x before #0 appended 1\n"
-                                       "#0 had ended before #1 began");
+                                       "#0 completed before #1 began");
     finding_release(&finding);
 }
 
@@ -291,7 +291,8 @@ TEST(transactions, a_long_cycle_is_found_among_many_short_ones)
     CHECK_EQUAL(finding.verdict, FINDING_VIOLATED);
     CHECK_TEXT(finding.anomaly, "G-single");
     CHECK_EQUAL(finding.operation_count, FINDING_OPERATIONS_MAX);
-    CHECK(strstr(text_of(&finding.text), "\nand so on through 484 more") != NULL);
+    CHECK(strstr(text_of(&finding.text), "\n"
+                                         "... and 484 more") != NULL);
     finding_release(&finding);
     op_history_release(&op_history);
 }
@@ -302,8 +303,8 @@ TEST(transactions, what_cannot_be_told_apart_is_unknown_and_hides_nothing_else)
     finding_init(&finding);
     judge("ax1; ax1; lx1", TRANSACTIONS_SERIALIZABLE, &finding);
     CHECK_EQUAL(finding.verdict, FINDING_UNKNOWN);
-    CHECK_TEXT(text_of(&finding.text),
-               "#1 appended 1 to key x, which had it already: its versions look alike");
+    CHECK_TEXT(text_of(&finding.text), "#1 appended 1 to key x, which already had that value, so "
+                                       "its versions cannot be distinguished");
     finding_release(&finding);
     finding_init(&finding);
     judge("ax1; tx1; ay1 lz1; az1 ly1", TRANSACTIONS_SERIALIZABLE, &finding);

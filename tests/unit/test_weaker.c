@@ -138,15 +138,16 @@ static void check_words(const char *history, enum weak_consistency_promise promi
 TEST(weaker, a_violation_says_who_had_to_know_what)
 {
     check_words("1wx1; >1wy1; >2ry1; >2rx", WEAK_CONSISTENCY_CAUSAL,
-                "#3 had to know that #0 wrote 1 to key x, but found nothing there");
-    check_words("1wx1; >1wx2; >2rx2; >2rx1", WEAK_CONSISTENCY_CAUSAL,
-                "#3 had to know that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x, which "
-                "is older");
+                "#3 must see that #0 wrote 1 to key x, but read no value");
+    check_words(
+        "1wx1; >1wx2; >2rx2; >2rx1", WEAK_CONSISTENCY_CAUSAL,
+        "#3 must see that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x, which is older");
     check_words("1wx1; 2wx2; >3rx1; >3rx2; >4rx2; >4rx1", WEAK_CONSISTENCY_CAUSAL_CONVERGENCE,
-                "#3 had to know that #0 wrote 1 to key x, but saw that #1 wrote 2 to key x\n"
-                "#5 had to know that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x");
+                "#3 must see that #0 wrote 1 to key x, but saw that #1 wrote 2 to key x\n"
+                "#5 must see that #1 wrote 2 to key x, but saw that #0 wrote 1 to key x");
     check_words("1wx1; 1wx1; >2rx1", WEAK_CONSISTENCY_CAUSAL,
-                "#1 wrote 1 to key x, which had it already: its versions look alike");
+                "#1 wrote 1 to key x, which already had that value, so its versions cannot be "
+                "distinguished");
 }
 
 /* -------------------------------------------------------------------------------- side by side */
