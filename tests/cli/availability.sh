@@ -52,7 +52,7 @@ expect 0 'longest outage [0-9.]+ h: squall replay fleet.yaml' -- \
 for name in any-copy writes; do
     line=$(sed -n "s/^ *longest outage .* h: \\(squall replay .* --service $name\\)\$/\\1/p" "$log" | head -n 1)
     cp "$log" split.log
-    expect 0 'machine [0-2] fails' 'of 3 there  DOWN' 'longest outage' 'digest is the stored one' -- sh -c "$line"
+    expect 0 'machine [0-2] fails' 'of 3 available  DOWN' 'longest outage' 'digest is the stored one' -- sh -c "$line"
     expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- sh -c "$line --expect-hash 0123456789abcdef"
     cp split.log "$log"
 done
@@ -62,7 +62,7 @@ expect 2 'is no path of a trajectory' -- squall replay fleet.yaml --set availabi
 expect 2 'branch 99999, number 2 of the path, is never made' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999
 expect 2 "no service 'reads'" -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3 --service reads
 expect 2 'has no availability estimate' -- squall replay tiny.yaml --seed 42/3
-expect 2 '18/1/9 is the path of a trajectory of the estimator restart' -- \
+expect 2 '18/1/9 is a trajectory path of the .restart. estimator' -- \
     squall replay fleet.yaml --set availability.estimator=crude --seed 18/1/9
 expect 0 'writes: unavailability 0.000[0-9]+' 'digest is the stored one' -- squall replay fleet.yaml --seed 3 --out f-is
 for estimator in crude is restart; do

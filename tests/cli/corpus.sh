@@ -49,7 +49,7 @@ sed 's/\[normal, full\]/[full, extra]/' lossy.yaml >other.yaml
 sed 's/^lossy/other/' regressions.txt >mine
 echo 'a word of mine' >>mine
 cp mine regressions.txt
-expect 2 "^squall: regressions.txt:2: 'other.yaml' has no cell 'synchronous=normal' any longer" -- squall run other.yaml
+expect 2 "^squall: regressions.txt:2: 'other.yaml' no longer has the cell 'synchronous=normal'" -- squall run other.yaml
 expect 0 'PASS' -- squall run -q other.yaml --no-regressions
 expect 0 "no cell 'synchronous=normal' any longer$" "$seeds of $seeds taken out$" -- squall corpus prune
 expect 0 '^a word of mine$' '!other' -- cat regressions.txt

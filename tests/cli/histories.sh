@@ -104,7 +104,7 @@ expect 3 'include 1 in key :b' -- squall check-history h -m set
 
 # No model passes an empty history. The list of models comes from the command.
 : >empty
-models=$(squall check-history empty -m '?' 2>&1 | sed -n 's/.*there are //p' | tr -d ,)
+models=$(squall check-history empty -m '?' 2>&1 | sed -n 's/.*available: //p' | tr -d ,)
 holds 'the models are listed' test -n "$models"
 for model in $models; do
     expect 3 'no client operations' -- squall check-history empty -m "$model"

@@ -83,7 +83,7 @@ for how in KILL TERM XCPU; do
     kill -$how "$worker"
     wait $pid
     holds "SIG$how twice: status 5" [ $? -eq 5 ]
-    holds "SIG$how twice: the seed is named" grep -q "cannot run seed 0x0*2 of 'broken'.*SIG$how from outside" stood.log
+    holds "SIG$how twice: the seed is named" grep -q "cannot run seed 0x0*2 of 'broken'.*external SIG$how" stood.log
     holds "SIG$how twice: nothing is stored" [ "$(rows "m-$how/results.sqlite" 'SELECT count(*) FROM run')" = 0 ]
 done
 expect 5 "cannot run seed 0x0*[1-4] of 'tiny' after 2 attempts: out of memory" '!PASS|FAIL' -- \
@@ -119,7 +119,7 @@ rm -rf out/latest
 python3 -c 'data = bytearray(open("j1/results.sqlite", "rb").read())
 data[len(data) // 2 // 4096 * 4096] ^= 255  # the kind of a page
 open("flipped", "wb").write(data)'
-untouched flipped 2 'damaged'
+untouched flipped 2 'corrupt'
 
 # ---------------------------------------------------------------------------------------------- somebody reads the results
 cat >reading.py <<'END'
@@ -154,7 +154,7 @@ meet 1..308
 kill -INT $pid
 wait $pid
 holds 'Ctrl-C ends the wait for a reader' [ $? -eq 5 ]
-holds 'and says what is lost' grep -q "4 runs are not kept: cannot write 'read/results.sqlite'" stood.log
+holds 'and says what is lost' grep -q "4 runs were not saved: cannot write 'read/results.sqlite'" stood.log
 kill $reader
 
 # ---------------------------------------------------------------------------------------------- Ctrl-C

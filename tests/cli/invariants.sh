@@ -40,7 +40,7 @@ asked()
 asked 2 'sql.yaml.*|--set.* error: a question is a SELECT' 'DELETE FROM kv'
 asked 2 'near "kv": syntax error' 'SELECT key FORM kv WHERE 1'
 asked 2 'only one statement is allowed' 'SELECT 1; SELECT 2'
-asked 3 'fails: no such table: kvs; available: kv, ' 'SELECT * FROM kvs'
+asked 3 'failed: no such table: kvs; available: kv, ' 'SELECT * FROM kvs'
 expect 3 'n1 cannot be queried: no SQLite database was found' -- squall run echo.yaml --out asked-echo \
     --set 'checks=[{always: {sql: SELECT 1}}]'
 expect 2 'error: near "kv": syntax error' -- squall check sql.yaml \

@@ -84,7 +84,7 @@ expect 2 "--load: '9/s' is above '1/s'" -- squall map clock.yaml --load 9/s..1/s
 expect 2 '--trigger: cannot fit 9 distinct values' -- squall map clock.yaml --trigger faults.freeze.slowdown=1..3/9
 expect 2 "unknown key 'frieze'|no fault" -- squall map clock.yaml --trigger faults.frieze.duration=1s..3s/2
 expect 2 'the sweep has more than 10000 configurations' -- squall map clock.yaml --load 1/s..200/s/200 --trigger 1s..2s/100
-expect 2 "'load.web.rate' is the axis --load already" -- squall map clock.yaml --trigger load.web.rate=1/s..3/s/3
+expect 2 "'load.web.rate' is already the axis --load" -- squall map clock.yaml --trigger load.web.rate=1/s..3/s/3
 expect 2 "'load.web.rate' is the axis --load; give it one value" -- squall map clock.yaml --set load.web.rate=9/s
 expect 2 "--arms takes 'all' or 'stuck', not 'some'" -- squall map clock.yaml --arms some
 sed 's/^name: .*/name: c2/; s/limit: 40s/limit: 60s/; s/{name: freeze, .*/{name: freeze, kind: LoadChaos, action: scale, factor: 250%, at: 20s, duration: 5s}/' \
@@ -253,6 +253,6 @@ expect 0 '^ +60/s +2s +1 of 1' '^ +60/s +4s +1 of 1' -- squall recovery clock.ya
 expect 0 'unstable without a trigger' -- squall recovery clock.yaml --load 320/s --seeds 1 --out recovery3
 expect 2 'has no .metastability. block' -- squall recovery tiny.yaml
 expect 2 'at most 6 sizes' -- squall recovery clock.yaml --load 60/s --trigger 1s..7s/7
-expect 2 "'load.web.rate' is the axis --load already" -- squall recovery clock.yaml --trigger load.web.rate=1/s
+expect 2 "'load.web.rate' is already the axis --load" -- squall recovery clock.yaml --trigger load.web.rate=1/s
 
 finish

@@ -210,7 +210,7 @@ unreadable cut.edn '^cut.edn:5:1: error: unexpected end of input: the list of re
 sed 's/\[0 2\]/[0 2/' cas.edn >bad.edn
 unreadable bad.edn "^bad.edn:4:68: error: found '}', expected ']'"
 sed 's/:f :cas/:f :swap/' cas.edn >bad.edn
-unreadable bad.edn '^bad.edn:4:39: error: :swap is not an operation of cas-register, which has read, write, cas'
+unreadable bad.edn '^bad.edn:4:39: error: :swap is not an operation of cas-register, which supports read, write, cas'
 unreadable none.edn '^none.edn: error: cannot open the file'
 unreadable out/tiny/results.sqlite 'this is a database'
 expect 2 "unknown model 'regster'; did you mean 'register'" -- squall check-history cas.edn -m regster

@@ -17,8 +17,8 @@ whole=$(digest_of "$log")
 expect 0 'shard 2/3' 'recorded in parts/shard-2-of-3/results.sqlite' '!PASS' -- part --shard 2/3
 expect 0 'shard 3/3, by GitLab .CI_NODE_INDEX=3' -- env CI_NODE_INDEX=3 CI_NODE_TOTAL=3 \
     squall run two.yaml --seed 1..20 --out parts --record-only --shard auto
-expect 0 'runs are missing' '^  shard 1/3 lacks [0-9]+ runs$' '!shard 2/3 lacks' -- squall merge parts
-expect 3 'shard 1/3 lacks' 'UNKNOWN' -- squall gate parts
+expect 0 'runs are missing' '^  shard 1/3 is missing [0-9]+ runs$' '!shard 2/3 is missing' -- squall merge parts
+expect 3 'shard 1/3 is missing' 'UNKNOWN' -- squall gate parts
 expect 0 -- part --shard 1/3 -q
 expect 0 'added from 1 file, 0 were there' "digest $whole" '!missing' -- squall merge parts parts/shard-1-of-3
 expect 0 '^0 runs added from 3 files, 40 were there' "digest $whole" -- squall merge parts
@@ -29,7 +29,7 @@ expect 0 '40 of 40 runs are the same bit for bit' -- squall compare at-once othe
 # what a machine on its own says is no pass, but a failure is one
 expect 3 'runs are those of other shards' 'UNKNOWN' -- squall run two.yaml --seed 1..5 --shard 1/3 --out alone
 expect 0 -- part --shard 1/2 --set load.steady.rate=60/s
-expect 2 "a setting is 'rate: 60/s' there, but 'rate: .*; --restart throws away" -- squall merge other parts/shard-1-of-2
+expect 2 "a setting is 'rate: 60/s' there, but 'rate: .*; use --restart to discard" -- squall merge other parts/shard-1-of-2
 expect 2 "the list of seeds is '1..20' there, but '1..5' here" -- squall merge alone alone parts/shard-1-of-3
 expect 2 'it contains no .squall run. campaign' -- sh -c 'cp -r at-once old && python3 -c "import sqlite3
 with sqlite3.connect(\"old/results.sqlite\") as old: old.execute(\"DROP TABLE outcome\")" && squall merge new old'

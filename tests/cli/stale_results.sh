@@ -107,7 +107,7 @@ sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$@"
 cp -r out killed
 sql killed/store/shard-1-of-2/results.sqlite "INSERT INTO shard SELECT 99, campaign, idx, of, engine, host, argv, started_at,
     NULL, 0, NULL FROM shard LIMIT 1; INSERT INTO shard_plan VALUES(99, 1, 1)"
-expect 3 'may be stale: .* has not finished' -- squall gate killed/store
+expect 3 'may be stale: .* new, unfinished campaign' -- squall gate killed/store
 expect 2 'new, unfinished campaign' -- squall merge killed/store
 
 # A file that an earlier squall merged has no record of its shards.
@@ -138,7 +138,7 @@ for table in run run_share run_cost outcome; do
     page=$(rows $shard "SELECT rootpage FROM sqlite_schema WHERE name='$table'")
     dd if=/dev/zero of=$shard bs="$(rows $shard 'PRAGMA page_size')" count=1 seek=$((page - 1)) conv=notrunc status=none
     squall merge --restart damaged >damage.log 2>&1 && bad "a shard without its table $table is merged"
-    expect 0 "'$shard'.*damaged" "!'damaged/results" -- cat damage.log
+    expect 0 "'$shard'.*corrupt" "!'damaged/results" -- cat damage.log
     holds "a damaged table $table leaves the results as they were" cmp damaged/results.sqlite before.sqlite
 done
 

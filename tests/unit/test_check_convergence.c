@@ -26,8 +26,8 @@ TEST(check_convergence, all_replicas_must_be_at_one_position_with_one_content_in
     fixture_see(&f, 0, SQ_SEE_STATE, 5, 50, 0);
     fixture_see(&f, 1, SQ_SEE_STATE, 4, 40, 0);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "in the end n2 holds 0000000000000028 at position 4, and n1 "
-                                    "0000000000000032 at 5");
+    CHECK_TEXT(fixture_message(&f), "replicas did not converge: n2 has state 0000000000000028 at "
+                                    "position 4, but n1 has 0000000000000032 at position 5");
     fixture_release(&f);
     start();
     fixture_see(&f, 0, SQ_SEE_STATE, 5, 50, 0);
@@ -83,7 +83,8 @@ TEST(check_convergence, what_reached_one_replica_must_reach_the_others)
     stored(1, 7, 11, true);
     stored(1, 8, 12, true);
     fixture_finish(&f);
-    CHECK_TEXT(fixture_message(&f), "in the end n2 holds 11 of key 7, and n1 10");
+    CHECK_TEXT(fixture_message(&f),
+               "replicas did not converge: n2 has value 11 for key 7, but n1 has 10");
     fixture_release(&f);
 }
 

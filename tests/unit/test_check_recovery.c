@@ -53,8 +53,8 @@ TEST(check_members_caught_up, whoever_lacks_an_entry_is_found)
     strike(0, 1, 2);
     apply(2, 5, 9);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK_TEXT(fixture_message(&f), "n3 has applied only up to position 9 at the end, and 10 was "
-                                    "committed when the last fault ended");
+    CHECK_TEXT(fixture_message(&f), "n3 has applied only up to position 9 at the end of the run, "
+                                    "but position 10 was committed when the last fault ended");
     fixture_release(&f);
 }
 
@@ -83,7 +83,8 @@ TEST(check_members_caught_up, entries_that_are_no_commands_are_not_missed)
     apply(1, 1, 11);
     apply(2, 1, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "n3 has applied only up to position 10 at the end, and 11") !=
+    CHECK(strstr(fixture_message(&f),
+                 "n3 has applied only up to position 10 at the end of the run, but position 11") !=
           NULL);
     fixture_release(&f);
 }
@@ -135,7 +136,7 @@ TEST(check_members_caught_up, a_fault_that_is_still_there_excuses_them)
     apply(0, 1, 10);
     strike(0, 1, 0);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "a fault was still there at the end");
+    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end of the run");
     fixture_release(&f);
 }
 
@@ -168,7 +169,7 @@ TEST(check_leader_stays, one_after_the_other_is_found)
     }
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_FAIL);
     CHECK_TEXT(fixture_message(&f), "n1 has been leader for only 2.999s, less than 10 election "
-                                    "timeouts (10s): one of 6 elections since the last fault");
+                                    "timeouts (10s); elections since the last fault: 6");
     fixture_release(&f);
 }
 

@@ -201,9 +201,10 @@ TEST(check_sql, what_nobody_can_answer_is_no_pass)
     check_doubt_of("SELECT * FROM t", "n1 cannot be queried: no SQLite database was found");
     files[0] = "a.db";
     check_doubt_of("SELECT * FROM tt",
-                   "n1 at 6s: SELECT * FROM tt fails: no such table: tt; available: t");
-    check_doubt_of("WITH x AS (SELECT 1) DELETE FROM t",
-                   "n1 at 6s: WITH x AS (SELECT 1) DELETE FROM t fails: it may only read");
+                   "n1 at 6s: SELECT * FROM tt failed: no such table: tt; available: t");
+    check_doubt_of(
+        "WITH x AS (SELECT 1) DELETE FROM t",
+        "n1 at 6s: WITH x AS (SELECT 1) DELETE FROM t failed: the statement must be read-only");
     files[1] = "b.db";
     check_doubt_of("SELECT * FROM t", "n1 cannot be queried: found several databases, including "
                                       "'a.db' and 'b.db'. Select one with 'database'");
@@ -270,8 +271,8 @@ TEST(check_sql, a_statement_may_only_look)
          "the statement must not call random(), randomblob() or load_extension()"},
         {"SELECT load_extension('x')",
          "the statement must not call random(), randomblob() or load_extension()"},
-        {"PRAGMA user_version=3", "it may only read, and this PRAGMA does more"},
-        {"PRAGMA wal_checkpoint", "it may only read, and this PRAGMA does more"},
+        {"PRAGMA user_version=3", "the statement must be read-only, and this PRAGMA does more"},
+        {"PRAGMA wal_checkpoint", "the statement must be read-only, and this PRAGMA does more"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(fine); i++) {
         struct err err = {0};

@@ -52,8 +52,8 @@ TEST(check_write_order, a_replica_gets_the_writes_of_a_client_in_order)
     fixture_see(&f, 1, SQ_SEE_STORED, 2, 20, 1);
     fixture_finish(&f);
     CHECK_TEXT(fixture_message(&f),
-               "n2 has update #2 of key 2, but not #1 to 11 of key 1) that the same client had "
-               "written or read: it still has the stale value 10");
+               "n2 has update #2 of key 2, but not the earlier update #1 (value 11, key 1) that "
+               "the same client had written or read: it still has the stale value 10");
     fixture_release(&f);
     play("monotonic-writes", true); /* another client's, and what clients saw is linearizable */
     fixture_see(&f, 1, SQ_SEE_STORED, 2, 20, 1);

@@ -198,10 +198,10 @@ TEST(corpus, what_the_scenario_has_lost_is_no_pass)
         const char *says;
     } cases[] = {
         {"test.yaml rate=30/s linearizable 7\n",
-         "x:1: 'test.yaml' has no cell 'rate=30/s' any longer"},
-        {"test.yaml - linearizable 7\n", "x:1: 'test.yaml' has no single cell any longer"},
+         "x:1: 'test.yaml' no longer has the cell 'rate=30/s'"},
+        {"test.yaml - linearizable 7\n", "x:1: 'test.yaml' no longer has the single cell"},
         {"\ntest.yaml rate=10/s no-lost-acked-write 7\n",
-         "x:2: 'test.yaml' has no check 'no-lost-acked-write' any longer"},
+         "x:2: 'test.yaml' no longer has the check 'no-lost-acked-write'"},
     };
     struct text seeds;
     text_init(&seeds);

@@ -197,7 +197,7 @@ TEST(fatal_signal, who_needs_more_than_its_memory_is_killed)
     run(world, &fixture.spec, (struct script){0}, 11 * NS_PER_S);
     CHECK_EQUAL(seen.deaths, 1);
     CHECK_TEXT(seen.name, "crash:SIGKILL");
-    CHECK_TEXT(seen.text, "n1 was killed: out of memory (limit 10 MiB");
+    CHECK_TEXT(seen.text, "n1 was killed: out of memory (limit 10 MiB)");
     CHECK_EQUAL(world->nodes[0].state, NODE_DOWN);
     world_free(world);
 }

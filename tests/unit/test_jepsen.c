@@ -153,7 +153,7 @@ TEST(jepsen, what_is_no_history_is_named_with_its_place)
         {JEPSEN_REGISTER, OPERATION("\"value\":[1,[2})"), "1:43: found '}', expected ']'"},
         {JEPSEN_REGISTER, OPERATION("\"value\":1"), "1:1: the record has no 'f'"},
         {JEPSEN_REGISTER, OPERATION("\"f\":\"cas\""),
-         "1:34: \"cas\" is not an operation of register, which has read, write"},
+         "1:34: \"cas\" is not an operation of register, which supports read, write"},
         {JEPSEN_REGISTER, OPERATION("\"f\":\"write\""), "1:1: write has no 'value'"},
         {JEPSEN_CAS_REGISTER, OPERATION("\"f\":\"cas\",\"value\":3"),
          "1:48: cas takes [OLD NEW], not 3"},

@@ -103,7 +103,7 @@ TEST(plugin, with_a_name_that_is_no_name_is_refused)
     CHECK(plugin_check(&model, "m.so", &err));
     model.name_count = 2;
     CHECK(!plugin_check(&model, "m.so", &err));
-    CHECK(strstr(err.text, "its name 2 ") != NULL);
+    CHECK(strstr(err.text, "entry 2 of its names table ") != NULL);
 }
 
 /* Another size here is another version: squall.h says what came with which. */

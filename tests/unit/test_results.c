@@ -822,7 +822,7 @@ TEST(results, damage_inside_is_found_by_verify)
     results = results_open(path, RESULTS_READ, &err);
     if (results != NULL) {
         CHECK(!results_verify(results, &err));
-        CHECK(strstr(err.text, "is damaged") != NULL);
+        CHECK(strstr(err.text, "is corrupt") != NULL);
         results_close(results, NULL);
     }
     remove_file();

@@ -96,7 +96,7 @@ enum merge_outcome merge_lawfully(const struct merge_type *type, struct merge_bu
     const bool is_lawful =
         broken == NULL && (!has_third || is_associative(type, env, sides, merged));
     if (!is_lawful) {
-        (void)snprintf(text, sizeof(text), "%s: violates %s", type->name,
+        (void)snprintf(text, sizeof(text), "%s: not %s", type->name,
                        broken == NULL ? "associative" : broken->text);
     }
     env->trace->always(env, is_lawful, "merge.laws", text);
