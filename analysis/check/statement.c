@@ -69,7 +69,7 @@ static int authorize(void *context, int action, const char *one, const char *oth
         if (is_looking(one, other)) {
             return SQLITE_OK;
         }
-        statement->refusal = "it may only read, and this PRAGMA does more";
+        statement->refusal = "the statement must be read-only, but this PRAGMA is not";
         return SQLITE_DENY;
     default:
         statement->refusal = "the statement must be read-only";
@@ -125,7 +125,7 @@ bool statement_prepare(struct statement *statement, sqlite3 *connection, const c
     *statement = (struct statement){0};
     if (!is_question(sql)) {
         return err_set(err, ERR_INPUT,
-                       "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks");
+                       "the statement must be a SELECT, WITH, VALUES or a read-only PRAGMA");
     }
     sqlite3_limit(connection, SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
     sqlite3_set_authorizer(connection, authorize, statement);

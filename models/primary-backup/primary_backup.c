@@ -93,26 +93,20 @@ enum acks {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_ACKS] = {"acks", SQ_OPTION_CHOICE, "all", "async|one|all",
-                     "backups that must have a write before it is acknowledged; with one or async, "
-                     "a failover can lose acknowledged writes"},
+                     "backups that must have a write before it is acknowledged"},
     [OPTION_FENCING] = {"fencing", SQ_OPTION_BOOLEAN, "true", NULL,
                         "a primary stops serving when no backup has responded for leaseTimeout"},
     [OPTION_HEARTBEAT_INTERVAL] = {"heartbeatInterval", SQ_OPTION_DURATION, "50ms",
                                    "1ns..<leaseTimeout", "time between the primary's heartbeats"},
-    [OPTION_LEASE_TIMEOUT] =
-        {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
-         "time without a message from the primary after which a backup takes over"},
-    [OPTION_LEASE_STEP] =
-        {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-         "added to a backup's leaseTimeout for each node that precedes it in the group"},
-    [OPTION_SHIP_INTERVAL] =
-        {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
-         "with acks async: how long writes are batched before they are sent to the backups"},
-    [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..",
-                      "maximum number of requests per transaction"},
-    [OPTION_QUEUE_LIMIT] =
-        {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of queued requests; further ones are rejected as overloaded"},
+    [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
+                              "how long a backup waits for the primary before it takes over"},
+    [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
+                           "added to a backup's leaseTimeout for each preceding node"},
+    [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
+                              "with acks async: how long writes are batched before sending"},
+    [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
+    [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
+                            "maximum queued requests; more are rejected as overloaded"},
     [OPTION_TAIL_ENTRIES] = {"tailEntries", SQ_OPTION_COUNT, "4096", NULL,
                              "log entries kept in memory for lagging backups"},
     [OPTION_JOURNAL] = {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES,
@@ -127,8 +121,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
                          "deduplicate client retries; false: a retried request is applied again"},
     [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-                      "stable: a read waits until the data that it saw is on the backups; local: "
-                      "it returns immediately"},
+                      "stable: a read waits until its data is on the backups; local: it does not"},
 };
 
 enum timer {
@@ -1011,10 +1004,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "primary-backup.first-primary", "a node became primary of an empty store"},
-    {SQ_NAME_PROBE, "primary-backup.fail-over",
-     "a node became primary of a non-empty store (failover)"},
-    {SQ_NAME_PROBE, "primary-backup.fenced",
-     "a primary that had lost contact with all backups rejected a request"},
+    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node became primary of a non-empty store"},
+    {SQ_NAME_PROBE, "primary-backup.fenced", "a primary that reached no backup rejected a request"},
     {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup loaded a full copy of the database"},
     {SQ_NAME_PROBE, "primary-backup.transaction-failed", "an SQLite transaction failed"},
     {SQ_NAME_INVARIANT, "primary-backup.well-formed", "no message from the primary is truncated"},
@@ -1026,10 +1017,9 @@ const struct sq_model model_primary_backup = {
     .name = "primary-backup",
     .version = "1, sqlite " SQLITE_VERSION,
     .description = "Primary-backup replication on SQLite, with lease-based failover and no "
-                   "consensus. With `acks: all`, every acknowledged write is on every disk, but "
-                   "one dead backup blocks all writes. With `one` or `async`, a failover can lose "
-                   "acknowledged writes. There is no quorum, so a partition can cause split brain; "
-                   "`fencing` stops only a primary that reaches no backup.",
+                   "consensus. With `acks: all`, acknowledged writes are on every disk, but one "
+                   "dead backup blocks writes; otherwise a failover can lose them. There is no "
+                   "quorum, so a partition can cause split brain even with `fencing`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

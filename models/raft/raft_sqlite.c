@@ -66,7 +66,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     REPLICA_OPTIONS,
     {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES, "SQLite's journal mode"},
     {"synchronous", SQ_OPTION_CHOICE, "normal", KV_SYNCHRONOUS_CHOICES,
-     "SQLite's PRAGMA synchronous; raft's log is durable by itself"},
+     "SQLite's PRAGMA synchronous; the Raft log is synced regardless"},
     {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum number of commands per transaction"},
     {"backlog", SQ_OPTION_COUNT, "10000", NULL,
      "maximum number of committed commands waiting to be applied; the leader then rejects requests "

@@ -134,7 +134,7 @@ bool experiment_add_axis(struct experiment *experiment, const char *name, const 
     axis.path = axis.path == NULL ? otherwise->path : axis.path;
     if (axis.path == NULL) {
         return err_set(err, ERR_INPUT,
-                       "--%s: no key of this scenario is meant by itself; give PATH=FROM..TO",
+                       "--%s: this scenario has no default key for this axis; give PATH=FROM..TO",
                        name);
     }
     axis.path = scenario_raise_path(experiment->base.scenario, axis.path, arena);

@@ -37,7 +37,7 @@ asked()
 {
     expect "$1" "$2" -- squall run sql.yaml --set "checks=[{always: {sql: \"$3\"}}]" --out asked
 }
-asked 2 'sql.yaml.*|--set.* error: a question is a SELECT' 'DELETE FROM kv'
+asked 2 'sql.yaml.*|--set.* error: the statement must be a SELECT' 'DELETE FROM kv'
 asked 2 'near "kv": syntax error' 'SELECT key FORM kv WHERE 1'
 asked 2 'only one statement is allowed' 'SELECT 1; SELECT 2'
 asked 3 'failed: no such table: kvs; available: kv, ' 'SELECT * FROM kvs'

@@ -264,15 +264,15 @@ TEST(check_sql, a_statement_may_only_look)
         {"SELECT 1; SELECT 2", "only one statement is allowed"},
         {"SELECT a FROM nowhere; DROP TABLE t", "only one statement is allowed"},
         {"SELECT FROM", "near \"FROM\": syntax error"},
-        {"DROP TABLE t", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
-        {"ATTACH 'x' AS y", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
-        {"", "a question is a SELECT, WITH or VALUES, or a PRAGMA that only looks"},
+        {"DROP TABLE t", "the statement must be a SELECT, WITH, VALUES or a read-only PRAGMA"},
+        {"ATTACH 'x' AS y", "the statement must be a SELECT, WITH, VALUES or a read-only PRAGMA"},
+        {"", "the statement must be a SELECT, WITH, VALUES or a read-only PRAGMA"},
         {"SELECT random()",
          "the statement must not call random(), randomblob() or load_extension()"},
         {"SELECT load_extension('x')",
          "the statement must not call random(), randomblob() or load_extension()"},
-        {"PRAGMA user_version=3", "the statement must be read-only, and this PRAGMA does more"},
-        {"PRAGMA wal_checkpoint", "the statement must be read-only, and this PRAGMA does more"},
+        {"PRAGMA user_version=3", "the statement must be read-only, but this PRAGMA is not"},
+        {"PRAGMA wal_checkpoint", "the statement must be read-only, but this PRAGMA is not"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(fine); i++) {
         struct err err = {0};
