@@ -155,7 +155,7 @@ static const struct schema_key expect_keys[] = {
      .description = "Explanations shown next to the verdicts. Each sentence maps to parts of the "
                     "cell labels that it applies to. The longest match wins. A configuration "
                     "without a match shows the explanation of its retry preset",
-     .example = "{who has no leader refuses all: [store=raft]}"},
+     .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
      .description =

@@ -32,7 +32,7 @@ static void check_slowdown(struct build *build, struct view view,
     }
     if (idle != NULL) {
         build_report(build, view, "slowdown", diag_demand,
-                     "'slowdown' has no effect on '%s', whose service time uses no CPU: write "
+                     "'slowdown' does not affect '%s', whose service time uses no CPU: write "
                      "'uses: processor' there, or 'action: capacity, factor: 25%%'",
                      idle->name);
     }

@@ -11,7 +11,7 @@ in_terminal()
 expect 0 '^time.limit: duration' 'default: 1m' '!in version' -- squall explain time.limit
 expect 0 "in version 1: 'violations' is called 'failures'" -- squall explain thresholds
 expect 0 '^client.retry.budget.capacity: whole number' -- squall explain --all client.retry
-expect 0 '^client.retry: mapping' '^  budget +[a-z]' '!capacity' -- in_terminal squall explain client.retry
+expect 0 '^client.retry: mapping' '^  budget +Retry budget' '!capacity' -- in_terminal squall explain client.retry
 expect 0 '^client.retry.budget.capacity: whole number' -- squall explain client.retry
 expect 0 'journal' 'default: wal' 'batch' '^    types of workloads: register, .*bank' -- squall explain model.sqlite-single
 expect 0 '^signal flush$' 'evicts the keys below .value.; 0: all keys' -- squall explain model.cache

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The schema of a fault: its keys, types and descriptions. build_fault.c reads them. */
+#include "sim/input/language.h"
+
+static const struct schema_key bandwidth_keys[] = {
+    {.name = "rate",
+     .type = SCHEMA_BANDWIDTH,
+     .is_required = true,
+     .min = 1,
+     .max = INT64_MAX - 1,
+     .description = "Bandwidth limit during the fault",
+     .example = "1mbit"},
+};
+static const struct schema_object bandwidth_object =
+    OBJECT_SHORT("bandwidth", bandwidth_keys, "rate");
+
+/* Each word with a '|' before it. */
+static const char fault_kinds[] =
+#define FAULT_KIND(kind, name, actions, is_usual) "|" name
+#include "sim/spec/fault.def"
+    ;
+static const char fault_actions[] =
+#define FAULT(action, kind, word, ...) "|" word
+#include "sim/spec/fault.def"
+    ;
+static const char fault_actions_by_kind[] =
+    "Action of the fault. It can be omitted for clock, cpu and a kind with only one action"
+#define FAULT_KIND(kind, name, actions, is_usual) ".\n      " name ": " actions
+#include "sim/spec/fault.def"
+#define FAULT_HELP(text) text
+#include "sim/spec/fault.def"
+    ;
+
+static const struct schema_key fault_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .is_required = true,
+     .description = "Unique name of the fault",
+     .example = "leader-stall"},
+    {.name = "kind",
+     .type = SCHEMA_CHOICE,
+     .is_required = true,
+     .example = "NodeChaos",
+     .choices = fault_kinds + 1,
+     .description = "Kind of fault, named as in Chaos Mesh"},
+    {.name = "action",
+     .type = SCHEMA_CHOICE,
+     .example = "pause",
+     .choices = fault_actions + 1,
+     .description = fault_actions_by_kind},
+    {.name = "mode",
+     .type = SCHEMA_CHOICE,
+     .initial = "one",
+     .example = "all",
+     .choices = "one|all|each|fixed|fixed-percent|random-max-percent|minority|majority|rolling",
+     .description = "Number of selected nodes to affect. 'each' affects every node on its own "
+                    "schedule. 'rolling' affects all nodes, one batch at a time"},
+    {.name = "value",
+     .type = SCHEMA_SHARE,
+     .description = "Node count for the mode 'fixed', or a percentage for the percent modes. For "
+                    "AppChaos it is the value sent with the signal (default: 0)",
+     .example = "20%"},
+    {.name = "count",
+     .type = SCHEMA_SHARE,
+     .description = "Node count or percentage for the mode (AppChaos)",
+     .example = "2"},
+    {.name = "selector",
+     .form = SCHEMA_OBJECT,
+     .object = &selector_object,
+     .initial = "{}",
+     .description = "Nodes that the fault can affect. Default: all nodes",
+     .example = "{role: leader}"},
+    {.name = "target",
+     .form = SCHEMA_OBJECT,
+     .object = &selector_object,
+     .description = "Other end of the affected links (NetworkChaos). Default: all other nodes",
+     .example = "{zone: c}"},
+    {.name = "direction",
+     .type = SCHEMA_CHOICE,
+     .choices = "both|to|from",
+     .description =
+         "Direction of the affected traffic (NetworkChaos). 'to' is from the selected nodes to the "
+         "target, and 'from' is the reverse. Default: to, as in Chaos Mesh. A partition defaults "
+         "to both, because a connection that is cut in one direction fails in both",
+     .example = "to"},
+    {.name = "shape",
+     .type = SCHEMA_CHOICE,
+     .choices = "halves|bridge|majorities-ring",
+     .description = "Partition topology (action partition). It splits the selected nodes, as in "
+                    "Jepsen. Values:\n"
+                    "      halves: two halves.\n"
+                    "      bridge: two halves, with one node that reaches both.\n"
+                    "      majorities-ring: a ring in which each node reaches a different majority",
+     .example = "bridge"},
+    {.name = "clients",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Also affect links to clients (NetworkChaos). Default: false",
+     .example = "true"},
+    {.name = "at",
+     .type = SCHEMA_DURATION,
+     .max = 365 * DAY,
+     .description = "Time of a single injection",
+     .example = "30s"},
+    {.name = "every",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .max = 365 * DAY,
+     .example = "{mean: 30s, distribution: exponential}",
+     .description = "Interval between repeated injections"},
+    {.name = "everyFrom",
+     .type = SCHEMA_CHOICE,
+     .choices = "start|end",
+     .description =
+         "Point from which 'every' counts. Values:\n"
+         "      start: the start of the previous injection. This is the default for a fixed "
+         "interval, as in Chaos Mesh schedules. Injections that would overlap are skipped.\n"
+         "      end: the end of the previous injection. This is the default for a random interval, "
+         "which is then the time that the node stays healthy",
+     .example = "end"},
+    {.name = "when",
+     .form = SCHEMA_OBJECT,
+     .object = &event_object,
+     .description = "Event that triggers the injection. It triggers once by default, like a "
+                    "barrier in Turmoil",
+     .example = "{event: leader, after: 50ms}"},
+    {.name = "crashAt",
+     .type = SCHEMA_CHOICE,
+     .choices = "every-io|every-state",
+     .description =
+         "Systematic crash testing (action power-loss). Successive seeds lose power after each I/O "
+         "within 'between'. A table shows how many crash points were survived. Values:\n"
+         "      every-io: 4 seeds per I/O. Unsynced data is lost, kept, or (twice) kept in part "
+         "with torn sectors. Each seed has its own history.\n"
+         "      every-state: all seeds share the history of seed 1 and enumerate the disk states "
+         "in which at most one write or directory change differs from the rest. Seeds after the "
+         "last state do not crash, which shows that the enumeration is complete",
+     .example = "every-io"},
+    {.name = "between",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_DURATION,
+     .max = 365 * DAY,
+     .description = "Time range of the fault. It limits the injections of 'every' and the events "
+                    "of 'when'. Used alone, it makes the fault last for the whole range",
+     .example = "[40s, 60s]"},
+    {.name = "duration",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .word = "forever",
+     .max = 365 * DAY,
+     .description = "Duration of each injection",
+     .example = "4s"},
+    {.name = "delay",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &delay_object,
+     .max = HOUR,
+     .description = "Added latency (actions delay and latency)",
+     .example = "{latency: 90ms, jitter: 20ms}"},
+    {.name = "loss",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &fault_loss_object,
+     .description = "Percentage of messages lost (action loss)",
+     .example = "10%"},
+    {.name = "corrupt",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &corrupt_object,
+     .example = "1%",
+     .description = "Percentage of messages with a flipped bit (action corrupt). A checksum "
+                    "detects it, as in TCP or UDP, so the message is lost"},
+    {.name = "duplicate",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &fault_duplicate_object,
+     .example = "5%",
+     .description = "Percentage of messages duplicated (action duplicate)"},
+    {.name = "bandwidth",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_BANDWIDTH,
+     .object = &bandwidth_object,
+     .min = 1,
+     .max = INT64_MAX - 1,
+     .example = "{rate: 1mbit}",
+     .description = "Bandwidth limit (action bandwidth)"},
+    {.name = "methods",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_CHOICE,
+     .choices = "read|write|fsync|open|directory",
+     .example = "[write, fsync]",
+     .description = "Affected I/O calls (IOChaos). Default: read, write and fsync"},
+    {.name = "path",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Pattern of the affected file names (IOChaos). It supports * and ?. Default: all files",
+     .example = "log*"},
+    {.name = "errno",
+     .type = SCHEMA_CHOICE,
+     .choices = "EIO|ENOSPC",
+     .description = "Error to return (action fault). Default: EIO",
+     .example = "ENOSPC"},
+    {.name = "percent",
+     .type = SCHEMA_PERCENT,
+     .description = "Percentage of calls affected (IOChaos, action malloc). For the action reset, "
+                    "it is the percentage of connections closed as by a TCP RST (Toxiproxy: "
+                    "reset_peer, toxicity). Default: 100%",
+     .example = "0.1%"},
+    {.name = "timeOffset",
+     .type = SCHEMA_DURATION,
+     .min = -365 * DAY,
+     .max = 365 * DAY,
+     .description = "Size of the clock jump (TimeChaos). The clock jumps back when the fault ends",
+     .example = "-300ms"},
+    {.name = "clockIds",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_CHOICE,
+     .choices = "CLOCK_REALTIME|CLOCK_MONOTONIC",
+     .description = "Clocks that jump (TimeChaos). Default: CLOCK_REALTIME, the wall clock. Timers "
+                    "and sleeps use CLOCK_MONOTONIC, and expire immediately if it jumps past them",
+     .example = "[CLOCK_REALTIME, CLOCK_MONOTONIC]"},
+    {.name = "period",
+     .type = SCHEMA_DURATION,
+     .min = 1000,
+     .max = 365 * DAY,
+     .description = "Time between clock jumps (action strobe). The clock alternates between "
+                    "jumping by 'timeOffset' and jumping back, as in Jepsen",
+     .example = "100ms"},
+    {.name = "catchUp",
+     .type = SCHEMA_CHOICE,
+     .choices = "jump|slew|none",
+     .description =
+         "Wall-clock correction (actions suspend and stop). No timer runs while the clocks are "
+         "stopped, and the wall clock is behind afterwards. Values:\n"
+         "      jump: it jumps to the correct time (default).\n"
+         "      slew: both clocks run 1/12 faster until it has caught up, as with chrony.\n"
+         "      none: it stays behind",
+     .example = "slew"},
+    {.name = "drift",
+     .type = SCHEMA_PPM,
+     .min = -100000,
+     .max = 100000,
+     .description = "Clock drift (TimeChaos). A positive value makes the clock run faster, and a "
+                    "negative one slower",
+     .example = "50ppm"},
+    {.name = "slowdown",
+     .type = SCHEMA_FACTOR,
+     .min = 1001,
+     .max = 1000000,
+     .description = "Factor by which CPU work takes longer (StressChaos)",
+     .example = "3x"},
+    {.name = "limit",
+     .type = SCHEMA_COUNT,
+     .min = 0,
+     .max = 100000000,
+     .description = "Maximum number of connections per node (action connections). Further "
+                    "connections (client.connection) are refused",
+     .example = "10"},
+    {.name = "batch",
+     .type = SCHEMA_SHARE,
+     .description = "Batch size, in nodes or as a percentage (mode rolling). Default: 1",
+     .example = "25%"},
+    {.name = "interval",
+     .type = SCHEMA_DURATION,
+     .max = 365 * DAY,
+     .description = "Pause between batches (mode rolling)",
+     .example = "5s"},
+    {.name = "factor",
+     .type = SCHEMA_RATIO,
+     .max = 100000000,
+     .description = "Scale factor (actions capacity and scale). For capacity, it is the remaining "
+                    "CPU speed, which also affects work in progress. For scale, it is the offered "
+                    "load relative to normal",
+     .example = "20%"},
+    {.name = "loads",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_NAME,
+     .description = "Affected loads (LoadChaos, ClientChaos). Default: all loads, unless a "
+                    "ClientChaos fault sets 'groups'",
+     .example = "[steady]"},
+    {.name = "groups",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_NAME,
+     .description = "Groups whose outgoing calls are affected (ClientChaos)",
+     .example = "[web]"},
+    {.name = "client",
+     .form = SCHEMA_OBJECT,
+     .object = &client_object,
+     .is_overlay = true,
+     .description = "Client policy during the fault (ClientChaos). Omitted keys keep their values",
+     .example = "{retry: {preset: aws-standard}}"},
+    {.name = "signal",
+     .type = SCHEMA_NAME,
+     .description = "Signal sent to the model on the affected nodes (AppChaos)",
+     .example = "flush"},
+#define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
+#include "sim/spec/fault.def"
+    {.name = "swarm",
+     .type = SCHEMA_BOOLEAN,
+     .description =
+         "Enable this fault at random for each seed. Default: the top-level 'swarm' setting",
+     .example = "false"},
+};
+const struct schema_object fault_object = OBJECT("fault", fault_keys);
