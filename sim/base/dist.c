@@ -219,7 +219,7 @@ static bool check_empirical(const struct dist *dist, struct err *err)
         if (dist->points[index].value < dist->points[index - 1].value) {
             return err_set(err, ERR_INPUT,
                            "point %" PRIu32 " of an empirical distribution is smaller than the "
-                                            "previous point: values must not decrease",
+                           "previous point: values must not decrease",
                            index + 1);
         }
     }

@@ -39,7 +39,9 @@ SQL = re.compile(r'\b(?:SELECT|INSERT|CREATE|UPDATE|DELETE FROM|WHERE)\b')
 READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*'] + [
     f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
 # Text that must stay: it is part of a run's digest, or other programs read it.
-KEPT: dict[str, str] = {}
+KEPT: dict[str, str] = {
+    'sim/input/build_host.c': r'uses: processor',  # the value of an option
+}
 
 
 def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
