@@ -17,11 +17,18 @@
 
 struct command {
     const char *name;
-    const char *summary;
+    const char *summary; /* begins with a verb */
     int (*run)(int argc, char **argv);
+    const char *group; /* its heading in --help */
+};
+
+struct exit_meaning {
+    int status;
+    const char *text;
 };
 
 extern const struct command commands[]; /* ends with a NULL name */
+extern const struct exit_meaning exit_meanings[]; /* ends with a NULL text */
 
 int cmd_check(int argc, char **argv);
 int cmd_run(int argc, char **argv);
@@ -51,8 +58,9 @@ int cmd_import(int argc, char **argv);
 int cmd_new(int argc, char **argv);
 int cmd_completion(int argc, char **argv);
 
-/* The questions that `squall new` has a scenario for, by name; NULL behind the last one. */
-const char *new_question(uint32_t index);
+/* The name of a template of `squall new`, or NULL past the last one; and its question. */
+const char *template_name(uint32_t index);
+const char *template_question(uint32_t index, struct arena *arena);
 
 /* For every command that reads a scenario: the option --no-plugins. */
 extern const struct argp_child trust_options[];
@@ -95,10 +103,10 @@ bool find_results_of(const struct plan *plan, const char *out, struct text *path
  * `is_chosen` as in struct baseline. */
 bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, struct plan *plan,
                    struct err *err);
-#define BASELINE_HELP "say what got worse or better since these results, on the same seeds"
+#define BASELINE_HELP "report regressions and improvements against these results, on the same seeds"
 #define BASELINE_PROMISE                                                                           \
-    "Of two equal builds anything at all is called worse or better in 5 of 100 comparisons at "    \
-    "most."
+    "If two builds are equivalent, the probability of reporting any regression or improvement "    \
+    "is at most 5%."
 /* "squall run a.yaml --quick": as it was typed. */
 void add_command_line(struct text *text, const char *command, char **argv);
 

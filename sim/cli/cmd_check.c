@@ -13,22 +13,23 @@
 #include <string.h>
 
 static const char doc[] =
-    "Validates scenarios without running them. Errors name file, line and column.\v"
-    "--upgrade changes only the words that have to change; comments, order and layout stay. What "
-    "has no effect is taken out, and what has to be decided is named, and nothing written. To look "
-    "first:\n"
+    "Validates scenarios without running them. Each error names its file, line and column.\v"
+    "--upgrade changes only what it must, and keeps comments, order and layout. It removes "
+    "settings that have no effect. If a change needs your decision, it reports that and writes "
+    "nothing.\n\n"
+    "Examples:\n"
     "  squall check --upgrade mine.yaml | diff mine.yaml -\n"
     "  squall check --upgrade --in-place *.yaml\n\n"
-    "Exit status 0: all are sound; 2: some are not, or cannot be upgraded as they are.";
+    "Exit status: 0 if all scenarios are valid; 2 if one is invalid or cannot be upgraded.";
 enum { KEY_SET = 256, KEY_UPGRADE };
 
 static const struct argp_option options[] = {
     {"normalise", 'n', NULL, 0, "print the scenario with all defaults filled in", 0},
-    {"upgrade", KEY_UPGRADE, NULL, 0,
-     "print the scenario in the newest version of the language, meaning the same", 0},
-    {"in-place", 'i', NULL, 0, "with --upgrade: change the files instead of printing", 0},
-    {"schema", 'S', NULL, 0, "print the JSON Schema of the scenario language", 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key, as `squall run` does", 0},
+    {"upgrade", KEY_UPGRADE, NULL, 0, "print an equivalent scenario in the newest format version",
+     0},
+    {"in-place", 'i', NULL, 0, "with --upgrade: rewrite the files instead of printing them", 0},
+    {"schema", 'S', NULL, 0, "print the JSON Schema of the scenario format", 0},
+    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
     {0},
 };
 
@@ -46,10 +47,10 @@ static void check_upgrade(const struct arguments *arguments, struct argp_state *
 {
     const bool is_printed = arguments->is_upgrade && !arguments->is_in_place;
     if (arguments->is_in_place && !arguments->is_upgrade) {
-        argp_error(state, "--in-place goes with --upgrade");
+        argp_error(state, "--in-place requires --upgrade");
     }
     if (arguments->is_upgrade && (arguments->is_normalised || arguments->set_count > 0)) {
-        argp_error(state, "--upgrade changes the file itself, without --normalise or --set");
+        argp_error(state, "--upgrade cannot be combined with --normalise or --set");
     }
     if (is_printed && arguments->files != NULL && arguments->files[1] != NULL) {
         argp_error(state, "--upgrade prints one scenario; add --in-place to change several");
@@ -128,7 +129,7 @@ static void print_plan(const struct opened *opened, const char *file, bool is_no
         fputs(plan->canonical, stdout);
         return;
     }
-    printf("%s: sound; %u %s, %llu %s each\n", file, plan->cell_count,
+    printf("%s: valid; %u %s, %llu %s each\n", file, plan->cell_count,
            plan->cell_count == 1 ? "cell" : "cells", (unsigned long long)plan->seed_count,
            plan->seed_count == 1 ? "seed" : "seeds");
 }

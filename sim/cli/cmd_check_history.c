@@ -20,8 +20,9 @@
 #include <string.h>
 
 static const char doc[] =
-    "Judges a history in Jepsen's form: EDN, as a vector of maps or a map a line, or JSON.\v"
-    "FILE may be - for standard input. What a model's operations are called:\n"
+    "Checks a Jepsen history against a consistency model. The history is JSON or EDN, either a "
+    "vector of maps or one map per line.\v"
+    "Use - as FILE to read standard input. The operations of each --model are:\n"
     "  register, cas-register  read, write, cas [OLD NEW]\n"
     "  multi-register          txn [[read KEY VALUE] ...], or read {KEY VALUE ...}\n"
     "  mutex                   acquire, release\n"
@@ -29,26 +30,27 @@ static const char doc[] =
     "  queue                   enqueue, dequeue, drain\n"
     "  list-append             txn [[append KEY VALUE] [r KEY [VALUE ...]]]\n"
     "  rw-register             txn [[w KEY VALUE] [r KEY VALUE]]\n"
-    "  bank                    transfer {from KEY, to KEY, amount NUMBER}, read {KEY BALANCE ...}\n"
-    "  log                     send [[send KEY VALUE]], poll [[poll {KEY [[OFFSET VALUE] ...]}]]\n"
+    "  bank                    transfer {from KEY, to KEY, amount NUMBER},\n"
+    "                          read {KEY BALANCE ...}\n"
+    "  log                     send [[send KEY VALUE]],\n"
+    "                          poll [[poll {KEY [[OFFSET VALUE] ...]}]]\n"
     "  unique-ids              generate\n"
     "  kv                      get, put, append, on strings\n"
-    "A single value may be [KEY VALUE]; each key is then an object of its own.\n\n"
-    "Linearizable and sequential are decided by a search for an order, up to a budget; promises of "
-    "transactions by the cycles of dependencies that break them, for registers and lists; those of "
-    "causality and of sessions by what each read had to know, for registers, lists and sets; of "
-    "other "
-    "models it is known that they keep them if they are linearizable; elements, for append, "
-    "set, counter, queue, bank, log and unique-ids, by what became of each: lost, there twice or "
-    "from nowhere, or a wrong sum.\n\n"
-    "Exit status 0: the promise was kept; 1: it was broken; 2: the history cannot be read; 3: "
-    "undecided, or evidence is missing: nothing was read, or no update succeeded.";
+    "A value may also be [KEY VALUE]. Each key is then an independent object.\n\n"
+    "Linearizability and sequential consistency are checked by searching for a valid order, within "
+    "--budget. Transactional models are checked for dependency cycles, on registers and lists. "
+    "Causal and session models are checked against the writes that each read must observe, on "
+    "registers, lists and sets. Other data types satisfy these models if they are linearizable.\n\n"
+    "'elements' applies to append, set, counter, queue, bank, log and unique-ids. It finds lost, "
+    "duplicated and unexpected elements, and wrong sums.\n\n"
+    "Exit status: 0 if the history is valid; 1 if it violates the model; 2 if it cannot be read; 3 "
+    "if it is undecided or has no evidence (no read, or no successful update).";
 
 enum { KEY_INITIAL = 256, KEY_BUDGET, KEY_STRICT, KEY_FORMAT };
 
 static const struct argp_option options[] = {
     {"model", 'm', "MODEL", 0,
-     "what was tested: register, cas-register, multi-register, mutex, append, set, counter, queue, "
+     "the data type: register, cas-register, multi-register, mutex, append, set, counter, queue, "
      "list-append, rw-register, bank, log, unique-ids or kv",
      0},
     {"consistency", 'c', "PROMISE", 0,
@@ -58,15 +60,13 @@ static const struct argp_option options[] = {
      "monotonic-reads, monotonic-writes, writes-follow-reads or elements",
      0},
     {"initial", KEY_INITIAL, "VALUE", 0,
-     "what each register holds at first (default nil); a read of nil then says nothing, as for "
-     "Knossos; of a bank {ACCOUNT BALANCE ...}, such as {0 100}",
+     "the initial value of each register (default nil). With another value, a read of nil is "
+     "ignored, as in Knossos. For a bank: {ACCOUNT BALANCE ...}, such as {0 100}",
      0},
     {"strict-fail", KEY_STRICT, NULL, 0,
-     "a cas that failed did so because the value was another one, as for Porcupine; else it says "
-     "nothing",
-     0},
-    {"budget", KEY_BUDGET, "STEPS", 0, "give up the search after so many steps for a key", 0},
-    {"format", KEY_FORMAT, "text|json", 0, "how to print the verdict", 0},
+     "assume that a failed cas saw a different value, as Porcupine does (default: ignore it)", 0},
+    {"budget", KEY_BUDGET, "STEPS", 0, "stop the search of a key after this many steps", 0},
+    {"format", KEY_FORMAT, "text|json", 0, "the output format", 0},
     {0},
 };
 
@@ -108,7 +108,8 @@ static void parse_promise(struct argp_state *state, const char *text)
     } else if (weak_consistency_find(text, &arguments->weaker)) {
         arguments->road = ROAD_CAUSES;
     } else {
-        argp_error(state, "unknown promise '%s': --help names those that --consistency takes",
+        argp_error(state,
+                   "unknown consistency model '%s'; --help lists the values of --consistency",
                    text);
     }
 }
@@ -131,7 +132,7 @@ static void settle(struct argp_state *state, struct arguments *arguments)
 {
     const enum jepsen_model model = arguments->model;
     if (!arguments->has_model) {
-        argp_error(state, "--model says what was tested, such as --model register");
+        argp_error(state, "--model is required, such as --model register");
     }
     if (arguments->consistency == NULL) {
         const bool has_transactions = model == JEPSEN_LIST_APPEND || model == JEPSEN_RW_REGISTER;
@@ -139,18 +140,18 @@ static void settle(struct argp_state *state, struct arguments *arguments)
     }
     if (arguments->road == ROAD_ELEMENTS && judge_of(model) == NULL) {
         argp_error(state,
-                   "elements are those of an append, set, counter, queue, bank, log or unique-ids, "
-                   "not of a %s",
+                   "--consistency elements requires the model append, set, counter, queue, bank, "
+                   "log or unique-ids, not %s",
                    jepsen_model_name(model));
     }
     const bool is_searched = arguments->road == ROAD_SEARCH || arguments->road == ROAD_SEQUENCE;
     const bool has_balances = model == JEPSEN_BANK;
     if (!is_searched && ((arguments->initial != NULL && !has_balances) || arguments->budget > 0)) {
-        argp_error(state, "--%s goes with --consistency linearizable or sequential",
+        argp_error(state, "--%s requires --consistency linearizable or sequential",
                    arguments->initial != NULL ? "initial" : "budget");
     }
     if (arguments->road != ROAD_SEARCH && arguments->is_strict_fail) {
-        argp_error(state, "--strict-fail goes with --consistency linearizable");
+        argp_error(state, "--strict-fail requires --consistency linearizable");
     }
 }
 
@@ -185,7 +186,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
-            argp_error(state, "one history at a time");
+            argp_error(state, "only one history can be checked at a time");
         }
         arguments->file = argument;
         return 0;
@@ -303,7 +304,7 @@ static void print_text(const struct judged *judged)
            judged->arguments->consistency, finding->compared,
            finding->compared == 1 ? "comparison" : "comparisons");
     if (finding->anomaly != NULL) {
-        printf("  %s%s%s\n", finding->anomaly, finding->breaks != NULL ? ", which breaks " : "",
+        printf("  %s%s%s\n", finding->anomaly, finding->breaks != NULL ? ", which violates " : "",
                finding->breaks != NULL ? finding->breaks : "");
     }
     print_indented(text_of(&finding->text));

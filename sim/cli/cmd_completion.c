@@ -17,12 +17,14 @@
 #include <string.h>
 
 static const char doc[] =
-    "Prints the script with which a shell completes squall's commands, options, scenarios, results "
-    "and keys. Installed packages have it where shells look for it.\v"
-    "Examples:\n  source <(squall completion bash)\n"
+    "Prints a shell script that completes commands, options, scenarios, results and keys. `make "
+    "install` and the Debian package install it for each shell.\v"
+    "Examples:\n"
+    "  source <(squall completion bash)\n"
     "  squall completion zsh >~/.zfunc/_squall\n"
     "  squall completion fish >~/.config/fish/completions/squall.fish\n\n"
-    "With words behind `--`, the program first, it prints what the last of them may become.";
+    "The scripts call this command with a command line after `--`. It then prints the completions "
+    "of the last word.";
 
 static const struct {
     const char *shell;
@@ -180,10 +182,10 @@ static void offer_settings(void)
     schema_continue(path, offer_values, path);
 }
 
-static void offer_questions(void)
+static void offer_templates(void)
 {
-    for (uint32_t i = 0; new_question(i) != NULL; i++) {
-        offer(new_question(i), NULL);
+    for (uint32_t i = 0; template_name(i) != NULL; i++) {
+        offer(template_name(i), NULL);
     }
 }
 
@@ -220,7 +222,7 @@ static const struct {
     {"SCENARIO", offer_scenarios}, {"RESULTS", offer_results},     {"OLD", offer_results},
     {"NEW", offer_results},        {"A", offer_results},           {"B", offer_results},
     {"PATH", offer_keys},          {"PATH=VALUE", offer_settings}, {"NAME[=FILE]", offer_formats},
-    {"QUESTION", offer_questions}, {"SEED", offer_seeds},          {"SEEDS", offer_seeds},
+    {"TEMPLATE", offer_templates}, {"SEED", offer_seeds},          {"SEEDS", offer_seeds},
 };
 
 /* For "SCENARIO|RESULTS", "[OLD] NEW...", "json|text": what is in lower case stands for itself. */
@@ -389,7 +391,7 @@ int cmd_completion(int argc, char **argv)
         asked.is_explained = strcmp(shells[i].shell, "bash") != 0;
         return complete();
     }
-    fprintf(stderr, "squall: no completion for '%s': there is one for bash, zsh and fish\n",
+    fprintf(stderr, "squall: no completion for '%s'; the supported shells are bash, zsh and fish\n",
             arguments.words[0]);
     return EXIT_USAGE;
 }

@@ -19,25 +19,27 @@
 #include <unistd.h>
 
 static const char doc[] =
-    "Keeps the seeds that broke a check in " CORPUS_FILE " beside their scenario, to be committed "
-    "with it: `squall run` begins with them.\v"
-    "add RESULTS [--seed SEEDS]  the shortest failing run of each check, cell\n"
-    "add SCENARIO --seed SEEDS   the same of these runs, which are made now\n"
-    "list [NAME]                 a command for each that repeats it\n"
-    "prune [NAME]                takes out what the scenario no longer has\n"
-    "prune --passing             and what passes: nobody looks for it any more\n\n"
-    "NAME is a scenario, results of it, or a folder of scenarios (default: this one).\n\n"
-    "Exit status 0: done; 2: no such run fails, or usage; 130: interrupted, and nothing is "
-    "changed.";
+    "Saves failing seeds as regression tests, in " CORPUS_FILE
+    " next to their scenario. Commit that file. `squall run` runs its seeds first.\v"
+    "Subcommands:\n"
+    "  add RESULTS [--seed SEEDS]  save the shortest failure per check and cell\n"
+    "  add SCENARIO --seed SEEDS   run these seeds, then do the same\n"
+    "  list [NAME]                 print a replay command for each saved seed\n"
+    "  prune [NAME]                remove seeds whose cell or check is gone\n"
+    "  prune --passing             also remove seeds that pass now\n\n"
+    "NAME is a scenario, its results, or a directory of scenarios (default: the current "
+    "directory).\n\n"
+    "Exit status: 0 on success; 2 on a usage error or if no such run fails; 130 if interrupted, "
+    "which changes nothing.";
 
 enum { KEY_PASSING = 256 };
 
 static const struct argp_option options[] = {
-    {"seed", 's', "SEEDS", 0, "which seeds to add, of those that fail", 0},
+    {"seed", 's', "SEEDS", 0, "add only these failing seeds", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"cell", 'c', "LABEL", 0, "only this cell of a sweep, by its label", 0},
-    {"passing", KEY_PASSING, NULL, 0, "take out what passes now, too", 0},
-    {"jobs", 'j', "N", 0, "worker processes (default: one a processor)", 0},
+    {"cell", 'c', "LABEL", 0, "only this configuration of a sweep, by its cell label", 0},
+    {"passing", KEY_PASSING, NULL, 0, "with prune: also remove seeds that pass now", 0},
+    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
     {0},
 };
 
@@ -73,7 +75,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         *(state->arg_num == 0 ? &arguments->action : &arguments->name) = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "what to do? write add, list or prune");
+        argp_error(state, "no subcommand given; use add, list or prune");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -312,11 +314,10 @@ static int open_file(const struct findings *findings, struct opened *opened)
     status = open_stored_plan(&then, findings->file, findings->yaml, &plan_options);
     if (status == EXIT_HELD) {
         if (!are_same(findings, &opened->plan, &then.plan)) {
-            fprintf(
-                stderr,
-                "squall: the results are not of '%s' as it is now: it was changed since, or ran "
-                "with --set; run it again, or write what was set into a scenario\n",
-                findings->file);
+            fprintf(stderr,
+                    "squall: the results do not match the current '%s': the file has changed, or "
+                    "it ran with --set. Rerun it, or write the overrides into a scenario\n",
+                    findings->file);
             status = EXIT_USAGE;
         }
         close_plan(&then);
@@ -344,7 +345,7 @@ static int add_to_file(const struct findings *findings, const char *file)
     }
     const bool is_written = added == 0 || corpus_write(&corpus, &err);
     if (is_written) {
-        printf("%s: %u added, %u there before\n", corpus.path, added,
+        printf("%s: %u added, %u already saved\n", corpus.path, added,
                findings->seeds.count - added);
     }
     corpus_close(&corpus);
@@ -370,7 +371,7 @@ static int add_findings(struct findings *findings)
         is_open = status == EXIT_HELD;
     }
     if (status == EXIT_HELD && findings->seeds.count == 0) {
-        fprintf(stderr, "squall: no such run of '%s' fails: there is nothing to add\n",
+        fprintf(stderr, "squall: none of these runs of '%s' fails, so there is nothing to add\n",
                 arguments->name);
         status = EXIT_USAGE;
     }
@@ -385,7 +386,7 @@ static int add_findings(struct findings *findings)
 static int add(const struct arguments *arguments)
 {
     if (arguments->name == NULL) {
-        fprintf(stderr, "squall: add what? write results, or a scenario and --seed SEEDS\n");
+        fprintf(stderr, "squall: 'add' needs results, or a scenario with --seed SEEDS\n");
         return EXIT_USAGE;
     }
     struct findings findings = {.arguments = arguments};
@@ -469,9 +470,9 @@ static int judge_lines(const struct pruning *pruning, const char *path, const st
         const enum corpus_lack lack =
             plan == NULL ? CORPUS_WHOLE : corpus_find(plan, &line->seed, &order.cell);
         if (plan == NULL) {
-            pruning->reasons[i] = "there is no such scenario";
+            pruning->reasons[i] = "the scenario does not exist";
         } else if (lack != CORPUS_WHOLE) {
-            pruning->reasons[i] = arena_printf(&corpus->arena, "the scenario has no %s any longer",
+            pruning->reasons[i] = arena_printf(&corpus->arena, "the scenario no longer has the %s",
                                                corpus_name_lack(&line->seed, lack, &corpus->arena));
         } else if (pruning->arguments->takes_passing) {
             vec_append(&orders, &order);
@@ -535,7 +536,7 @@ static int take_out(const struct pruning *pruning)
     corpus.lines.count = kept;
     const bool is_written = gone == 0 || corpus_write(&corpus, &err);
     if (is_written) {
-        printf("%s: %u of %u taken out\n", corpus.path, gone, seeds);
+        printf("%s: removed %u of %u\n", corpus.path, gone, seeds);
     }
     corpus_close(&corpus);
     return is_written ? EXIT_HELD : fail(&err);
@@ -603,7 +604,8 @@ static int look_after(struct arguments *arguments,
     text_init(&path);
     int status = EXIT_USAGE;
     if (arguments->name != NULL && !find_named(arguments->name, &path)) {
-        fprintf(stderr, "squall: there is no scenario, folder or result '%s'\n", arguments->name);
+        fprintf(stderr, "squall: '%s' is not a scenario, a directory or a results file\n",
+                arguments->name);
     } else if (!corpus_open(&corpus, text_of(&path), &err)) {
         status = fail(&err);
     } else {

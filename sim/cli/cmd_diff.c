@@ -25,19 +25,19 @@
 #define LINES_BEFORE 12
 
 static const char doc[] =
-    "Names the first event at which two runs part, and tells what happened before it.\v"
-    "A and B are recordings (`squall replay --record`, by two builds, say), scenarios, or results. "
-    "Of one scenario, two seeds are compared: --seed 1 --seed 2. Of results without --seed it is "
-    "the shortest run that has another digest.\n\n"
-    "Exit status 0: the runs are the same; 1: they part; 3: results differ, and this build does "
-    "not know why.";
+    "Finds the first event at which two runs diverge, and prints the events before it.\v"
+    "A and B are scenarios, results, or recordings from `squall replay --record`. Use recordings "
+    "to compare two builds. To compare two seeds of one scenario, write --seed 1 --seed 2. For "
+    "results without --seed, the shortest run whose digests differ is compared.\n\n"
+    "Exit status: 0 if the runs are identical; 1 if they diverge; 3 if the stored digests differ "
+    "but this build cannot reproduce the difference.";
 
 enum { KEY_SET = 256 };
 
 static const struct argp_option options[] = {
-    {"seed", 's', "SEED", 0, "the seed, of both or of each", 0},
+    {"seed", 's', "SEED", 0, "the seed of both runs; give it twice for different seeds", 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenarios", 0},
-    {"cell", 'c', "LABEL", 0, "which cell of a sweep, by its label", 0},
+    {"cell", 'c', "LABEL", 0, "the configuration of a sweep, by its cell label", 0},
     {0},
 };
 
@@ -54,7 +54,7 @@ static void parse_seed(struct argp_state *state, const char *text)
     struct arguments *arguments = state->input;
     struct err err = {0};
     if (arguments->seed_count == 2) {
-        argp_error(state, "two runs have two seeds at most");
+        argp_error(state, "--seed can be given at most twice");
     }
     if (!units_u64(text, &arguments->seeds[arguments->seed_count++], &err)) {
         argp_error(state, "%s", err.text);
@@ -64,7 +64,7 @@ static void parse_seed(struct argp_state *state, const char *text)
 static void check_names(struct argp_state *state, struct arguments *arguments)
 {
     if (arguments->name_count == 1 && arguments->seed_count < 2) {
-        argp_error(state, "what with what? name two runs, or write --seed twice");
+        argp_error(state, "two runs are needed; name both, or give --seed twice");
     }
     if (arguments->name_count == 1) {
         arguments->names[1] = arguments->names[0];
@@ -155,8 +155,8 @@ static int open_side(struct side *side, const struct failure_options *asked, str
     side->is_recorded = side->records != NULL;
     if (side->is_recorded && ftell(side->records) == 0) {
         fprintf(stderr,
-                "squall: '%s' is a recording without a header, as older versions wrote them; "
-                "its events are compared as numbers\n",
+                "squall: '%s' is a recording of an older version, without a header; its events are "
+                "compared as numbers\n",
                 side->name);
     }
     if (side->is_recorded) {
@@ -229,7 +229,7 @@ static bool record_side(struct side *side, struct err *err)
     }
     side->records = tmpfile();
     if (side->records == NULL) {
-        return err_set(err, ERR_SYSTEM, "cannot make a file: %s", strerror(errno));
+        return err_set(err, ERR_SYSTEM, "cannot create a file: %s", strerror(errno));
     }
     trace_text_init(&writer, NULL);
     writer.records = side->records;
@@ -268,7 +268,7 @@ static void print_side(const struct side *side, bool is_there, const struct trac
     }
     printf(":\n");
     if (!is_there) {
-        printf("  has ended before\n");
+        printf("  (the run has already ended)\n");
     } else if (side->is_told) {
         printf("%s", line_at(&side->lines, side->lines.last_count - 1));
     } else {
@@ -288,7 +288,8 @@ static int tell(struct side sides[2], const struct recording_parting *parting)
         find_words(&sides[1], &parting->right, parting->number);
     }
     const struct side *told = sides[0].is_told ? &sides[0] : &sides[1];
-    printf("they part at %s %llu; before it:\n", told->is_told ? "event" : "record",
+    printf("the runs diverge at %s %llu; the events before it:\n",
+           told->is_told ? "event" : "record",
            (unsigned long long)(told->is_told ? told->event : parting->number));
     if (told->is_told) {
         const uint64_t count = told->lines.last_count - 1;
@@ -296,15 +297,14 @@ static int tell(struct side sides[2], const struct recording_parting *parting)
             fputs(line_at(&told->lines, i), stdout);
         }
     } else {
-        printf("  (numbers only: this build makes neither of these runs)\n");
+        printf("  (numbers only: this build cannot reproduce either run)\n");
     }
     print_side(&sides[0], parting->has_left, &parting->left);
     print_side(&sides[1], parting->has_right, &parting->right);
     if (sides[0].is_told && sides[1].is_told &&
         strcmp(line_at(&sides[0].lines, sides[0].lines.last_count - 1),
                line_at(&sides[1].lines, sides[1].lines.last_count - 1)) == 0) {
-        printf(
-            "the words are the same, and what they are about is not, such as the bytes written\n");
+        printf("the events look identical, but their data differs, such as the bytes written\n");
     }
     return EXIT_CHECK_FAILED;
 }
@@ -381,7 +381,7 @@ static int compare(struct side sides[2])
     if (!recording_compare(sides[0].records, sides[1].records, &parting)) {
         return tell(sides, &parting);
     }
-    printf("the same %llu records\n", (unsigned long long)parting.number);
+    printf("the runs are identical: %llu records\n", (unsigned long long)parting.number);
     return EXIT_HELD;
 }
 
@@ -400,8 +400,9 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
     }
     status = status == EXIT_HELD ? compare(sides) : status;
     if (are_chosen && status == EXIT_HELD) {
-        printf("the stored digests of seed %llu differ: other builds have made these runs. Record "
-               "it with both:\n  squall replay %s --seed %llu --record FILE\n",
+        printf("the stored digests of seed %llu differ, and other builds produced them. Record the "
+               "run with each build:\n"
+               "  squall replay %s --seed %llu --record FILE\n",
                (unsigned long long)arguments->seeds[0], sides[0].failure.cell->spec.file,
                (unsigned long long)arguments->seeds[0]);
         status = EXIT_UNKNOWN;
@@ -432,7 +433,7 @@ int cmd_diff(int argc, char **argv)
                             are_results(arguments.names[1]);
     int status = are_stored ? choose_run(&arguments, &arena) : EXIT_HELD;
     if (status == EXIT_HELD && are_stored && arguments.seed_count == 0) {
-        printf("all runs that both results have are the same\n");
+        printf("all runs that are in both results are identical\n");
     } else if (status == EXIT_HELD) {
         status = diff(&arguments, are_stored, &arena);
     }

@@ -19,21 +19,21 @@
 #include <string.h>
 
 static const char doc[] =
-    "Writes the operations of a stored run as Jepsen does, so that Knossos, Elle, Porcupine or "
-    "`squall check-history` can judge them. The run is made again and must have the stored "
-    "digest.\v"
-    "RESULTS is what `squall gate` takes. The value of a single operation is [KEY VALUE], as "
-    "jepsen.independent has it; with --key it is that key's alone, as Knossos wants it.\n\n"
-    "Exit status 0: it is written; 2: there is no such run, or no model of Jepsen's for its "
-    "workload; 4: the run is another one now.";
+    "Exports the operations of a stored run as a Jepsen history, for Knossos, Elle, Porcupine or "
+    "`squall check-history`. The run is replayed, and its digest must match the stored one.\v"
+    "RESULTS is a results.sqlite, its directory, or the name of a scenario that was run.\n\n"
+    "The value of a single-key operation is [KEY VALUE], as in jepsen.independent. With --key it "
+    "is only VALUE, as Knossos expects.\n\n"
+    "Exit status: 0 on success; 2 if the run does not exist or its workload has no Jepsen model; 4 "
+    "if the digest differs.";
 
 enum { KEY_TO = 256, KEY_KEY };
 
 static const struct argp_option options[] = {
-    {"to", KEY_TO, "edn|json", 0, "the notation, a map a line (default edn)", 0},
+    {"to", KEY_TO, "edn|json", 0, "the output format, one map per line (default edn)", 0},
     {"model", 'm', "MODEL", 0,
-     "whose words to use, as for `squall check-history` (default: the simplest that has them all); "
-     "with rw-register Elle can judge reads and updates",
+     "the data type, as for `squall check-history` (default: the simplest that fits). Use "
+     "rw-register to check reads and updates with Elle",
      0},
     {"key", KEY_KEY, "KEY", 0, "only the operations on this key", 0},
     {"output", 'o', "FILE", 0, "write to FILE (default: standard output)", 0},
@@ -85,7 +85,7 @@ static bool choose_words(const struct arguments *arguments, struct op_history *o
     } else if (!jepsen_model_find(arguments->model, &target->model, err)) {
         return false;
     } else if (!jepsen_tells(op_history, target->model)) {
-        return err_set(err, ERR_INPUT, "the model %s has no words for all operations of this run",
+        return err_set(err, ERR_INPUT, "the model %s cannot express all operations of this run",
                        arguments->model);
     }
     if (arguments->key == NULL) {
@@ -140,7 +140,7 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
     const bool is_known =
         results != NULL && stored_digest_find(results, &question, &stored, &err) &&
         (stored.hex[0] != '\0' ||
-         err_set(&err, ERR_INPUT, "no run of this cell and seed is in '%s'", path));
+         err_set(&err, ERR_INPUT, "'%s' has no run with this cell and seed", path));
     results_close(results, NULL); /* nothing was written */
     if (!is_known) {
         return fail(&err);
@@ -149,10 +149,13 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
         return EXIT_HELD;
     }
     if (!stored.is_ours) {
-        fprintf(stderr, "squall: the stored run is one of other code; this is one of today's\n");
+        fprintf(
+            stderr,
+            "squall: the stored run used different code; this history is from the current code\n");
         return EXIT_HELD;
     }
-    fprintf(stderr, "squall: NONDETERMINISM: the run has the digest %s, the stored one %s\n", hex,
+    fprintf(stderr,
+            "squall: NONDETERMINISM: the run has the digest %s, but the stored digest is %s\n", hex,
             stored.hex);
     return EXIT_NONDETERMINISM;
 }

@@ -10,15 +10,16 @@
 #include <inttypes.h>
 
 static const char doc[] =
-    "Writes a scenario from a file of another tool: its faults, loads, policies or measured times. "
-    "What could not be taken over stands in remarks at its beginning. The kind is told by the "
-    "content.\v"
-    "  squall import chaos.yaml >chaos-here.yaml\n"
-    "  squall import --part envoy.yaml    (only what comes from the file)\n\n"
-    "Exit status 0: it is written; 2: the file cannot be read as one of these.";
+    "Converts another tool's faults, load, client policy or measured latencies to a scenario. "
+    "Comments at the top list the settings that could not be converted. Without KIND, it is "
+    "detected from the content.\v"
+    "Examples:\n"
+    "  squall import chaos.yaml >scenario.yaml\n"
+    "  squall import --part envoy.yaml\n\n"
+    "Exit status: 0 on success; 2 if the file is not of a supported kind or cannot be read.";
 
 static const struct argp_option options[] = {
-    {"part", 'p', NULL, 0, "only what the file says, to be put into a scenario of your own", 0},
+    {"part", 'p', NULL, 0, "print only the converted keys, for pasting into your own scenario", 0},
     {0},
 };
 
@@ -37,7 +38,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
-            argp_error(state, "one file at a time");
+            argp_error(state, "only one file can be imported at a time");
         }
         arguments->kind = arguments->file;
         arguments->file = argument;
@@ -83,8 +84,8 @@ int cmd_import(int argc, char **argv)
         fputs(text_of(&out), stdout);
     }
     if (is_fine && missed > 0) {
-        fprintf(stderr, "squall: %" PRIu32 " %s not taken over; the first lines say which\n",
-                missed, missed == 1 ? "thing was" : "things were");
+        fprintf(stderr, "squall: %" PRIu32 " %s not converted; see the comments at the top\n",
+                missed, missed == 1 ? "setting was" : "settings were");
     }
     diag_print(&diag, stderr);
     diag_release(&diag);

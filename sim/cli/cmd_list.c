@@ -1,205 +1,180 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * squall list: what there is to choose from. */
+ * squall list: the names that scenarios and command lines can use. */
 #include "sim/cli/cli.h"
 
-#include "analysis/check/evidence.h"
-#include "analysis/check/names.h"
-#include "analysis/measure/threshold.h"
-#include "analysis/metastability.h"
-#include "models/models.h"
 #include "reports/formats.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
-#include "sim/spec/model.h"
+#include "sim/cli/reference.h"
+#include "sim/cli/search.h"
+#include "sim/cli/terminal.h"
 #include "sim/spec/status.h"
 
 #include <argp.h>
-#include <dirent.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
+#define KINDS        "models|checks|probes|metrics|gauges|counters|errors|formats|commands|pages"
+#define NAME_COLUMNS 28 /* at most, for scenarios */
+
 static const char doc[] =
-    "Lists what a scenario can name, the shipped scenarios, the formats of an outcome, or "
-    "commands. Checks "
-    "stand in `always`, probes in `sometimes`; metrics, gauges, counters and errors (how "
-    "operations "
-    "fail) in `thresholds`.\v"
-    "`squall explain model.NAME` shows a model's options, and what it shows of itself.";
+    "Lists example scenarios, or the names that scenarios and commands accept.\v"
+    "What can be listed:\n"
+    "  scenarios   examples; with WORD, those whose name or description has it\n"
+    "  models      values of system.model\n"
+    "  checks      names for 'always' in checks\n"
+    "  probes      coverage probes, for 'sometimes' in checks\n"
+    "  metrics     keys of thresholds\n"
+    "  gauges      names for the metric gauge{name:...}\n"
+    "  counters    names for the metric counter{name:...}\n"
+    "  errors      the ways in which an operation can fail\n"
+    "  formats     values of --format\n"
+    "  commands    the commands of squall\n"
+    "  pages       values of `squall explain --page`\n\n"
+    "On a terminal, scenarios are listed by topic with their summaries. Otherwise their paths are "
+    "listed. The exit status is 2 if no scenario matches WORD.\n\n"
+    "Examples:\n"
+    "  squall list scenarios retry storm\n"
+    "  squall list scenarios --table | less";
+
+enum { KEY_TABLE = 256, KEY_PATHS };
+
+static const struct argp_option options[] = {
+    {"table", KEY_TABLE, NULL, 0, "print the names and summaries of scenarios, even to a pipe", 0},
+    {"paths", KEY_PATHS, NULL, 0, "print the paths of scenarios, even to a terminal", 0},
+    {0}};
 
 struct arguments {
     const char *what;
+    struct text query;
+    int layout; /* KEY_TABLE, KEY_PATHS, or 0 */
 };
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     struct arguments *arguments = state->input;
-    if (key == ARGP_KEY_ARG && state->arg_num == 0) {
-        arguments->what = argument;
+    switch (key) {
+    case KEY_TABLE:
+    case KEY_PATHS:
+        arguments->layout = key;
         return 0;
-    }
-    if (key == ARGP_KEY_NO_ARGS || (key == ARGP_KEY_ARG && state->arg_num > 0)) {
+    case ARGP_KEY_ARG:
+        if (state->arg_num == 0) {
+            arguments->what = argument;
+        } else {
+            text_printf(&arguments->query, "%s%s", state->arg_num > 1 ? " " : "", argument);
+        }
+        return 0;
+    case ARGP_KEY_NO_ARGS:
         argp_usage(state);
-    }
-    return ARGP_ERR_UNKNOWN;
-}
-
-static void list_models(void)
-{
-    for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
-        const struct sq_model *model = models_builtin[i];
-        /* Only the first sentence: `squall explain model.NAME` prints the whole description. */
-        const char *end = strstr(model->description, ". ");
-        const size_t length =
-            end != NULL ? (size_t)(end + 1 - model->description) : strlen(model->description);
-        printf("%-16s %.*s\n%-16s (%s)\n", model->name, (int)length, model->description, "",
-               model->version);
+        return 0;
+    case ARGP_KEY_END:
+        if ((state->arg_num > 1 || arguments->layout != 0) &&
+            strcmp(arguments->what, "scenarios") != 0) {
+            argp_error(state, "WORD, --table and --paths apply only to `squall list scenarios`; "
+                              "`squall explain WORD` searches everything");
+        }
+        return 0;
+    default:
+        return ARGP_ERR_UNKNOWN;
     }
 }
 
-static bool shows(const struct sq_model *model, const struct sq_name *wanted)
+/* ------------------------------------------------------------------------------- scenarios */
+
+/* Prints the recommended examples or, under their topics, the others. */
+static void print_table(const struct vec *examples, bool is_recommended, uint32_t name_columns)
 {
-    for (uint32_t i = 0; i < spec_name_count(model); i++) {
-        if (model->names[i].kind == wanted->kind &&
-            strcmp(model->names[i].name, wanted->name) == 0) {
-            return true;
+    const char *heading = "";
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const struct example *example = vec_at(examples, i);
+        const char *title = is_recommended ? "Recommended" : examples_title(example->topic);
+        if (example->is_recommended != is_recommended) {
+            continue;
         }
+        if (strcmp(title, heading) != 0) {
+            printf("%s%s\n", *heading != '\0' ? "\n" : "", title);
+            heading = title;
+        }
+        terminal_row(&(struct terminal_row){example->name, name_columns, example->summary, 2});
     }
-    return false;
+    printf("%s", *heading != '\0' ? "\n" : "");
 }
 
-static void print_evidence(uint32_t needs)
+static void print_examples(struct vec *examples)
 {
-    char text[64];
-    evidence_describe(needs, text, sizeof(text));
-    printf("[evidence: %s]", text);
+    uint32_t columns = 0;
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const size_t length = strlen(((const struct example *)vec_at(examples, i))->name);
+        columns = length > columns && length <= NAME_COLUMNS ? (uint32_t)length : columns;
+    }
+    examples_sort_by_topic(examples);
+    print_table(examples, true, columns);
+    print_table(examples, false, columns);
+    printf("Search: squall list scenarios WORD   Read: squall explain NAME   "
+           "Run: squall run NAME\n");
 }
 
-/* A name that several models have is listed with the first of them. */
-static void list_model_name(uint32_t first, const struct sq_name *name)
+static int list_scenarios(const struct arguments *arguments)
 {
-    for (uint32_t i = 0; i < first; i++) {
-        if (shows(models_builtin[i], name)) {
-            return;
-        }
+    struct arena arena;
+    struct vec examples;
+    const bool is_search = arguments->query.length > 0;
+    const bool is_table =
+        arguments->layout == KEY_TABLE || (arguments->layout == 0 && isatty(STDOUT_FILENO));
+    arena_init(&arena);
+    examples_read(&examples, &arena);
+    if (is_search) {
+        search_examples(&examples, text_of(&arguments->query));
     }
-    printf("%-34s %s ", name->name, name->description);
-    if (name->kind == SQ_NAME_INVARIANT) {
-        print_evidence(EVIDENCE_OF_INVARIANT);
-        printf(" ");
+    const int status = is_search && examples.count == 0 ? EXIT_USAGE : EXIT_HELD;
+    if (status != EXIT_HELD) {
+        fprintf(stderr, "squall: no scenario matches '%s'; `squall list scenarios` lists all\n",
+                text_of(&arguments->query));
+    } else if (is_table) {
+        print_examples(&examples);
     }
-    printf("(");
-    for (uint32_t i = first; models_builtin[i] != NULL; i++) {
-        if (shows(models_builtin[i], name)) {
-            printf("%s%s", i == first ? "" : ", ", models_builtin[i]->name);
-        }
+    for (uint32_t i = 0; !is_table && i < examples.count; i++) {
+        printf("%s\n", ((const struct example *)vec_at(&examples, i))->path);
     }
-    printf(")\n");
+    vec_release(&examples);
+    arena_release(&arena);
+    return status;
 }
 
-/* Squall's own, and those of the built-in models. */
-static void list_shown(enum sq_name_kind kind)
+/* ------------------------------------------------------------------------------- names */
+
+static void print_entry(const struct index_entry *entry)
 {
-    for (uint32_t i = 0; checks_shown[i].name != NULL; i++) {
-        if (checks_shown[i].kind == kind) {
-            printf("%-34s %s\n", checks_shown[i].name, checks_shown[i].description);
-        }
+    const int columns = entry->kind == INDEX_MODEL || entry->kind == INDEX_COMMAND ? 16 : 34;
+    printf("%-*s %s", columns, entry->name, entry->description);
+    if (entry->kind == INDEX_CHECK) {
+        printf(" [evidence: %s]", entry->detail);
+    } else if (*entry->detail != '\0') {
+        printf("\n%-*s (%s)", columns, "", entry->detail);
     }
-    for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
-        for (uint32_t k = 0; k < spec_name_count(models_builtin[i]); k++) {
-            if (models_builtin[i]->names[k].kind == kind) {
-                list_model_name(i, &models_builtin[i]->names[k]);
-            }
-        }
+    if (*entry->owner != '\0') {
+        printf(" (%s)", entry->owner);
     }
+    printf("\n");
+}
+
+static void list_entries(enum index_kind kind)
+{
+    struct index index;
+    const struct index_entry *entry = NULL;
+    index_init(&index);
+    for (uint32_t at = 0; (entry = index_next(&index, kind, &at)) != NULL;) {
+        print_entry(entry);
+    }
+    index_release(&index);
 }
 
 static void list_formats(void)
 {
     for (uint32_t i = 0; format_at(i) != NULL; i++) {
         printf("%-16s %s\n", format_at(i)->name, format_at(i)->summary);
-    }
-}
-
-static int compare_names(const void *left, const void *right)
-{
-    return strcmp(*(char *const *)left, *(char *const *)right);
-}
-
-/* Scenario files below `folder`, in order of name; folders nest at most twice. */
-static void list_folder(const char *folder, struct arena *arena, uint32_t depth)
-{
-    DIR *stream = opendir(folder);
-    if (stream == NULL) {
-        return;
-    }
-    struct vec names;
-    vec_init(&names, sizeof(char *), 100000);
-    for (struct dirent *entry = readdir(stream); entry != NULL; entry = readdir(stream)) {
-        if (entry->d_name[0] != '.') {
-            char *path = arena_printf(arena, "%s/%s", folder, entry->d_name);
-            vec_append(&names, &path);
-        }
-    }
-    closedir(stream);
-    vec_sort(&names, compare_names);
-    for (uint32_t i = 0; i < names.count; i++) {
-        const char *path = *(char **)vec_at(&names, i);
-        struct stat status;
-        if (stat(path, &status) == 0 && S_ISDIR(status.st_mode) && depth < 2) {
-            list_folder(path, arena, depth + 1);
-        } else if (text_glob("*.yaml", path)) {
-            printf("%s\n", path);
-        }
-    }
-    vec_release(&names);
-}
-
-static void list_check(const char *name, const char *suffix)
-{
-    printf("%-34s %s ", name, checks_description(name));
-    print_evidence(checks_evidence(name));
-    printf("%s\n", suffix);
-}
-
-static void list_checks(void)
-{
-    for (uint32_t i = 0; checks_names[i] != NULL; i++) {
-        list_check(checks_names[i], "");
-    }
-    list_check("recovers", "");
-    list_check("sql", "");
-    list_check("plugin", " (plug-in)");
-    for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
-        printf("%-34s %s [evidence: recovery test] ('metastability')\n", metastability_checks[i],
-               metastability_description(metastability_checks[i]));
-    }
-    list_shown(SQ_NAME_INVARIANT);
-}
-
-static void list_probes(void)
-{
-    list_shown(SQ_NAME_PROBE);
-}
-
-static void list_gauges(void)
-{
-    list_shown(SQ_NAME_GAUGE);
-}
-
-static void list_counters(void)
-{
-    list_shown(SQ_NAME_COUNTER);
-}
-
-static void list_metrics(void)
-{
-    struct threshold_metric_row row;
-    for (uint32_t i = 0; threshold_metric_at(i, &row); i++) {
-        char name[64];
-        snprintf(name, sizeof(name), "%s%s", row.name, row.tags);
-        printf("%-34s %s\n%-34s (%s)\n", name, row.description, "", row.aggregations);
     }
 }
 
@@ -210,55 +185,56 @@ static void list_errors(void)
     }
 }
 
-static void list_scenarios(void)
+static void list_pages(void)
 {
-    struct arena arena;
-    arena_init(&arena);
-    const bool is_here = access("scenarios", R_OK) == 0;
-    list_folder(is_here ? "scenarios" : installed_scenarios(), &arena, 0);
-    arena_release(&arena);
-}
-
-static void list_commands(void)
-{
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        printf("%-16s %s\n", command->name, command->summary);
+    for (uint32_t i = 0; reference_page_at(i) != NULL; i++) {
+        printf("%-16s %s\n", reference_page_at(i)->name, reference_page_at(i)->title);
     }
 }
 
 static const struct {
     const char *name;
-    void (*list)(void);
+    enum index_kind kind;
+    void (*list)(void); /* NULL: the entries of `kind` */
 } kinds[] = {
-    {"models", list_models},     {"checks", list_checks},       {"probes", list_probes},
-    {"metrics", list_metrics},   {"gauges", list_gauges},       {"counters", list_counters},
-    {"errors", list_errors},     {"scenarios", list_scenarios}, {"formats", list_formats},
-    {"commands", list_commands},
+    {"models", .kind = INDEX_MODEL},     {"checks", .kind = INDEX_CHECK},
+    {"probes", .kind = INDEX_PROBE},     {"metrics", .kind = INDEX_METRIC},
+    {"gauges", .kind = INDEX_GAUGE},     {"counters", .kind = INDEX_COUNTER},
+    {"errors", .list = list_errors},     {"formats", .list = list_formats},
+    {"commands", .kind = INDEX_COMMAND}, {"pages", .list = list_pages},
 };
+
+static int list_names(const char *what)
+{
+    const char *names[ARRAY_COUNT(kinds) + 1] = {"scenarios"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        names[i + 1] = kinds[i].name;
+        if (strcmp(what, kinds[i].name) != 0) {
+            continue;
+        }
+        if (kinds[i].list != NULL) {
+            kinds[i].list();
+        } else {
+            list_entries(kinds[i].kind);
+        }
+        return EXIT_HELD;
+    }
+    const char *nearest = text_nearest(what, names, ARRAY_COUNT(names));
+    fprintf(stderr, "squall: cannot list '%s'%s%s%s\n", what,
+            nearest != NULL ? "; did you mean '" : "; try ",
+            nearest != NULL ? nearest : "scenarios|" KINDS, nearest != NULL ? "'?" : "");
+    return EXIT_USAGE;
+}
 
 int cmd_list(int argc, char **argv)
 {
-    static const struct argp argp = {
-        NULL,
-        parse,
-        "models|checks|probes|metrics|gauges|counters|errors|scenarios|formats|commands",
-        doc,
-        NULL,
-        NULL,
-        NULL};
-    const char *names[ARRAY_COUNT(kinds)];
+    static const struct argp argp = {options, parse, "scenarios [WORD...]\n" KINDS, doc, NULL,
+                                     NULL,    NULL};
     struct arguments arguments = {0};
+    text_init(&arguments.query);
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
-        names[i] = kinds[i].name;
-        if (strcmp(arguments.what, names[i]) == 0) {
-            kinds[i].list();
-            return EXIT_HELD;
-        }
-    }
-    const char *nearest = text_nearest(arguments.what, names, ARRAY_COUNT(kinds));
-    fprintf(stderr, "squall: cannot list '%s'%s%s%s\n", arguments.what,
-            nearest != NULL ? "; did you mean '" : "; try ",
-            nearest != NULL ? nearest : argp.args_doc, nearest != NULL ? "'?" : "");
-    return EXIT_USAGE;
+    const int status = strcmp(arguments.what, "scenarios") == 0 ? list_scenarios(&arguments)
+                                                                : list_names(arguments.what);
+    text_release(&arguments.query);
+    return status;
 }

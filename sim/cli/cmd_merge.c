@@ -12,20 +12,20 @@
 #include <string.h>
 
 static const char doc[] =
-    "Joins the results of shards, `squall run --shard I/N`, in OUT/results.sqlite.\v"
-    "OUT is a folder, or the name of a scenario (then out/NAME). IN are results files, folders "
-    "that hold one, or folders that hold those of shards; without any they are the shards in OUT.\n"
-    "\n"
-    "The order does not matter, nor how often a file is merged: the results are those that one "
-    "machine would have made, with the same digest. `squall gate OUT` judges them. Files of "
-    "another scenario, with other settings or seeds, or of another build are refused, and OUT "
-    "stays as it was. Shards that are all of one newer campaign replace an earlier merge.\n\n"
-    "Exit status: 0 when all is merged, also if runs are missing, which are named; 2 when a file "
-    "is refused; 5 squall's own failure.";
+    "Merges the results of shards (`squall run --shard I/N`) into OUT/results.sqlite.\v"
+    "OUT is a directory, or the name of a scenario, which means out/NAME. Each IN is a results "
+    "file, its directory, or a directory of shards. The default is the shards in OUT.\n\n"
+    "The merged results and their digest equal those of a single-machine run. The order does not "
+    "matter, and merging a file twice is harmless. Evaluate the results with `squall gate OUT`.\n\n"
+    "A file from another scenario, build, set of overrides or set of seeds is rejected, and OUT "
+    "stays unchanged. If all shards are from one newer campaign, they replace the earlier "
+    "merge.\n\n"
+    "Exit status: 0 if all files were merged, even if runs are missing (they are listed); 2 if a "
+    "file is rejected; 5 if squall itself failed.";
 
 static const struct argp_option options[] = {
-    {"restart", 'R', NULL, 0, "throw away what OUT held before", 0},
-    {"quiet", 'q', NULL, 0, "only what is missing", 0},
+    {"restart", 'R', NULL, 0, "discard the previous results in OUT", 0},
+    {"quiet", 'q', NULL, 0, "print only the missing runs", 0},
     {0},
 };
 
@@ -52,7 +52,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->in = state->argv + state->next + 1;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no folder for the merged results given");
+        argp_error(state, "no output directory given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -96,7 +96,7 @@ static bool find_files(const struct arguments *arguments, const char *out, struc
     }
     text_release(&path);
     return is_fine && (files->count > 0 || add_shards(arena, files, out) ||
-                       err_set(err, ERR_INPUT, "no results of shards in '%s'", out));
+                       err_set(err, ERR_INPUT, "no shard results in '%s'", out));
 }
 
 /* The folder of the merged results: as it is named, or that of a scenario. */
@@ -117,19 +117,20 @@ static void print(const struct arguments *arguments, const struct shard_merge *j
                   uint32_t file_count, const struct folder *folder)
 {
     if (!arguments->is_quiet) {
-        printf("%llu runs added from %u %s, %llu were there\n", (unsigned long long)joining->added,
-               file_count, file_count == 1 ? "file" : "files", (unsigned long long)joining->known);
+        printf("%llu runs added from %u %s, %llu already stored\n",
+               (unsigned long long)joining->added, file_count, file_count == 1 ? "file" : "files",
+               (unsigned long long)joining->known);
     }
     if (joining->dropped > 0 && !arguments->is_quiet) {
-        printf("  %llu were not needed, and left out\n", (unsigned long long)joining->dropped);
+        printf("  %llu were not needed and were omitted\n", (unsigned long long)joining->dropped);
     }
     if (joining->missing > 0) {
         printf("  %llu of %llu runs are missing\n%s", (unsigned long long)joining->missing,
                (unsigned long long)joining->asked, text_of(&joining->absent));
     }
     if (!arguments->is_quiet) {
-        printf("  results  %s  digest %s   judge: squall gate %s\n", folder->path, joining->digest,
-               folder->name);
+        printf("  results  %s  digest %s   evaluate: squall gate %s\n", folder->path,
+               joining->digest, folder->name);
     }
 }
 
@@ -237,7 +238,7 @@ static bool inspect(struct merging *merging, const struct arguments *arguments,
         }
     }
     return merging->inputs.count > 0 ||
-           err_set(err, ERR_INPUT, "no current results of shards in '%s'", merging->out);
+           err_set(err, ERR_INPUT, "no current shard results in '%s'", merging->out);
 }
 
 static int write_merged(const struct merging *merging, const struct arguments *arguments,
@@ -261,7 +262,7 @@ static int write_merged(const struct merging *merging, const struct arguments *a
     }
     if (status == EXIT_HELD) {
         if (is_replaced && !arguments->is_quiet) {
-            printf("the shards are of a newer campaign: replaced '%s'\n", folder.path);
+            printf("the shards are from a newer campaign: replaced '%s'\n", folder.path);
         }
         print(arguments, &joining, merging->inputs.count, &folder);
     }

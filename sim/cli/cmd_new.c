@@ -14,25 +14,25 @@
 #include <string.h>
 #include <unistd.h>
 
-extern const char lost_writes_yaml[];
-extern const char comes_back_yaml[];
-extern const char replicas_yaml[];
-extern const char gate_yaml[];
+#define TEMPLATE(file, ...) extern const char file##_yaml[];
+#include "sim/cli/new/templates.def"
 
-static const struct {
-    const char *name;
+static const struct template
+{
     const char *text;
-} questions[] = {
-    {"lost-writes", lost_writes_yaml},
-    {"comes-back", comes_back_yaml},
-    {"replicas", replicas_yaml},
-    {"gate", gate_yaml},
+    const char *name;
+    const char *former_name; /* or NULL */
+    const char *former_question;
+}
+templates[] = {
+#define TEMPLATE(file, ...) {.text = file##_yaml, __VA_ARGS__},
+#include "sim/cli/new/templates.def"
 };
 
 static const char doc[] =
-    "Writes a scenario with comments that answers a question as it stands, and is meant to be "
-    "changed. FILE is QUESTION.yaml if not given; a file that exists is never overwritten. Without "
-    "QUESTION it says which there are.\v"
+    "Creates a scenario from a template. Each template answers one question, runs unchanged, and "
+    "has comments that show what to adapt. Without TEMPLATE, the templates are listed.\v"
+    "FILE defaults to TEMPLATE.yaml. An existing file is never overwritten.\n\n"
     "Example:\n  squall new lost-writes && squall run lost-writes.yaml";
 
 struct arguments {
@@ -53,44 +53,59 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     return 0;
 }
 
-const char *new_question(uint32_t index)
+const char *template_name(uint32_t index)
 {
-    return index < ARRAY_COUNT(questions) ? questions[index].name : NULL;
+    return index < ARRAY_COUNT(templates) ? templates[index].name : NULL;
 }
 
-static void print_questions(FILE *out)
+const char *template_question(uint32_t index, struct arena *arena)
 {
-    for (uint32_t i = 0; i < ARRAY_COUNT(questions); i++) {
-        const char *question = questions[i].text + strlen("# ");
-        fprintf(out, "  squall new %-14s %.*s\n", questions[i].name, (int)strcspn(question, "\n"),
-                question);
+    ASSERT(index < ARRAY_COUNT(templates));
+    const char *line = templates[index].text + strlen("# ");
+    return arena_strndup(arena, line, strcspn(line, "\n"));
+}
+
+static void print_templates(FILE *out, struct arena *arena)
+{
+    for (uint32_t i = 0; i < ARRAY_COUNT(templates); i++) {
+        fprintf(out, "  squall new %-18s %s\n", templates[i].name, template_question(i, arena));
     }
 }
 
-/* By its name, or in words. UINT32_MAX: there is none. */
-static uint32_t find_question(const char *asked)
+/* Finds a template by its name or its question, and sets `name` to the default name of the
+ * scenario. A former name stays the name, since scripts expect that file. NULL after a message. */
+static const struct template *find_template(const char *asked, const char **name,
+                                            struct arena *arena)
 {
-    char lines[ARRAY_COUNT(questions)][128];
-    const char *names[2 * ARRAY_COUNT(questions)];
-    for (uint32_t i = 0; i < ARRAY_COUNT(questions); i++) {
-        const char *line = questions[i].text + strlen("# ");
-        snprintf(lines[i], sizeof(lines[i]), "%.*s", (int)strcspn(line, "\n"), line);
-        names[i] = questions[i].name;
-        names[ARRAY_COUNT(questions) + i] = lines[i];
+    enum { NAME, QUESTION, FORMER_NAME, FORMER_QUESTION, WORDS };
+    const char *words[WORDS * ARRAY_COUNT(templates)];
+    for (uint32_t i = 0; i < ARRAY_COUNT(templates); i++) {
+        const struct template *template = &templates[i];
+        const char **own = &words[(size_t)WORDS * i];
+        own[NAME] = template->name;
+        own[QUESTION] = template_question(i, arena);
+        own[FORMER_NAME] = template->former_name != NULL ? template->former_name : "";
+        own[FORMER_QUESTION] = template->former_question != NULL ? template->former_question : "";
     }
-    const char *nearest = text_nearest(asked, names, ARRAY_COUNT(names));
-    for (uint32_t i = 0; i < ARRAY_COUNT(questions); i++) {
-        if (nearest == lines[i] || text_is_same_word(asked, names[i])) {
-            return i;
+    const char *nearest = *asked == '\0' ? NULL : text_nearest(asked, words, ARRAY_COUNT(words));
+    const char *meant = NULL;
+    for (uint32_t i = 0; nearest != NULL && *nearest != '\0' && i < ARRAY_COUNT(words); i++) {
+        const struct template *template = &templates[i / WORDS];
+        const bool is_question = i % WORDS == QUESTION || i % WORDS == FORMER_QUESTION;
+        const bool is_former = i % WORDS >= FORMER_NAME && template->former_name != NULL;
+        if (words[i] == nearest && (is_question || text_is_same_word(asked, nearest))) {
+            *name = is_former ? template->former_name : template->name;
+            return template;
         }
+        meant = words[i] == nearest ? template->name : meant;
     }
-    fprintf(stderr, "squall: no scenario for '%s'", asked);
-    if (nearest != NULL) {
-        fprintf(stderr, "; did you mean '%s'?", nearest);
+    fprintf(stderr, "squall: unknown template '%s'", asked);
+    if (meant != NULL) {
+        fprintf(stderr, "; did you mean '%s'?", meant);
     }
     fprintf(stderr, "\n");
-    print_questions(stderr);
-    return UINT32_MAX;
+    print_templates(stderr, arena);
+    return NULL;
 }
 
 /* The template with the file's own name, and the schema for editors if it is installed. */
@@ -115,34 +130,44 @@ static void fill(struct text *out, const char *template, const char *file)
     text_add(out, old + length);
 }
 
-int cmd_new(int argc, char **argv)
+static int write_template(const struct arguments *arguments, struct arena *arena)
 {
-    static const struct argp argp = {NULL, parse, "[QUESTION [FILE]]", doc, NULL, NULL, NULL};
-    struct arguments arguments = {0};
-    argp_parse(&argp, argc, argv, 0, NULL, &arguments);
-    if (arguments.question == NULL) {
-        printf("What do you want to know?\n\n");
-        print_questions(stdout);
-        return EXIT_HELD;
-    }
-    const uint32_t index = find_question(arguments.question);
-    if (index == UINT32_MAX) {
+    const char *name = NULL;
+    const struct template *template = find_template(arguments->question, &name, arena);
+    if (template == NULL) {
         return EXIT_USAGE;
     }
-    char usual[64];
     struct err err = {0};
     struct text text;
-    snprintf(usual, sizeof(usual), "%s.yaml", questions[index].name);
-    const char *file = arguments.file != NULL ? arguments.file : usual;
+    const char *file =
+        arguments->file != NULL ? arguments->file : arena_printf(arena, "%s.yaml", name);
     text_init(&text);
-    fill(&text, questions[index].text, file);
+    fill(&text, template->text, file);
     const bool is_fine = outfile_write(file, OUTFILE_NEW, text.data, text.length, &err);
     text_release(&text);
     if (!is_fine) {
         return fail(&err);
     }
-    printf("%s runs as it stands, and says what to change:\n  squall run ", file);
+    printf("Created %s. Its comments show what to adapt. To run it:\n  squall run ", file);
     print_quoted(stdout, file);
     printf("\n");
     return EXIT_HELD;
+}
+
+int cmd_new(int argc, char **argv)
+{
+    static const struct argp argp = {NULL, parse, "[TEMPLATE [FILE]]", doc, NULL, NULL, NULL};
+    struct arguments arguments = {0};
+    struct arena arena;
+    int status = EXIT_HELD;
+    argp_parse(&argp, argc, argv, 0, NULL, &arguments);
+    arena_init(&arena);
+    if (arguments.question == NULL) {
+        printf("Choose the template for your question:\n\n");
+        print_templates(stdout, &arena);
+    } else {
+        status = write_template(&arguments, &arena);
+    }
+    arena_release(&arena);
+    return status;
 }

@@ -21,16 +21,18 @@
 #define CONFIDENCE          0.95
 
 static const char doc[] =
-    "Lets a failing run go on with other chance from successive instants, and says how many of "
-    "these continuations fail, when that rose, and what happened then.\v"
-    "Exit status 0: found; 2: the run breaks no check; 3: out of time; 130: interrupted.";
+    "Finds the time at which a failure became inevitable, and shows the events there. The run is "
+    "forked at successive times, and each fork continues with different random choices. The output "
+    "shows how many of these continuations fail.\v"
+    "Exit status: 0 on success; 2 if no check fails in the run; 3 if the time budget ran out; 130 "
+    "if interrupted.";
 
 enum { KEY_TIME = 256 };
 
 static const struct argp_option options[] = {
-    {"continuations", 'n', "N", 0, "how often it goes on from each instant (default 20)", 0},
-    {"jobs", 'j', "N", 0, "worker processes (default: one a processor)", 0},
-    {"time-budget", KEY_TIME, "DURATION", 0, "end after so long", 0},
+    {"continuations", 'n', "N", 0, "number of continuations from each time (default 20)", 0},
+    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
+    {"time-budget", KEY_TIME, "DURATION", 0, "stop after this much wall-clock time", 0},
     {0},
 };
 
@@ -64,8 +66,8 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static void print_points(const struct pinpoint_found *found, uint32_t continuations)
 {
     char when[32];
-    printf("  %-14s %-6s %-14s of %u continuations with other chance from then on\n", "from",
-           "fail", "95 % interval", continuations);
+    printf("  %-14s %-6s %-14s of %u continuations with different random choices\n", "from", "fail",
+           "95% CI", continuations);
     for (uint32_t i = 0; i < found->points.count; i++) {
         const struct pinpoint_point *point = vec_at(&found->points, i);
         const struct interval interval = interval_wilson(point->failed, continuations, CONFIDENCE);
@@ -97,7 +99,7 @@ static void print_events(const struct failure *failure, const struct pinpoint_fo
     crash_watch(&runner, failure->cell->spec.cpu_limit_ns);
     runner_begin(&runner, failure->cell, failure->seed);
     world_run(runner.world, later->at_ns - 1, UINT64_MAX);
-    printf("  decided at %s; the last events until then:\n",
+    printf("  decided at %s; the last events before that:\n",
            units_format_instant(earlier->at_ns, when, sizeof(when)));
     trace_text_print_last(&trace, stdout);
     trace.keeps_last = false;
@@ -115,13 +117,13 @@ static int tell(const struct arguments *arguments, const struct failure *failure
     if (found->violation.check[0] == '\0') {
         return failure_is_none(failure, &arguments->failure, "pinpoint");
     }
-    printf("%s seed 0x%016llx breaks %s at %s\n", failure->cell->spec.name,
+    printf("%s seed 0x%016llx violates %s at %s\n", failure->cell->spec.name,
            (unsigned long long)failure->seed, found->violation.check,
            units_format_instant(found->violation.time_ns, when, sizeof(when)));
     print_points(found, arguments->pinpoint.continuations);
     if (!found->is_whole) {
         printf("  %s: the search is incomplete\n",
-               interrupt_seen() ? "interrupted" : "out of time");
+               interrupt_seen() ? "interrupted" : "the time budget ran out");
         return interrupt_seen() ? EXIT_INTERRUPTED : EXIT_UNKNOWN;
     }
     if (pinpoint_is_inevitable(found, &arguments->pinpoint)) {
@@ -129,7 +131,8 @@ static int tell(const struct arguments *arguments, const struct failure *failure
     } else if (found->points.count > 1) {
         print_events(failure, found);
         if (found->is_doubtful) {
-            printf("  the intervals before and behind it overlap: --continuations %u tells more\n",
+            printf("  the confidence intervals before and after that time overlap; try "
+                   "--continuations %u\n",
                    arguments->pinpoint.continuations * 5);
         }
     }

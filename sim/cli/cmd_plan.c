@@ -15,24 +15,28 @@
 #define SHARDS_USUAL 8
 
 static const char doc[] =
-    "Says how many runs scenarios ask for, and how long they take, if some are stored.\v"
-    "With --export: the jobs that do them on many machines, for an engine that is there already. "
-    "Each job runs `squall run --shard`; `squall merge` joins what they have recorded, and `squall "
-    "gate` judges it. A shard should last a minute at least.\n\n"
-    "ENGINE: sbatch (an array of Slurm), parallel (GNU parallel, by ssh), make, k8s (an indexed "
-    "job of Kubernetes), github (a workflow of GitHub Actions).";
+    "Counts the runs of scenarios, and estimates their CPU time from stored results. With "
+    "--export, prints jobs that run them on many machines.\v"
+    "Each job runs `squall run --shard`. Afterwards, `squall merge` combines the results and "
+    "`squall gate` evaluates them. Choose --shards so that each shard takes at least a minute.\n\n"
+    "The values of --export are:\n"
+    "  sbatch     a Slurm job array\n"
+    "  parallel   GNU parallel, over ssh\n"
+    "  make       a Makefile\n"
+    "  k8s        a Kubernetes indexed Job\n"
+    "  github     a GitHub Actions workflow";
 
 enum { KEY_SET = 256, KEY_EXPORT, KEY_SHARDS, KEY_NO_REGRESSIONS };
 
 static const struct argp_option options[] = {
-    {"export", KEY_EXPORT, "ENGINE", 0, "print the jobs for this engine", 0},
-    {"shards", KEY_SHARDS, "N", 0, "in so many parts (default 8)", 0},
+    {"export", KEY_EXPORT, "ENGINE", 0, "print the jobs for this scheduler", 0},
+    {"shards", KEY_SHARDS, "N", 0, "number of shards (default 8)", 0},
     {"jobs", 'j', "N", 0, "CPUs per shard (default 1; all CPUs for parallel and github)", 0},
     {"seed", 's', "SEEDS", 0, "seeds to run instead of the scenario's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
-    {"out", 'o', "DIR", 0, "folder for the results (default out/NAME)", 0},
-    {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "leave out the seeds of " CORPUS_FILE, 0},
+    {"out", 'o', "DIR", 0, "directory for the results (default out/NAME)", 0},
+    {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "omit the seeds in " CORPUS_FILE, 0},
     {0},
 };
 
@@ -99,7 +103,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_SUCCESS:
         if (arguments->format != NULL && arguments->shards > arguments->format->shards_max) {
-            argp_error(state, "%s takes %u jobs at most", arguments->format->summary,
+            argp_error(state, "%s allows at most %u jobs", arguments->format->summary,
                        arguments->format->shards_max);
         }
         return 0;
@@ -144,12 +148,12 @@ static void print_plan(struct plan *plan, const struct arguments *arguments)
            plan->cell_count == 1 ? "cell" : "cells", (unsigned long long)plan->seed_count,
            plan->seed_count == 1 ? "seed" : "seeds", question_seeds(plan), runs);
     if (cost_s <= 0) {
-        printf("  no results tell how long they take: `squall run --quick` makes some\n");
+        printf("  no stored runs to estimate the CPU time from; run `squall run --quick` first\n");
         return;
     }
     printf("  ");
     print_time(runs * cost_s);
-    printf(" of a processor, by those that are stored; ");
+    printf(" of CPU time, estimated from stored runs; ");
     print_time(runs * cost_s / arguments->shards);
     printf(" for each of %u shards\n", arguments->shards);
 }
@@ -198,8 +202,8 @@ static int export_plan(const struct arguments *arguments, const struct vec *name
     add_command(&words, arguments);
     for (uint32_t i = 0; i < words.count && status == EXIT_HELD; i++) {
         if (strchr(*(const char **)vec_at(&words, i), '\n') != NULL) {
-            fprintf(stderr, "squall: a line break cannot stand in the command of a job: write it "
-                            "into the scenario\n");
+            fprintf(stderr, "squall: a job's command cannot contain a line break; put the value in "
+                            "the scenario instead\n");
             status = EXIT_USAGE;
         }
     }

@@ -85,7 +85,7 @@ static int judge_stored(const char *hex, const struct stored_digest *stored, con
         return EXIT_HELD;
     }
     if (!stored->is_ours && strcmp(hex, stored->hex) != 0) {
-        printf("  stored by other code, with the digest %s\n", stored->hex);
+        printf("  the stored run used different code and has the digest %s\n", stored->hex);
         if (command != NULL) { /* earlier versions stored some sweeps with wrong defaults */
             printf("  to run it from the scenario file: %s --seed 0x%llx\n", command,
                    (unsigned long long)seed);
@@ -109,12 +109,12 @@ static void tell_episode(const struct run_spec *spec, const struct episode *epis
     client_view_release(&view);
     printf("  episode %s#%u: ", row.class_, (unsigned)row.number);
     if (!row.has_struck) {
-        printf("there was nobody to strike\n");
+        printf("no node matched, so the fault was not injected\n");
         return;
     }
     printf("transition at %s, outage %.6f s, %s\n", units_format_instant(row.at_ns, at, sizeof(at)),
            (double)row.outage_ns / 1e9,
-           !row.is_settled    ? "but clients were not served before it either"
+           !row.is_settled    ? "but the service was already down before it"
            : row.is_recovered ? "recovered"
                               : "NOT RECOVERED");
 }
@@ -192,11 +192,11 @@ static bool find_stop(const struct failure_trace *run, const char *check,
         printf("%s violation: %s: %s\n", check == NULL ? "first" : "the", violation->check,
                violation->message);
     } else if (check == NULL) {
-        puts("nothing to stop before: no check fails");
+        puts("no failure to stop before: no check fails");
     } else if (is_judged) {
-        puts("nothing to stop before: it holds");
+        puts("no failure to stop before: that check passes");
     } else {
-        printf("nothing to stop before: the run has no check '%s'\n", check);
+        printf("no failure to stop before: the run has no check '%s'\n", check);
     }
     return is_found;
 }
@@ -276,8 +276,8 @@ static int debug(const struct failure_trace *run, const struct replay_arguments 
     result_release(&result);
     crash_unwatch();
     if (search.record == 0) {
-        err_set(&err, ERR_INPUT, "no code of a node runs %s",
-                has_place ? "after that" : "before it");
+        err_set(&err, ERR_INPUT, "no node code runs %s",
+                has_place ? "after that point" : "before the failure");
     } else {
         const bool has_crashed = !has_place && strncmp(violation.check, "crash:", 6) == 0;
         breakpoint_debug(arguments->argv, search.record, has_crashed, &err);
@@ -308,8 +308,7 @@ static void judge_arms(struct runner *runner, struct arms *arms, const struct ce
     runner->cell = NULL;
     for (uint32_t i = 0; i < result->arms.count; i++) {
         const struct result_arm *arm = vec_at(&result->arms, i);
-        printf("  arm %-8s %-10s %5.1f%% answered in time, %.2f sends for each operation, digest "
-               "%016llx\n",
+        printf("  arm %-8s %-10s success rate %5.1f%%, %.2f attempts per request, digest %016llx\n",
                arm_name(arm->arm), arm_outcome_name(arm->outcome), 100 * metastability_goodput(arm),
                metastability_amplification(arm), (unsigned long long)arm->digest);
     }
@@ -448,7 +447,8 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
     *derived = *spec;
     *seed = arguments->seed;
     if (arguments->has_episode && (arguments->is_stopping || arguments->has_arm)) {
-        fprintf(stderr, "squall: --episode goes with neither --arm nor --stop-before-failure\n");
+        fprintf(stderr,
+                "squall: --episode cannot be combined with --arm or --stop-before-failure\n");
         return false;
     }
     if (arguments->arm == ARM_PROBE && spec->metastability.is_asked &&
@@ -462,8 +462,8 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
             spec->fleet.is_asked && spec->fleet.estimator == SPEC_ESTIMATOR_DECOMPOSE;
         if (!is_asked || !episode_is_possible(spec, &arguments->episode)) {
             fprintf(stderr, "squall: '%s' has no such episode: %s\n", arguments->scenario,
-                    is_asked ? "it has fewer machines"
-                             : "its estimator of 'availability' is not decompose");
+                    is_asked ? "it has too few nodes"
+                             : "'availability.estimator' is not decompose");
             return false;
         }
         episode_plan(spec, EPISODE_MAIN, arguments->seed, &arguments->episode,
@@ -473,7 +473,8 @@ static bool derive(const struct replay_arguments *arguments, struct opened *open
     } else if (spec->metastability.is_asked) {
         derive_arm(arguments, opened, derived);
     } else if (arguments->arm != ARM_TRIGGER) {
-        fprintf(stderr, "squall: '%s' has no arms: it does not ask for 'metastability'\n",
+        fprintf(stderr,
+                "squall: '%s' has no arms, because it has no recovery test ('metastability')\n",
                 arguments->scenario);
         return false;
     }
@@ -515,7 +516,7 @@ static void add_story(const struct failure_trace *telling, const struct result_v
         failure_trace_make(
             &(struct failure_trace){telling->runner, telling->cell, &other, telling->seed}, &later,
             &story);
-        text_printf(out, "  the same in delivery order %llu (--order)\n",
+        text_printf(out, "  the same events in delivery order %llu (--order)\n",
                     (unsigned long long)other.delivery_order);
         story_write_text(&story, out);
         story_release(&story);

@@ -15,20 +15,20 @@
 #define RUNS_USUAL 10000
 
 static const char doc[] =
-    "Finds the fewest faults, nodes and operations and the shortest run that still break the same "
-    "check, and writes them as a scenario.\v"
-    "What is found does not depend on the number of workers. Ctrl-C writes the smallest one so "
-    "far.\n\n"
-    "Exit status 0: a scenario was written; 2: the run breaks no check; 3: out of time "
-    "during the first run; 130: interrupted.";
+    "Minimizes a failing run. It searches for the fewest faults, nodes and operations and the "
+    "shortest time with which the same check still fails, and writes them as a scenario.\v"
+    "The result does not depend on the number of workers. Ctrl-C writes the smallest scenario "
+    "found so far.\n\n"
+    "Exit status: 0 if a scenario was written; 2 if no check fails in the run; 3 if the time "
+    "budget ran out during the first run; 130 if interrupted.";
 
 enum { KEY_RUNS = 256, KEY_TIME };
 
 static const struct argp_option options[] = {
-    {"jobs", 'j', "N", 0, "worker processes (default: one a processor)", 0},
-    {"max-runs", KEY_RUNS, "N", 0, "end after so many runs (default 10000)", 0},
-    {"time-budget", KEY_TIME, "DURATION", 0, "end after so long", 0},
-    {"quiet", 'q', NULL, 0, "do not say how far it is", 0},
+    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 0},
+    {"max-runs", KEY_RUNS, "N", 0, "stop after this many runs (default 10000)", 0},
+    {"time-budget", KEY_TIME, "DURATION", 0, "stop after this much wall-clock time", 0},
+    {"quiet", 'q', NULL, 0, "do not print progress", 0},
     {0},
 };
 

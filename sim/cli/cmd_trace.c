@@ -16,21 +16,22 @@
 #define DRAWN_MAX 60 /* events of a window that a diagram shows */
 
 static const char doc[] =
-    "Runs one seed and writes what happened.\v"
-    "SCENARIO is a file or the name of a scenario, or results of a campaign: a results.sqlite or "
-    "its folder.\n\n"
-    "Without --window, text, mermaid and svg show what led to the first violation, or to that of "
-    "--check: the operations that show it, their messages, faults and the lives of nodes. perfetto "
-    "(open the file at "
-    "https://ui.perfetto.dev) and shiviz (https://bestchai.bitbucket.io/shiviz) have "
-    "everything.\n\n"
-    "Exit status 0: it is written; 3: no check fails, so there is nothing to show.";
+    "Runs one seed and writes a trace of its events.\v"
+    "SCENARIO is a file or the name of an example. RESULTS is a results.sqlite, its directory, or "
+    "the name of a scenario that was run.\n\n"
+    "Without --window, the formats text, mermaid and svg show the events that led to the first "
+    "violation, or to the violation of --check. They include the operations involved, their "
+    "messages, the faults, and node crashes and restarts.\n\n"
+    "The formats perfetto and shiviz contain all events. Open them at https://ui.perfetto.dev and "
+    "https://bestchai.bitbucket.io/shiviz.\n\n"
+    "Exit status: 0 on success; 3 if no check fails, so there is nothing to show.";
 
 enum { KEY_TO = 256, KEY_WINDOW };
 
 static const struct argp_option options[] = {
     {"to", KEY_TO, "FORMAT", 0, "text (default), mermaid, svg, perfetto or shiviz", 0},
-    {"window", KEY_WINDOW, "FROM..TO", 0, "all that happens then: 30s..35s", 0},
+    {"window", KEY_WINDOW, "FROM..TO", 0, "show all events in this time range, such as 30s..35s",
+     0},
     {0},
 };
 
@@ -151,7 +152,8 @@ static void write_form(const struct arguments *arguments, const struct story *st
     case FORM_SHIVIZ:
         events = story_write_shiviz(story, out);
         if (events > STORY_SHIVIZ_MAX) {
-            fprintf(stderr, "squall: the first %d of %u events; --window chooses others\n",
+            fprintf(stderr,
+                    "squall: showing the first %d of %u events; use --window to select others\n",
                     STORY_SHIVIZ_MAX, events);
         }
         return;
@@ -182,7 +184,8 @@ static int trace(const struct arguments *arguments, const struct failure *failur
         story_choose(&whole, DRAWN_MAX, &shown);
     } else if (!tell(&telling, arguments->failure.check, &shown)) {
         fprintf(stderr,
-                "squall: %s with seed 0x%llx; --window 30s..35s shows all that happens then\n",
+                "squall: %s with seed 0x%llx; use --window 30s..35s to show all events in a time "
+                "range\n",
                 arguments->failure.check != NULL ? "that check does not fail" : "no check fails",
                 (unsigned long long)failure->seed);
         status = EXIT_UNKNOWN;

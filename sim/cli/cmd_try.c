@@ -23,20 +23,20 @@
 #define KEY_SET     256
 
 static const char doc[] =
-    "Runs one seed and draws goodput, sends, operations that wait, and latency over time. With "
-    "--set "
-    "the scenario as it is stands on the left, and what the settings make of it on the right; a "
-    "key "
-    "that is set twice has its first value on the left.\v"
-    "  squall try retry-storm --set client.retry.maxAttempts=1 --set client.retry.maxAttempts=5\n"
-    "  squall try mine.yaml --set load.web.rate=300/s --seed 7\n\n"
-    "Nothing is stored. Exit status 0: it ran, whatever the checks say; 2: usage or scenario "
-    "error.";
+    "Runs one seed and plots goodput, attempts, pending operations and latency over time. With "
+    "--set, the original scenario is on the left and the changed one on the right. If a key is set "
+    "twice, its first value is on the left.\v"
+    "Examples:\n"
+    "  squall try mine.yaml --set load.web.rate=300/s --seed 7\n"
+    "  squall try mine.yaml --set client.timeout=1s --set client.timeout=5s\n\n"
+    "No results are stored. Exit status: 0 if it ran, even if checks fail; 2 on a usage or "
+    "scenario error.";
 
 static const struct argp_option options[] = {
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key, as `squall run` does", 0},
-    {"seed", 's', "SEED", 0, "which one (1 when absent)", 0},
-    {"cell", 'c', "LABEL", 0, "of a sweep; the first when absent", 0},
+    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
+    {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
+    {"cell", 'c', "LABEL", 0,
+     "the configuration of a sweep, by its cell label (default: the first)", 0},
     {0},
 };
 
@@ -71,7 +71,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 0) {
-            argp_error(state, "one scenario at a time");
+            argp_error(state, "only one scenario can be tried at a time");
         }
         arguments->scenario = argument;
         return 0;
@@ -116,7 +116,7 @@ static uint32_t part_settings(const struct settings *all, struct settings *sides
 
 static const char *title_of(struct arena *arena, const struct settings *side)
 {
-    const char *title = side->count == 0 ? "as it is" : "";
+    const char *title = side->count == 0 ? "unchanged" : "";
     for (uint32_t i = 0; i < side->count; i++) {
         const char *set = side->sets[i];
         const size_t key = strcspn(set, "=");
@@ -155,8 +155,9 @@ static int run_side(struct arguments *arguments, const struct settings *side,
         runner_release(&runner);
     }
     if (status == EXIT_HELD && result->windows.count == 0) {
-        fprintf(stderr,
-                "squall: this scenario runs no code, and has no course to draw: squall run\n");
+        fprintf(
+            stderr,
+            "squall: this scenario runs no code, so there is nothing to plot; use `squall run`\n");
         status = EXIT_USAGE;
     }
     close_plan(&opened);

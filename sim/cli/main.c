@@ -15,71 +15,132 @@
 #include <sys/personality.h>
 #include <unistd.h>
 
+#define START    "Start"
+#define WRITE    "Write scenarios"
+#define DEBUG    "Debug a failure"
+#define CI       "CI and clusters"
+#define OVERLOAD "Overload and retry storms"
+#define JEPSEN   "Jepsen histories"
+#define SHELL    "Shell"
+
 const struct command commands[] = {
-    {"new", "write a first scenario for a question", cmd_new},
-    {"run", "run the seeds of a scenario, judge, write results.sqlite", cmd_run},
-    {"try", "one seed drawn in the terminal, also with another value beside it", cmd_try},
-    {"replay", "run one seed again, exactly; compare its digest; trace it", cmd_replay},
-    {"shrink", "the smallest scenario that still breaks the same check", cmd_shrink},
-    {"trace", "what led to a failure, as a diagram; all events for Perfetto or ShiViz", cmd_trace},
-    {"corpus", "seeds that failed once, kept beside the scenario: add, list, prune", cmd_corpus},
-    {"pinpoint", "when did a failure become inevitable, and what happened then?", cmd_pinpoint},
-    {"diff", "the first event at which two runs part", cmd_diff},
-    {"plan", "how much there is to run; jobs that run it on many machines", cmd_plan},
-    {"merge", "join what several machines have recorded in one results file", cmd_merge},
-    {"gate", "judge the results of a campaign again, without running anything", cmd_gate},
-    {"compare", "what got worse or better from one build to the next, on the same seeds",
-     cmd_compare},
-    {"report", "plots and tables of a results file", cmd_report},
-    {"map", "which triggers stick at which load: a heat map, beside theory", cmd_map},
-    {"tip", "the smallest trigger that sticks, in each seed, beside theory", cmd_tip},
-    {"predict", "what theory says: does a server with retries come back by itself?", cmd_predict},
-    {"hysteresis", "the load climbs and comes down again: where does goodput go, and return?",
-     cmd_hysteresis},
-    {"recovery", "how long does it take to come back, the closer to the hidden capacity?",
-     cmd_recovery},
-    {"check", "validate scenarios; --normalise, --schema", cmd_check},
-    {"import", "a scenario from files of Chaos Mesh, gRPC, k6, Envoy, resilience4j, Toxiproxy, CSV",
-     cmd_import},
-    {"check-history", "was a promise kept in a history of operations, ours or of others?",
-     cmd_check_history},
-    {"history", "the operations of a stored run, for the judges of others", cmd_history},
-    {"list", "models, checks, probes, scenarios, formats", cmd_list},
-    {"explain", "what a key of the scenario language means", cmd_explain},
-    {"doctor", "look for nondeterminism in one seed", cmd_doctor},
-    {"completion", "what lets bash, zsh or fish complete commands, options and keys",
-     cmd_completion},
-    {NULL, NULL, NULL},
+    {"new", "create a scenario from a template", cmd_new, START},
+    {"run", "simulate a scenario with many seeds and check the results", cmd_run, START},
+    {"report", "write an HTML report with charts from stored results", cmd_report, START},
+    {"try", "plot one run in the terminal, or two settings side by side", cmd_try, START},
+    {"check", "validate scenario files without running them", cmd_check, WRITE},
+    {"explain", "describe a key, model or example, or search for a word", cmd_explain, WRITE},
+    {"list", "list example scenarios, models, checks or metrics", cmd_list, WRITE},
+    {"import", "convert a file of Chaos Mesh, k6, Envoy, gRPC and others", cmd_import, WRITE},
+    {"replay", "reproduce one run exactly, with logs, a trace or gdb", cmd_replay, DEBUG},
+    {"trace", "show the events that led to a failure, or export a trace", cmd_trace, DEBUG},
+    {"shrink", "minimize a failing scenario", cmd_shrink, DEBUG},
+    {"pinpoint", "find the time at which a failure became inevitable", cmd_pinpoint, DEBUG},
+    {"diff", "find the first event at which two runs diverge", cmd_diff, DEBUG},
+    {"doctor", "find sources of nondeterminism in the code under test", cmd_doctor, DEBUG},
+    {"gate", "evaluate stored results again, without running anything", cmd_gate, CI},
+    {"compare", "detect regressions between the results of two builds", cmd_compare, CI},
+    {"corpus", "save failing seeds as regression tests", cmd_corpus, CI},
+    {"plan", "count the runs, or split them into jobs for a cluster", cmd_plan, CI},
+    {"merge", "combine the results of shards into one file", cmd_merge, CI},
+    {"predict", "predict from queueing theory whether retries sustain overload", cmd_predict,
+     OVERLOAD},
+    {"map", "map the loads and triggers that cause a metastable failure", cmd_map, OVERLOAD},
+    {"tip", "find the tipping point: the smallest trigger without recovery", cmd_tip, OVERLOAD},
+    {"hysteresis", "find the loads at which goodput collapses and recovers", cmd_hysteresis,
+     OVERLOAD},
+    {"recovery", "measure the recovery time as the load increases", cmd_recovery, OVERLOAD},
+    {"history", "export a run's operations for Knossos, Elle or Porcupine", cmd_history, JEPSEN},
+    {"check-history", "check a history for linearizability or other consistency", cmd_check_history,
+     JEPSEN},
+    {"completion", "print the completion script for bash, zsh or fish", cmd_completion, SHELL},
+    {NULL, NULL, NULL, NULL},
+};
+
+const struct exit_meaning exit_meanings[] = {
+    {0, "everything passed, or an expected failure was reproduced"},
+    {1, "a check failed"},
+    {2, "the command line or the scenario is invalid"},
+    {3, "the result is unknown: evidence or runs are missing"},
+    {4, "nondeterminism: one seed gave two different runs"},
+    {5, "squall itself failed"},
+    {99, "a threshold was crossed, but no check failed"},
+    {130, "interrupted"},
+    {0, NULL},
+};
+
+/* Commands of other tools, each between spaces, and the equivalent in squall. */
+static const struct {
+    const char *words;
+    const char *command;
+} equivalents[] = {
+    {" init create generate scaffold template ", "new"},
+    {" test simulate sim start exec execute fuzz ", "run"},
+    {" html plot chart view open results ", "report"},
+    {" validate lint verify upgrade ", "check"},
+    {" describe search find doc docs man info ", "explain"},
+    {" ls examples scenarios models ", "list"},
+    {" convert ", "import"},
+    {" reproduce repro rerun debug log logs ", "replay"},
+    {" minimize minimise reduce simplify ", "shrink"},
+    {" bisect ", "pinpoint"},
+    {" export ", "history"},
+    {" version ", "--version"},
 };
 
 static void usage(FILE *out)
 {
     fprintf(out, "Usage: squall COMMAND [OPTION...]\n"
-                 "Runs real storage and replication code against faults, in virtual time.\n\n");
+                 "A deterministic simulator that tests distributed systems by fault injection.\n");
     for (const struct command *command = commands; command->name != NULL; command++) {
+        if (command == commands || strcmp(command->group, command[-1].group) != 0) {
+            fprintf(out, "\n%s:\n", command->group);
+        }
         fprintf(out, "  %-14s %s\n", command->name, command->summary);
     }
-    fprintf(
-        out,
-        "\n`squall COMMAND --help` tells more. Exit status: 0 held, 1 a check failed, 2 usage or\n"
-        "scenario error, 3 unknown, 4 nondeterminism, 5 squall's own failure, 99 only thresholds\n"
-        "crossed, 130 interrupted.\n");
+    fprintf(out, "\nExit status:\n");
+    for (const struct exit_meaning *row = exit_meanings; row->text != NULL; row++) {
+        fprintf(out, "  %-14d %s\n", row->status, row->text);
+    }
+    fprintf(out, "\nRun `squall new` to get started, or `squall COMMAND --help` for details.\n");
+}
+
+/* The command that an unknown name may mean, or NULL. */
+static const char *suggest_command(const char *name)
+{
+    const char *names[ARRAY_COUNT(commands)];
+    uint32_t count = 0;
+    char word[64];
+    snprintf(word, sizeof(word), " %s ", name);
+    for (uint32_t i = 0; i < ARRAY_COUNT(equivalents); i++) {
+        if (strcasestr(equivalents[i].words, word) != NULL) {
+            return equivalents[i].command;
+        }
+    }
+    for (const struct command *command = commands; command->name != NULL; command++) {
+        names[count++] = command->name;
+    }
+    return text_glob("*.yaml", name) ? "run" : text_nearest(name, names, count);
 }
 
 static int unknown_command(const char *name)
 {
-    const char *names[ARRAY_COUNT(commands)];
-    uint32_t count = 0;
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        names[count++] = command->name;
-    }
-    const char *nearest = text_nearest(name, names, count);
+    const char *meant = suggest_command(name);
     fprintf(stderr, "squall: unknown command '%s'", name);
-    if (nearest != NULL) {
-        fprintf(stderr, "; did you mean '%s'?", nearest);
+    if (meant != NULL) {
+        fprintf(stderr, "; did you mean '%s'?", meant);
     }
-    fprintf(stderr, "\nTry `squall --help`.\n");
+    fprintf(stderr, "\n`squall --help` lists the commands.\n");
     return EXIT_USAGE;
+}
+
+static const struct command *find_command(const char *name)
+{
+    const struct command *command = commands;
+    while (command->name != NULL && strcmp(command->name, name) != 0) {
+        command++;
+    }
+    return command->name != NULL ? command : NULL;
 }
 
 /* Pointers leak into the decisions of some libraries: where the kernel allows it, this program
@@ -120,6 +181,11 @@ int main(int argc, char **argv)
         usage(stderr);
         return EXIT_USAGE;
     }
+    if (argc == 3 && strcmp(argv[1], "help") == 0 && find_command(argv[2]) != NULL) {
+        static char help[] = "--help";
+        argv[1] = argv[2];
+        argv[2] = help;
+    }
     if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0 ||
         strcmp(argv[1], "help") == 0) {
         usage(stdout);
@@ -129,13 +195,12 @@ int main(int argc, char **argv)
         printf("%s\n", argp_program_version);
         return EXIT_HELD;
     }
-    for (const struct command *command = commands; command->name != NULL; command++) {
-        if (strcmp(argv[1], command->name) == 0) {
-            char name[64];
-            snprintf(name, sizeof(name), "squall %s", command->name);
-            argv[1] = name;
-            return check_output(command->run(argc - 1, argv + 1));
-        }
+    const struct command *command = find_command(argv[1]);
+    if (command == NULL) {
+        return unknown_command(argv[1]);
     }
-    return unknown_command(argv[1]);
+    char name[64];
+    snprintf(name, sizeof(name), "squall %s", command->name);
+    argv[1] = name;
+    return check_output(command->run(argc - 1, argv + 1));
 }

@@ -30,9 +30,9 @@ static error_t parse_trust(int key, char *argument, struct argp_state *state)
 
 static const struct argp_option trust[] = {
     {"no-plugins", KEY_NO_PLUGINS, NULL, 0,
-     "refuse a scenario with a plug-in, and run none of its code", 0},
+     "reject scenarios that load a plugin, without running its code", 0},
     {"allow-processes", KEY_ALLOW_PROCESSES, NULL, 0,
-     "let a scenario run programs of this machine (model process)", 0},
+     "allow scenarios to run programs on this machine (model 'process')", 0},
     {0}};
 static const struct argp trust_argp = {trust, parse_trust, NULL, NULL, NULL, NULL, NULL};
 const struct argp_child trust_options[] = {{&trust_argp, 0, NULL, 0}, {0}};
@@ -41,7 +41,7 @@ void add_setting(struct argp_state *state, const char **sets, uint32_t limit, ui
                  const char *setting)
 {
     if (*count == limit) {
-        argp_error(state, "too many --set");
+        argp_error(state, "too many --set options");
     }
     sets[(*count)++] = setting;
 }
@@ -94,8 +94,7 @@ int choose_cell(const struct plan *plan, const char *whose, const char *label, u
     *cell = 0;
     if (label == NULL) {
         if (plan->cell_count > 1) {
-            fprintf(stderr,
-                    "squall: '%s' sweeps over %u cells; this is the first of them, --cell '%s'\n",
+            fprintf(stderr, "squall: '%s' has %u configurations; using the first, --cell '%s'\n",
                     whose, plan->cell_count, plan->cells[0].label);
         }
         return EXIT_HELD;
@@ -106,7 +105,7 @@ int choose_cell(const struct plan *plan, const char *whose, const char *label, u
             return EXIT_HELD;
         }
     }
-    fprintf(stderr, "squall: no cell '%s' in '%s'; there are:\n", label, whose);
+    fprintf(stderr, "squall: no cell '%s' in '%s'; the cells are:\n", label, whose);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         fprintf(stderr, "  %s\n", plan->cells[i].label);
     }

@@ -14,11 +14,11 @@
 #include <string.h>
 
 static const char doc[] =
-    "Runs one seed of a scenario again and judges it. The same seed always gives the same run.\v"
-    "SCENARIO is a file or the name of a scenario, or results of a campaign: a results.sqlite or "
-    "its folder.\n\n"
-    "Exit status 0: it passes; 1: a check fails; 3: unknown; 4: the digest differs from the stored "
-    "or expected one.";
+    "Reruns one seed and evaluates its checks. The same seed always gives the same run.\v"
+    "SCENARIO is a file or the name of an example. RESULTS is a results.sqlite, its directory, or "
+    "the name of a scenario that was run.\n\n"
+    "Exit status: 0 if the run passes; 1 if a check fails; 3 if the result is unknown; 4 if the "
+    "digest differs from the stored or expected one.";
 
 enum {
     KEY_UNTIL = 256,
@@ -43,48 +43,51 @@ enum {
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0,
-     "the seed: 42 or 0x2a (default: the first of the scenario, and 1 with `squall: 1`; of "
-     "results that of the shortest failing run); 42/3/0/1: a trajectory of the estimator restart",
+     "the seed, such as 42 or 0x2a. The default is the shortest failing run of results, or the "
+     "first seed of a scenario (1 with `squall: 1`). 42/3/0/1 selects a trajectory of the "
+     "estimator 'restart'",
      0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
-    {"cell", 'c', "LABEL", 0, "which cell of a sweep, by its label", 0},
+    {"cell", 'c', "LABEL", 0, "the configuration of a sweep, by its cell label", 0},
     {"arm", KEY_ARM, "ARM", 0,
-     "only this arm of a scenario with 'metastability': trigger, control, doubled or probe", 0},
+     "run only this arm of a recovery test: trigger, control, doubled or probe", 0},
     {"episode", KEY_EPISODE, "CLASS[#N]", 0,
-     "only this episode of a scenario with the estimator decompose: leader-lost:5-4#2", 0},
+     "run only this episode of the estimator 'decompose', such as leader-lost:5-4#2", 0},
     {"service", KEY_SERVICE, "NAME", 0,
-     "with a trajectory: which service of the fleet it was split for (default the first)", 0},
+     "with a trajectory: the service that it was split for (default: the first)", 0},
     {"order", KEY_ORDER, "N", 0,
-     "in this order of delivery, as the check 'confluence' numbers them: the same requests and "
-     "faults, but what nodes tell each other takes other ways",
+     "use this delivery order of the check 'confluence'. Requests and faults stay the same, but "
+     "messages between nodes arrive differently",
      0},
     {"until", KEY_UNTIL, "TIME|EVENT", 0,
-     "stop at a virtual time (\"12.5s\") or after so many events (\"120000\")", 0},
+     "stop at a simulated time (12.5s) or after a number of events (120000)", 0},
     {"stop-before-failure", KEY_STOP, "CHECK", OPTION_ARG_OPTIONAL,
-     "stop before the event that breaks this check (default the first that breaks); show the last "
-     "events",
+     "stop before the event that violates this check (default: the first violation), and show the "
+     "last events",
      0},
     {"gdb", KEY_GDB, NULL, 0,
-     "stop there in gdb, within the code that did it; with --until at that place", 0},
-    {"halt-at", KEY_HALT, "RECORD", OPTION_HIDDEN, "where gdb waits", 0},
+     "open gdb in the code that causes the failure, or at the point given by --until", 0},
+    {"halt-at", KEY_HALT, "RECORD", OPTION_HIDDEN, "the point at which gdb stops", 0},
     {"trace", KEY_TRACE, "text|none", 0, "print every event", 0},
     {"log", KEY_LOG, "node=NAME,...|all", 0,
-     "print what the code of these nodes logs, libraft too; without it only what plug-ins print",
+     "print the log of these nodes: their output and library logs, such as libraft's. For the "
+     "model 'process' it also has a line per system call. Without --log, only the stdout and "
+     "stderr of plugins are printed",
      0},
     {"git", KEY_GIT, "DIR", 0,
-     "write what was on the disks to new git repositories, DIR/n1.git and so on: a commit for each "
-     "event that changed one; files of up to 256 MiB",
+     "write the disk contents to new git repositories (DIR/n1.git, ...), with a commit per event "
+     "that changed a disk. Files may have up to 256 MiB",
      0},
-    {"from", KEY_FROM, "TIME", 0, "with --trace and --git: leave out what comes before", 0},
+    {"from", KEY_FROM, "TIME", 0, "with --trace or --git: omit earlier events", 0},
     {"expect-hash", KEY_HASH, "DIGEST", 0,
-     "fail with status 4 unless the digest is this (16 hexadecimal digits)", 0},
-    {"out", 'o', "DIR", 0, "where results.sqlite is (default out/NAME)", 0},
+     "exit with status 4 unless the run has this digest (16 hexadecimal digits)", 0},
+    {"out", 'o', "DIR", 0, "the directory of results.sqlite (default out/NAME)", 0},
     {"bisect", KEY_BISECT, NULL, 0,
-     "for `git bisect run`: exit status 0 when it passes, 1 when a check fails, else 125", 0},
+     "use the exit statuses of `git bisect run`: 0 pass, 1 fail, 125 otherwise", 0},
     {"record", KEY_RECORD, "FILE", 0, "write all trace records to FILE", 0},
     {"heap-slot", KEY_SLOT, "N", OPTION_HIDDEN, "address range of node memory", 0},
-    {"heap-fill", KEY_FILL, "BYTE", OPTION_HIDDEN, "what node memory is filled with", 0},
+    {"heap-fill", KEY_FILL, "BYTE", OPTION_HIDDEN, "the byte that fills node memory", 0},
     {0},
 };
 
@@ -139,10 +142,10 @@ static void parse_episode(struct argp_state *state, const char *text)
 {
     struct replay_arguments *arguments = state->input;
     if (!episodes_parse(text, &arguments->episode, &arguments->episode_number)) {
-        argp_error(state,
-                   "--episode takes a class of transitions and a number, as in "
-                   "leader-lost:5-4#2, not '%s'",
-                   text);
+        argp_error(
+            state,
+            "--episode takes a transition class and a number, such as leader-lost:5-4#2, not '%s'",
+            text);
     }
     arguments->has_episode = true;
 }
@@ -160,10 +163,10 @@ static void check_together(struct argp_state *state, const struct replay_argumen
                             ? "--until"
                             : NULL;
     if (arguments->path != NULL && other != NULL) {
-        argp_error(
-            state,
-            "--seed %s is the path of a trajectory of a fleet: %s is about a run, of one seed",
-            arguments->path, other);
+        argp_error(state,
+                   "--seed %s selects a trajectory of an availability estimate, but %s needs a "
+                   "simulated run",
+                   arguments->path, other);
     }
 }
 

@@ -168,7 +168,7 @@ static int write_file(struct upgrade_files *batch, struct file *file)
     struct err err = {0};
     struct text bytes;
     if (!is_changed(file)) {
-        printf("%s: is in version %d\n", file->path, VERSION_NEWEST);
+        printf("%s: already in version %d\n", file->path, VERSION_NEWEST);
         return EXIT_HELD;
     }
     text_init(&bytes);

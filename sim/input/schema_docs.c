@@ -47,7 +47,7 @@ static const struct type_row type_rows[] = {
     [SCHEMA_NAME] = {"name (a-z, 0-9, -)", "name",
                      "{\"type\": [\"string\", \"integer\", \"boolean\"], \"pattern\": "
                      "\"^[a-z0-9][a-z0-9-]*$\"}"},
-    [SCHEMA_COUNT] = {"whole number", "1", NULL},
+    [SCHEMA_COUNT] = {"integer", "1", NULL},
     [SCHEMA_BOOLEAN] = {"true or false", "true", "{\"type\": \"boolean\"}"},
     [SCHEMA_CHOICE] = {"one of", "", NULL},
     [SCHEMA_DURATION] = {"duration (ns, us, ms, s, m, h, d)", "5ms", JSON_DURATION},
@@ -63,7 +63,7 @@ static const struct type_row type_rows[] = {
     [SCHEMA_BANDWIDTH] = {"bandwidth (kbit, mbit, gbit; KB/s, MB/s, GB/s, KiB/s, ...)", "100mbit",
                           "{\"type\": \"string\", \"pattern\": "
                           "\"^[0-9]+(\\\\.[0-9]+)?([kmgt]?bit|[KMGT]?i?B/s)$\"}"},
-    [SCHEMA_RATE] = {"rate (/s, /m, /h), or a number for each timeUnit", "200/s",
+    [SCHEMA_RATE] = {"rate (/s, /m, /h), or a number per timeUnit", "200/s",
                      "{\"anyOf\": [{\"type\": \"string\", \"pattern\": "
                      "\"^[0-9]+(\\\\.[0-9]+)?(/s|/m|/h)?$\"}, {\"type\": \"number\", "
                      "\"minimum\": 0}]}"},
@@ -72,7 +72,7 @@ static const struct type_row type_rows[] = {
     [SCHEMA_FACTOR] = {"factor (x)", "3x",
                        "{\"type\": \"string\", \"pattern\": \"^[0-9]+(\\\\.[0-9]+)?x$\"}"},
     [SCHEMA_DECIMAL] = {"decimal number", "0.99", "{\"type\": \"number\"}"},
-    [SCHEMA_SHARE] = {"whole number or percentage (%)", "20%",
+    [SCHEMA_SHARE] = {"integer or percentage (%)", "20%",
                       "{\"anyOf\": [{\"type\": \"integer\"}, " JSON_PERCENT "]}"},
     [SCHEMA_JITTER] =
         {"one of none, full, equal, decorrelated, decorrelated-v2, proportional(20%)", "full",
@@ -211,15 +211,32 @@ static void explain_spellings(struct text *out, const struct schema_key *key)
 {
     const char *spellings = key->object == NULL ? schema_spellings(key->type) : "";
     if (*spellings != '\0') {
-        text_add(out, "    taken as well: ");
+        text_add(out, "    also accepted: ");
         add_choices(out, spellings, "", "; ");
         text_add(out, "\n");
     }
 }
 
-/* Recursive over the table, which ends. */
-static void explain_object(struct text *out, const struct schema_object *object, const char *path)
+/* The mappings that were printed, and where. */
+struct printed {
+    const struct schema_object *objects[OBJECTS_MAX];
+    char paths[OBJECTS_MAX][PATH_BYTES];
+    uint32_t count;
+};
+
+/* Recursive over the table, which ends. A mapping that occurs again is only referred to. */
+static void explain_object(struct text *out, const struct schema_object *object, const char *path,
+                           struct printed *printed)
 {
+    for (uint32_t index = 0; index < printed->count; index++) {
+        if (printed->objects[index] == object) {
+            text_printf(out, "    keys: the same as in %s\n", printed->paths[index]);
+            return;
+        }
+    }
+    ASSERT(printed->count < OBJECTS_MAX);
+    printed->objects[printed->count] = object;
+    snprintf(printed->paths[printed->count++], PATH_BYTES, "%s", path);
     for (uint32_t index = 0; index < object->key_count; index++) {
         const struct schema_key *key = &object->keys[index];
         char below[PATH_BYTES];
@@ -232,7 +249,7 @@ static void explain_object(struct text *out, const struct schema_object *object,
             snprintf(below, sizeof(below), "%s%s%s%s", path, path[0] == '\0' ? "" : ".", key->name,
                      key->form == SCHEMA_MAP ? ".*" : "[]");
         }
-        explain_object(out, key->object, below);
+        explain_object(out, key->object, below, printed);
     }
 }
 
@@ -240,7 +257,7 @@ static void explain_object(struct text *out, const struct schema_object *object,
 static void explain_workloads(const struct sq_model *model, struct text *out)
 {
     const uint32_t known = spec_steps(model);
-    const char *before = "    types of workloads: ";
+    const char *before = "    workloads: ";
     for (uint32_t type = 0; known != 0 && type < SPEC_WORKLOAD_COUNT; type++) {
         if ((spec_workload_steps((enum spec_workload)type) & ~known) == 0) {
             text_printf(out, "%s%s", before, spec_workload_row((enum spec_workload)type)->word);
@@ -381,8 +398,8 @@ static bool walk(const char *path, const struct schema_key **found, struct err *
         if (object == NULL) {
             return err_set(err, ERR_INPUT,
                            key->form == SCHEMA_OPTIONS
-                               ? "'%s' is an option of a model: try 'model.NAME'"
-                               : "'%s' goes on behind a single value",
+                               ? "'%s' is a model option; see `squall explain model.NAME`"
+                               : "'%s' continues after a key that has no subkeys",
                            path);
         }
         const struct schema_key *next = find_key(object, part);
@@ -422,8 +439,9 @@ static void doubt_name(struct text *out, const char *path, const struct schema_k
                               ? NULL
                               : find_meant(key->object, dot + 1);
     if (nearest != NULL) {
-        text_printf(out, "'%s' is taken for a name here; there is a key '%.*s.%s'\n\n", dot + 1,
-                    (int)(dot - path), path, nearest);
+        text_printf(out,
+                    "'%s' is read as the name of an item here. Did you mean the key '%.*s.%s'?\n\n",
+                    dot + 1, (int)(dot - path), path, nearest);
     }
 }
 
@@ -442,7 +460,8 @@ static bool explain_path(struct text *out, const char *path, const struct schema
     if (*key == NULL || (*key)->object != NULL) {
         char below[PATH_BYTES];
         add_below(below, sizeof(below), path, *key);
-        explain_object(out, *key == NULL ? schema_root() : (*key)->object, below);
+        struct printed printed = {.count = 0};
+        explain_object(out, *key == NULL ? schema_root() : (*key)->object, below, &printed);
     }
     return true;
 }
@@ -511,9 +530,9 @@ static void add_overview(struct text *out)
 {
     const struct schema_object *root = schema_root();
     size_t column = LIST_BYTES;
-    text_add(out, "A scenario is a YAML file. Most have some of these keys:\n\n");
+    text_add(out, "A scenario is a YAML file. These are the most common keys:\n\n");
     add_gists(out, root, false);
-    text_add(out, "\nFor more than that there are:");
+    text_add(out, "\nThe other keys are:");
     for (uint32_t index = 0; index < root->key_count; index++) {
         const struct schema_key *key = &root->keys[index];
         if (!key->is_usual) {
@@ -523,12 +542,12 @@ static void add_overview(struct text *out)
             column = column > LIST_BYTES ? strlen(key->name) : column;
         }
     }
-    text_add(out,
-             "\n\n"
-             "  squall new               writes a first scenario\n"
-             "  squall explain load      what a key is, and what stands below it\n"
-             "  squall explain --all     everything\n"
-             "  squall list models       what can be simulated; also checks, scenarios, ...\n");
+    text_add(out, "\n\n"
+                  "  squall new               creates a scenario from a template\n"
+                  "  squall explain load      describes a key and its subkeys\n"
+                  "  squall explain timeout   searches for a word\n"
+                  "  squall explain --all     describes all keys\n"
+                  "  squall list scenarios    lists the examples\n");
 }
 
 bool schema_brief(const char *path, const struct catalog *catalog, FILE *out, struct err *err)
@@ -555,10 +574,9 @@ bool schema_brief(const char *path, const struct catalog *catalog, FILE *out, st
         explain_key(&text, key, path);
         text_add(&text, "\n");
         add_gists(&text, key->object, true);
-        text_printf(
-            &text,
-            "\n`squall explain %s.%s` tells more of one, and `squall explain --all %s` of all.\n",
-            path, key->object->keys[0].name, path);
+        text_printf(&text,
+                    "\nFor details, run `squall explain %s.%s` or `squall explain --all %s`.\n",
+                    path, key->object->keys[0].name, path);
     }
     fputs(text_of(&text), out);
     text_release(&text);

@@ -135,7 +135,7 @@ static void add_row(struct text *text, const struct schema_key *key)
     text_add(text, " | ");
     text_add_escaped(text, key->description != NULL ? key->description : "", escapes);
     if (key->example != NULL) {
-        text_add(text, key->description != NULL ? ". " : "");
+        text_add(text, key->description != NULL ? ". Example: " : "Example: ");
         struct text example;
         text_init(&example);
         text_printf(&example, "%s: %s", key->name, key->example);
@@ -152,10 +152,10 @@ static void add_section(struct text *text, const struct section *section)
 {
     text_printf(text, "\n## %s\n\n", section->object->name);
     if (section->object != schema_root()) {
-        text_printf(text, "At %s%s.\n\n", text_of(&section->places),
+        text_printf(text, "Used at %s%s.\n\n", text_of(&section->places),
                     section->place_count > PLACES_SHOWN ? " and elsewhere" : "");
     }
-    text_add(text, "| key | value | default | meaning |\n|---|---|---|---|\n");
+    text_add(text, "| Key | Type | Default | Description |\n|---|---|---|---|\n");
     for (uint32_t index = 0; index < section->object->key_count; index++) {
         add_row(text, &section->object->keys[index]);
     }
@@ -165,11 +165,11 @@ static void add_section(struct text *text, const struct section *section)
 static void add_spellings(struct text *text)
 {
     text_add(text,
-             "\n## values\n\n"
-             "What has one reading is taken: words in any case, with `_` or a blank for `-`, and "
-             "values as below. Where there are two readings (`1,000/s`), the message shows both. "
-             "`squall check --normalise` prints the plain spelling.\n\n"
-             "| value | taken as well |\n|---|---|\n");
+             "\n## Spellings of values\n\n"
+             "Any unambiguous spelling is accepted. Words may have any case, and `_` or a space "
+             "may replace `-`. An ambiguous value such as `1,000/s` is an error that shows both "
+             "readings. `squall check --normalise` prints the standard spelling.\n\n"
+             "| Type | Also accepted |\n|---|---|\n");
     for (int type = 0; type <= SCHEMA_SEEDS; type++) {
         const struct schema_key key = {.type = (enum schema_type)type, .choices = ""};
         const char *at = schema_spellings(key.type);
@@ -190,14 +190,10 @@ static void add_spellings(struct text *text)
 /* Whose clients `retry: {preset: ...}` knows. */
 static void add_presets(struct text *text)
 {
-    text_add(
-        text,
-        "\n## presets\n\n"
-        "For `retry: {preset: ...}` of a [client](#client). `squall explain preset.NAME` has the "
-        "value of each key.\n\n"
-        "| preset | what is sent again, and what stops it | what it is, and whose numbers these "
-        "are "
-        "|\n|---|---|---|\n");
+    text_add(text, "\n## Retry presets\n\n"
+                   "These are the values of `retry.preset` in a [client](#client). `squall explain "
+                   "preset.NAME` prints all settings of a preset.\n\n"
+                   "| Preset | Behavior | Source |\n|---|---|---|\n");
     const struct preset *preset = NULL;
     for (uint32_t index = 0; (preset = preset_at(index)) != NULL; index++) {
         text_printf(text, "| `%s` | ", preset->name);
@@ -216,13 +212,13 @@ void schema_page(FILE *out)
     text_init(&text);
     collect(&page, schema_root(), "");
     text_printf(&text,
-                "# The scenario language\n\nEvery key of version %d, as `squall explain` tells it "
-                "too. A scenario is the mapping [scenario](#scenario); [README.md](README.md) says "
-                "how its parts work together, `squall explain model.NAME` what a model takes, "
-                "[presets](#presets) whose clients there are, [values](#values) how they may be "
-                "written, and `squall check --schema` prints all "
-                "of it for editors.\n\n"
-                "This page is written by `squall explain --markdown`.\n",
+                "A scenario is a YAML file. This page lists every key of format version %d, "
+                "beginning with the [top-level keys](#scenario). It ends with the [retry "
+                "presets](#retry-presets) and the accepted [spellings of "
+                "values](#spellings-of-values).\n\n"
+                "Model options are in [models.md](models.md). Checks, metrics, faults and "
+                "workloads are in [checks.md](checks.md). `squall explain KEY` prints one key, and "
+                "`squall check --schema` prints a JSON Schema for editors.\n",
                 VERSION_NEWEST);
     for (uint32_t index = 0; index < page.count; index++) {
         add_section(&text, &page.sections[index]);
@@ -279,12 +275,11 @@ void schema_manual(FILE *out)
     text_printf(
         &text,
         ".TH SQUALL\\-SCENARIO 5 \"\" \"squall\" \"File formats\"\n"
-        ".SH NAME\nsquall\\-scenario \\- language of the scenarios that squall runs\n"
+        ".SH NAME\nsquall\\-scenario \\- the scenario format of the squall simulator\n"
         ".SH DESCRIPTION\n"
-        "A scenario is a YAML file: the mapping \\fBscenario\\fR below. These are the keys of "
-        "version %d of the language; \\fBsquall explain\\fR tells the same key by key, "
-        "\\fBsquall new\\fR writes a first scenario, and \\fBsquall check\\fR says what is "
-        "wrong with one.\n",
+        "A scenario is a YAML file. This page lists every key of format version %d, beginning "
+        "with the top\\-level keys. \\fBsquall explain\\fR describes one key, "
+        "\\fBsquall new\\fR creates a scenario, and \\fBsquall check\\fR validates one.\n",
         VERSION_NEWEST);
     for (uint32_t index = 0; index < page.count; index++) {
         const struct schema_object *object = page.sections[index].object;

@@ -32,7 +32,7 @@ static const char *next_part(const struct setting *setting, const char **rest)
     if (**rest == '.') {
         (*rest)++;
         if (**rest == '\0') {
-            err_set(setting->err, ERR_INPUT, "the path '%s' ends in a point", setting->path);
+            err_set(setting->err, ERR_INPUT, "the path '%s' ends with a dot", setting->path);
             return NULL;
         }
     }
@@ -131,7 +131,7 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
     const struct yaml_node empty = {.kind = YAML_MAPPING, .place = setting->value->place};
     const struct yaml_node *map = node == NULL ? &empty : node;
     if (map->kind != YAML_MAPPING) {
-        err_set(setting->err, ERR_INPUT, "'%s' is not a map, so there is no '%s'", key->name,
+        err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", key->name,
                 setting->path);
         return NULL;
     }
@@ -217,7 +217,7 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
                                            const struct yaml_node *node, const char *rest)
 {
     if (node == NULL || node->kind != YAML_SEQUENCE) {
-        err_set(setting->err, ERR_INPUT, "'%s' has no items, so there is no '%s'", key->name,
+        err_set(setting->err, ERR_INPUT, "'%s' has no items, so '%s' cannot be set", key->name,
                 setting->path);
         return NULL;
     }
@@ -229,8 +229,8 @@ static const struct yaml_node *set_in_list(const struct setting *setting,
     if (*rest != '\0' && key->object != NULL) {
         value = set_in_object(setting, key->object, node->items[index], rest);
     } else if (*rest != '\0') {
-        err_set(setting->err, ERR_INPUT, "the path '%s' goes on behind a single value",
-                setting->path);
+        err_set(setting->err, ERR_INPUT,
+                "the path '%s' continues after an item that has no subkeys", setting->path);
         return NULL;
     }
     if (*rest == '\0' && yaml_is_removal(value)) {
@@ -269,7 +269,7 @@ static const struct yaml_node *set_below(const struct setting *setting,
     case SCHEMA_SWEEP:
         return set_in_map(setting, key, node, rest);
     }
-    err_set(setting->err, ERR_INPUT, "the path '%s' goes on behind the single value '%s'",
+    err_set(setting->err, ERR_INPUT, "the path '%s' continues after '%s', which has no subkeys",
             setting->path, key->name);
     return NULL;
 }
@@ -280,8 +280,8 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
                                              const struct yaml_node *node, const char *rest)
 {
     if (node != NULL && node->kind != YAML_MAPPING) {
-        err_set(setting->err, ERR_INPUT, "'%s' leads through a value that is no mapping",
-                setting->path);
+        err_set(setting->err, ERR_INPUT,
+                "the path '%s' passes through a value that is not a mapping", setting->path);
         return NULL;
     }
     const char *name = next_part(setting, &rest);

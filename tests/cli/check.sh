@@ -9,16 +9,16 @@ wrong()
     scenario bad.yaml
     expect 2 "$1" '^[0-9]+ errors?$' -- squall check bad.yaml
 }
-expect 0 'tiny.yaml: sound; 1 cell, 4 seeds each' -- squall check tiny.yaml
+expect 0 'tiny.yaml: valid; 1 cell, 4 seeds each' -- squall check tiny.yaml
 expect 0 'sound' '!error' -- squall check tiny echo
 for name in hello-raft hello-raft.yaml start/hello-raft scenarios/start/hello-raft.yaml; do
-    expect 0 "^$name: sound" -- sh -c "cd '$root' && squall check $name"
+    expect 0 "^$name: valid" -- sh -c "cd '$root' && squall check $name"
 done
 mkdir -p installed/bin installed/share/squall
 cp "$squall_path" installed/bin/squall
 ln -s "$root/scenarios" installed/share/squall/scenarios
-expect 0 '^three-tiers: sound; 2 cells' -- installed/bin/squall check three-tiers
-expect 0 'hello-raft.yaml: sound' -- installed/bin/squall check scenarios/start/hello-raft.yaml
+expect 0 '^three-tiers: valid; 2 cells' -- installed/bin/squall check three-tiers
+expect 0 'hello-raft.yaml: valid' -- installed/bin/squall check scenarios/start/hello-raft.yaml
 for name in hello-ratf start/helo-raft.yaml storage/hello-raft; do
     expect 2 "^$name: error: .*did you mean the scenario 'hello-raft'" '^1 error$' -- installed/bin/squall check $name
 done
@@ -70,14 +70,14 @@ expect 2 '^bad.yaml:1:[0-9]+: error: nested too deeply' -- squall check bad.yaml
 expect 2 'error: this is a directory, not a file; to read results, use .squall gate., .report.' -- squall check "$work/bin"
 printf 'squall: 1\n\tname: a\n' >bad.yaml
 expect 2 '^bad.yaml:2:1: error: this line is indented with a tab: use spaces' -- squall check bad.yaml
-expect 2 'tiny.yaml: sound' 'bad.yaml' 'echo.yaml: sound' -- squall check tiny.yaml bad.yaml echo.yaml
+expect 2 'tiny.yaml: valid' 'bad.yaml' 'echo.yaml: valid' -- squall check tiny.yaml bad.yaml echo.yaml
 expect 0 'sound' -- squall check tiny.yaml --set system.options.journal=delete
 expect 2 '^--set system.options.jornal=delete:1:[0-9]+: error: .*did you mean .journal.' -- squall check tiny.yaml \
     --set system.options.jornal=delete
 expect 2 'is not an override: write PATH=VALUE' -- squall check tiny.yaml --set system
 sed 's/squall: 1/squall: 2/' tiny.yaml >second.yaml
-expect 0 'second.yaml: sound' '!is a draft' -- squall check tiny.yaml second.yaml
-holds 'version 2 prints only the result' [ "$(squall check second.yaml 2>"$log")" = 'second.yaml: sound; 1 cell, 4 seeds each' ]
+expect 0 'second.yaml: valid' '!is a draft' -- squall check tiny.yaml second.yaml
+holds 'version 2 prints only the result' [ "$(squall check second.yaml 2>"$log")" = 'second.yaml: valid; 1 cell, 4 seeds each' ]
 mkdir upgrade
 sed 's/^name: .*/name: old # a name/; $a network: {default: {transport: datagram}}' tiny.yaml >upgrade/old.yaml
 echo 'thresholds: {"failures": "rate < 50%"} # of the seeds' >>upgrade/old.yaml
@@ -91,19 +91,19 @@ squall check --upgrade upgrade/new.yaml >upgrade/again.yaml 2>"$log"
 holds 'a new file comes out unchanged' diff upgrade/new.yaml upgrade/again.yaml
 chmod 640 upgrade/old.yaml
 ln -s old.yaml upgrade/link.yaml
-expect 0 'link.yaml: upgraded to version 2' 'new.yaml: is in version 2' -- \
+expect 0 'link.yaml: upgraded to version 2' 'new.yaml: already in version 2' -- \
     squall check --upgrade --in-place upgrade/link.yaml upgrade/new.yaml
 holds 'a file is upgraded in its place' diff upgrade/wanted.yaml upgrade/old.yaml
 holds 'and keeps its mode and its links' [ "$(stat -c %a upgrade/old.yaml) $(readlink upgrade/link.yaml)" = '640 old.yaml' ]
 expect 2 'add --in-place' -- squall check --upgrade tiny.yaml echo.yaml
 expect 2 'without --normalise' -- squall check --upgrade --set seeds=1 tiny.yaml
-expect 2 'goes with --upgrade' -- squall check --in-place tiny.yaml
+expect 2 'requires --upgrade' -- squall check --in-place tiny.yaml
 sed 's/$/\r/' upgrade/wanted.yaml >upgrade/dos.yaml
 sed 's/^squall: 2/squall: 1/; s/"violations"/"failures"/; s/$/\r/' upgrade/wanted.yaml >upgrade/old.yaml
 squall check --upgrade upgrade/old.yaml >upgrade/new.yaml 2>"$log"
 holds 'lines of Windows keep their ends' cmp upgrade/dos.yaml upgrade/new.yaml
 python3 -c 'import sys; sys.stdout.buffer.write(open("tiny.yaml").read().encode("utf-16"))' >wide.yaml
-expect 0 'wide.yaml: sound; 1 cell, 4 seeds each' -- squall check wide.yaml
+expect 0 'wide.yaml: valid; 1 cell, 4 seeds each' -- squall check wide.yaml
 scenario layout.yaml <<'END'
 system: {model: raft}
 labels: &both {failures: "rate < 1%"}

@@ -14,23 +14,23 @@ mkdir guarded
     squall run -q lossy.yaml --seed 1..8 >/dev/null
 )
 cp -r guarded/out/lossy moved
-expect 2 "the results are not of .lossy.yaml. as it is now" -- squall corpus add moved
+expect 2 "the results do not match the current .lossy.yaml." -- squall corpus add moved
 # Results know their scenario from another folder too.
-expect 0 'regressions.txt: 1 added, 0 there before$' -- squall corpus add guarded/out/lossy
+expect 0 'regressions.txt: 1 added, 0 already saved$' -- squall corpus add guarded/out/lossy
 holds 'seeds are kept beside the scenario' [ -s guarded/regressions.txt ]
 cd guarded || exit 2
-expect 0 '^regressions.txt: 0 added, 1 there before$' -- squall corpus add lossy
-expect 0 '^regressions.txt: 0 added, 1 there before$' -- squall corpus add out/lossy
+expect 0 '^regressions.txt: 0 added, 1 already saved$' -- squall corpus add lossy
+expect 0 '^regressions.txt: 0 added, 1 already saved$' -- squall corpus add out/lossy
 expect 0 '^# ' '^lossy.yaml synchronous=normal no-lost-acked-write 0x[0-9a-f]{16} key [0-9]+: ' -- cat regressions.txt
 expect 0 '^squall replay lossy.yaml --cell synchronous=normal --seed 0x[0-9a-f]{16}  # no-lost-acked-write: key ' -- \
     squall corpus list lossy
 line=$(sed -n 's/ *#.*//p' "$log")
 expect 0 "^$line" -- squall corpus list out/lossy
 expect 1 'FAIL +no-lost-acked-write' -- $line
-expect 2 "no such run of 'lossy' fails: there is nothing to add" -- squall corpus add lossy --cell synchronous=full
-expect 2 "no such run of 'lossy.yaml' fails" -- squall corpus add lossy.yaml --seed 1..3 --cell synchronous=full
+expect 2 "none of these runs of 'lossy' fails, so there is nothing to add" -- squall corpus add lossy --cell synchronous=full
+expect 2 "none of these runs of 'lossy.yaml' fails" -- squall corpus add lossy.yaml --seed 1..3 --cell synchronous=full
 expect 0 ' added, ' -- squall corpus add lossy.yaml --seed 9..30
-expect 2 'not of .lossy.yaml. as it is now' -- sh -c 'squall run -q lossy.yaml --set system.options.synchronous=off --out off
+expect 2 'do not match the current .lossy.yaml.' -- sh -c 'squall run -q lossy.yaml --set system.options.synchronous=off --out off
     squall corpus add off'
 seeds=$(grep -c '^lossy' regressions.txt)
 expect 1 "seeds: $seeds regressions?, then 1\.\.2$" -- squall run lossy.yaml --recheck 0
@@ -51,15 +51,15 @@ echo 'a word of mine' >>mine
 cp mine regressions.txt
 expect 2 "^squall: regressions.txt:2: 'other.yaml' no longer has the cell 'synchronous=normal'" -- squall run other.yaml
 expect 0 'PASS' -- squall run -q other.yaml --no-regressions
-expect 0 "no cell 'synchronous=normal' any longer$" "$seeds of $seeds taken out$" -- squall corpus prune
+expect 0 "no longer has the cell 'synchronous=normal'$" "removed $seeds of $seeds$" -- squall corpus prune
 expect 0 '^a word of mine$' '!other' -- cat regressions.txt
 sed 's/normal/full/' mine >regressions.txt
-expect 0 ": 0 of $seeds taken out$" -- squall corpus prune other.yaml
-expect 0 ': it passes$' "$seeds of $seeds taken out$" -- squall corpus prune other.yaml --passing
+expect 0 ": removed 0 of $seeds$" -- squall corpus prune other.yaml
+expect 0 ': it passes$' "removed $seeds of $seeds$" -- squall corpus prune other.yaml --passing
 echo 'other.yaml - linearizable' >regressions.txt
 expect 2 "regressions.txt:1: 'other.yaml - linearizable' is not a valid regression entry" -- squall run other.yaml
 expect 2 "not 'remove'" -- squall corpus remove
-expect 2 'what to do' -- squall corpus
+expect 2 'no subcommand given' -- squall corpus
 cd .. || exit 2
 
 finish

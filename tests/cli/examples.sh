@@ -56,7 +56,7 @@ expect 2 "'crashAt' is not valid for the action 'kill'" -- squall check killed.y
 
 # ---------------------------------------------------------------------------------------------- other orders of delivery
 last='question=who was last'
-expect 1 'taken-back: .*in delivery order [123] ' 'the same in delivery order [123] \(--order\)' -- \
+expect 1 'taken-back: .*in delivery order [123] ' 'the same events in delivery order [123] \(--order\)' -- \
     squall replay any-order --seed 1 --cell "$last"
 expect 1 'taken-back: .*in delivery order 0 ' -- squall replay any-order --seed 1 --cell "$last" --order 1
 expect 0 ': pass$' -- squall replay any-order --seed 1 --cell 'question=who has reported' --order 2

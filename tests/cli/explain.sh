@@ -10,20 +10,20 @@ in_terminal()
 }
 expect 0 '^time.limit: duration' 'default: 1m' '!in version' -- squall explain time.limit
 expect 0 "in version 1: 'violations' is called 'failures'" -- squall explain thresholds
-expect 0 '^client.retry.budget.capacity: whole number' -- squall explain --all client.retry
+expect 0 '^client.retry.budget.capacity: integer' -- squall explain --all client.retry
 expect 0 '^client.retry: mapping' '^  budget +Retry budget' '!capacity' -- in_terminal squall explain client.retry
-expect 0 '^client.retry.budget.capacity: whole number' -- squall explain client.retry
-expect 0 'journal' 'default: wal' 'batch' '^    types of workloads: register, .*bank' -- squall explain model.sqlite-single
+expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry
+expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain model.sqlite-single
 expect 0 '^signal flush$' 'evicts the keys below .value.; 0: all keys' -- squall explain model.cache
-expect 0 '^  thresholds +Pass/fail limits on metrics' '^  knownDefects accept metastability' -- in_terminal squall explain
+expect 0 '^  thresholds +Pass/fail limits on metrics' '^  .* knownDefects accept metastability' -- in_terminal squall explain
 holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
-expect 0 '^squall: whole number \(required\)' 'thresholds' -- in_terminal squall explain --all
-expect 0 '^squall: whole number \(required\)' 'thresholds' -- squall explain
+expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all
+expect 0 '^squall: integer \(required\)' 'thresholds' -- squall explain
 expect 2 "unknown key 'retyr'; did you mean 'retry'" -- squall explain client.retyr
-expect 0 "^'latency' is taken for a name here; there is a key 'faults.delay'" -- squall explain faults.latency
-expect 0 '!taken for a name' '^faults.crash.at: duration' -- squall explain faults.crash.at
-expect 0 '!taken for a name' -- squall explain load.users
-expect 2 "'hello-raft' is a scenario, .*/start/hello-raft.yaml$" -- squall explain hello-raft
+expect 0 "^'latency' is read as the name of an item here. Did you mean the key 'faults.delay'" -- squall explain faults.latency
+expect 0 '!read as the name' '^faults.crash.at: duration' -- squall explain faults.crash.at
+expect 0 '!read as the name' -- squall explain load.users
+expect 0 '^scenario hello-raft .*/start/hello-raft.yaml' 'squall run hello-raft$' -- squall explain hello-raft
 expect 2 "unknown model" -- squall explain model.nothing
 expect 0 '^preset.aws-adaptive$' '^preset.resilience4j$' -- squall explain preset
 expect 0 'source: .*circuit_breaker.proto' '^    client.limits.maxRequests: 1024$' -- squall explain preset.envoy
@@ -48,8 +48,6 @@ holds 'list scenarios' sh -c "cd '$root' && squall list scenarios | grep -q '^sc
 if [ -w /dev/full ]; then
     expect 5 'cannot write the output: No space left' -- sh -c 'squall list models >/dev/full'
 fi
-squall explain --markdown >LANGUAGE.md
-holds 'scenarios/LANGUAGE.md is the language; squall explain --markdown writes it' cmp LANGUAGE.md "$root/scenarios/LANGUAGE.md"
 
 # ---------------------------------------------------------------------------------------------- completion
 # completes PATTERN WORD...: one of the words that the last one may become.

@@ -20,8 +20,8 @@ expect 0 'shard 3/3, by GitLab .CI_NODE_INDEX=3' -- env CI_NODE_INDEX=3 CI_NODE_
 expect 0 'runs are missing' '^  shard 1/3 is missing [0-9]+ runs$' '!shard 2/3 is missing' -- squall merge parts
 expect 3 'shard 1/3 is missing' 'UNKNOWN' -- squall gate parts
 expect 0 -- part --shard 1/3 -q
-expect 0 'added from 1 file, 0 were there' "digest $whole" '!missing' -- squall merge parts parts/shard-1-of-3
-expect 0 '^0 runs added from 3 files, 40 were there' "digest $whole" -- squall merge parts
+expect 0 'added from 1 file, 0 already stored' "digest $whole" '!missing' -- squall merge parts parts/shard-1-of-3
+expect 0 '^0 runs added from 3 files, 40 already stored' "digest $whole" -- squall merge parts
 expect 0 "digest $whole" -- squall merge other parts/shard-3-of-3 parts parts/shard-1-of-3/results.sqlite
 expect 0 '^0 runs added from 3 files' "digest $whole" -- sh -c 'cd parts && exec timeout 20 squall merge . *'
 expect 0 '^PASS' '!missing' -- squall gate other
@@ -44,7 +44,7 @@ for engine in sbatch parallel k8s github; do
     expect 0 "description=it.*s" -- squall plan two.yaml --set "description=it's" --export $engine
 done
 expect 2 "not 'sbach'; did you mean 'sbatch'" -- squall plan two.yaml --export sbach
-expect 2 '256 jobs at most' -- squall plan two.yaml --export github --shards 300
+expect 2 'allows at most 256 jobs' -- squall plan two.yaml --export github --shards 300
 # Shards cannot know when an estimate is precise enough; their rounds end where one machine would have stopped.
 cat >rounds.yaml <<'EOF'
 squall: 1

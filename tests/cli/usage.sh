@@ -3,10 +3,15 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-expect 2 '^Usage: squall COMMAND' 'Exit status: 0 held' -- squall
+expect 2 '^Usage: squall COMMAND' '^Exit status:' '^  99 +a threshold was crossed' -- squall
 expect 0 '^Usage: squall COMMAND' '  run ' '  doctor ' -- squall --help
 expect 0 '^squall [0-9]+\.[0-9]+\.[0-9]+$' -- squall --version
 expect 2 "unknown command 'rum'; did you mean 'run'\?" -- squall rum
+expect 0 '^Start:$' '^Debug a failure:$' '^Overload and retry storms:$' '!^.{81}' -- squall --help
+for pair in init:new validate:check TEST:run minimize:shrink reproduce:replay mine.yaml:run; do
+    expect 2 "did you mean '${pair#*:}'" -- squall "${pair%:*}"
+done
+expect 0 '^Usage: squall shrink' -- squall help shrink
 expect 2 "unknown command 'frobnicate'" '!did you mean' -- squall frobnicate
 for command in run replay report map tip hysteresis recovery predict check list explain doctor; do
     expect 0 "^Usage: squall $command" '--help' -- squall $command --help

@@ -384,7 +384,7 @@ TEST(schema, a_wrong_path_says_what_is_wrong)
     CHECK(set("{}", "faults[0].at", "5s") == NULL);
     CHECK(says("has no items"));
     CHECK(set("{}", "system.nodes.more", "5") == NULL);
-    CHECK(says("goes on behind"));
+    CHECK(says("has no subkeys"));
     CHECK(set("{}", "system..nodes", "5") == NULL);
     CHECK(says("empty part"));
     CHECK(set("{}", "system.", "5") == NULL);
@@ -438,7 +438,7 @@ TEST(schema, explain_shows_keys_subtrees_and_models)
     check_explained("system.nodes", "range: 1 to 16384");
     check_explained("client.deadline", "or none");
     check_explained("thresholds.latency", "limits on metrics");
-    check_explained("", "squall: whole number (required)");
+    check_explained("", "squall: integer (required)");
     check_explained("model.raft", "options.acks: one of async, one, all");
     check_explained("model.raft", "libraft 0.15.0");
 }
@@ -478,7 +478,7 @@ TEST(schema, explain_of_a_wrong_path_suggests_a_right_one)
     CHECK(explain("onFull") == NULL);
     CHECK(says("did you mean 'system.host.queue.onFull'?"));
     CHECK(explain("system.nodes.more") == NULL);
-    CHECK(says("goes on behind"));
+    CHECK(says("has no subkeys"));
     CHECK(explain("system.options.x") == NULL);
     CHECK(says("model.NAME"));
     CHECK(explain("model.nonsense") == NULL);

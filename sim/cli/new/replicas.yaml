@@ -1,18 +1,20 @@
-# How many replicas?
-# What a year of downtime costs with 1, 3, 5 and 7 machines, of which a majority must be up.
-squall: 1
+# How many replicas do I need for my availability target?
+# Computes the downtime per year with 1, 3, 5 and 7 nodes, of which a majority must be up.
+squall: 2
 name: replicas
+summary: How much downtime per year do 1, 3, 5 and 7 replicas have?
 system: {model: raft, nodes: 3}
 
 availability:
-  life: {mean: 90d}   # a machine fails four times a year,
-  repair: {mean: 4h}  # and is back after four hours
+  life: {mean: 90d}   # MTTF: a node fails about 4 times per year
+  repair: {mean: 4h}  # MTTR
   services:
     - {name: majority, needed: majority}
-  estimator: exact    # of machines alone; `decompose` also runs the code, and counts what fail-over takes
+  # `exact` counts only node failures. `decompose` also runs the code and adds the failover time.
+  estimator: exact
 
 thresholds:
-  # An hour a year: this crosses the limit for one machine, and tells how far the others are below it.
+  # The target is less than 1 hour of downtime per year. A single node misses it.
   "downtime{service:majority}": ["value < 1h"]
 
 sweep:

@@ -1,0 +1,340 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The table of reference pages, and the pages on models, checks and example scenarios. A new row
+ * is written by `make docs` and checked by tests/cli/reference.sh. Pages contain no library
+ * versions or paths of the host, so every build generates the same text. */
+#include "sim/cli/reference.h"
+
+#include "models/models.h"
+#include "sim/base/text.h"
+#include "sim/cli/examples.h"
+#include "sim/cli/index.h"
+#include "sim/input/option.h"
+#include "sim/input/schema.h"
+#include "sim/spec/model.h"
+#include "sim/spec/status.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+/* ------------------------------------------------------------------------------- Markdown */
+
+static void print_escaped(const char *text, bool is_code, bool is_cell)
+{
+    for (const char *at = text; *at != '\0'; at++) {
+        is_code = *at == '`' ? !is_code && strchr(at + 1, '`') != NULL : is_code;
+        if ((*at == '|' && is_cell) || (!is_code && strchr("*_<[\\", *at) != NULL)) {
+            putchar('\\');
+        }
+        putchar(*at == '\n' ? ' ' : *at);
+    }
+}
+
+void reference_text(const char *text)
+{
+    print_escaped(text, false, false);
+}
+
+void reference_cell(const char *text)
+{
+    printf(" ");
+    print_escaped(text != NULL ? text : "", false, true);
+    printf(" |");
+}
+
+void reference_code_cell(const char *code)
+{
+    const char *quote = code != NULL && *code != '\0' ? "`" : "";
+    printf(" %s", quote);
+    print_escaped(code != NULL ? code : "", true, true);
+    printf("%s |", quote);
+}
+
+/* `columns`: "Name | Description". */
+static void print_table_head(const char *columns)
+{
+    printf("\n| %s |\n|---|", columns);
+    for (const char *at = strchr(columns, '|'); at != NULL; at = strchr(at + 1, '|')) {
+        printf("---|");
+    }
+    printf("\n");
+}
+
+/* ------------------------------------------------------------------------------- scenario keys */
+
+static bool print_keys(struct err *err)
+{
+    (void)err;
+    schema_page(stdout);
+    return true;
+}
+
+/* ------------------------------------------------------------------------------- models */
+
+static void print_options(const struct sq_model *model)
+{
+    struct text type;
+    text_init(&type);
+    if (model->option_count > 0) {
+        print_table_head("Option | Type | Default | Description");
+    }
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        const struct sq_option *option = &model->options[i];
+        const struct schema_key key = option_key(option);
+        text_clear(&type);
+        schema_add_type(&type, &key);
+        if (option->choices != NULL && option->type != SQ_OPTION_CHOICE) {
+            text_printf(&type, ", in `%s`", option->choices);
+        }
+        printf("|");
+        reference_code_cell(option->name);
+        reference_cell(text_of(&type));
+        reference_code_cell(option->initial);
+        reference_cell(option->description);
+        printf("\n");
+    }
+    text_release(&type);
+}
+
+static void print_signals(const struct sq_model *model)
+{
+    if (spec_signal_count(model) > 0) {
+        print_table_head("Signal | Description | Requires");
+    }
+    for (uint32_t i = 0; i < spec_signal_count(model); i++) {
+        const struct sq_signal *signal = &model->signals[i];
+        char setting[128] = "";
+        if (signal->option != NULL) {
+            snprintf(setting, sizeof(setting), "%s: %s", signal->option, signal->choice);
+        }
+        printf("|");
+        reference_code_cell(signal->name);
+        reference_cell(signal->description);
+        reference_code_cell(setting);
+        printf("\n");
+    }
+}
+
+/* Prints an item of a bullet list word by word. `*count` words were printed before. */
+static void print_word(const char *title, const char *word, uint32_t *count)
+{
+    if ((*count)++ == 0) {
+        printf("\n* %s: `%s`", title, word);
+    } else {
+        printf(", `%s`", word);
+    }
+}
+
+static void print_properties(const struct sq_model *model)
+{
+    static const char *const roles[] = {[SQ_ROLE_FOLLOWER] = "follower",
+                                        [SQ_ROLE_CANDIDATE] = "candidate",
+                                        [SQ_ROLE_LEADER] = "leader"};
+    static const char *const reported[] = {[SQ_NAME_GAUGE] = "Gauges",
+                                           [SQ_NAME_COUNTER] = "Counters",
+                                           [SQ_NAME_PROBE] = "Coverage probes",
+                                           [SQ_NAME_INVARIANT] = "Invariants"};
+    uint32_t count = 0;
+    for (uint32_t role = SQ_ROLE_FOLLOWER; role < ARRAY_COUNT(roles); role++) {
+        if ((spec_roles(model) >> role & 1) != 0) {
+            print_word("Roles", roles[role], &count);
+        }
+    }
+    printf("%s", count == 0 ? "\n* Roles: none" : "");
+    count = 0;
+    for (uint32_t type = 0; type < SPEC_WORKLOAD_COUNT; type++) {
+        if ((spec_workload_steps((enum spec_workload)type) & ~spec_steps(model)) == 0) {
+            print_word("Workloads", spec_workload_row((enum spec_workload)type)->word, &count);
+        }
+    }
+    for (uint32_t kind = 0; kind < ARRAY_COUNT(reported); kind++) {
+        count = 0;
+        for (uint32_t i = 0; i < spec_name_count(model); i++) {
+            if (model->names[i].kind == (enum sq_name_kind)kind) {
+                print_word(reported[kind], model->names[i].name, &count);
+            }
+        }
+    }
+    printf("\n");
+}
+
+static bool print_models(struct err *err)
+{
+    struct index index;
+    const struct index_entry *entry = NULL;
+    (void)err;
+    printf("A model is the code that a node runs. Select it with `system.model` and configure it "
+           "with `system.options`. Faults can select nodes by role and send them signals. "
+           "[checks.md](checks.md) describes the workloads, invariants, probes, gauges and "
+           "counters. `squall explain model.NAME` prints one model.\n");
+    print_table_head("Model | Description");
+    index_init(&index);
+    for (uint32_t at = 0; (entry = index_next(&index, INDEX_MODEL, &at)) != NULL;) {
+        printf("| [`%s`](#%s) |", entry->name, entry->name);
+        reference_cell(entry->description);
+        printf("\n");
+    }
+    index_release(&index);
+    for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
+        const struct sq_model *model = models_builtin[i];
+        printf("\n## %s\n\n%c", model->name, toupper((unsigned char)model->description[0]));
+        reference_text(model->description + 1);
+        printf("%s\n", text_glob("*.", model->description) ? "" : ".");
+        print_properties(model);
+        print_options(model);
+        print_signals(model);
+    }
+    return true;
+}
+
+/* ------------------------------------------------------------------------------- checks */
+
+static const struct section {
+    enum index_kind kind;
+    const char *title;
+    const char *introduction;
+    const char *detail; /* headings of the optional columns, or NULL */
+    const char *owner;
+} sections[] = {
+    {INDEX_CHECK, "Checks",
+     "Name a check in `checks` as `always: {invariant: NAME}` or `always: {consistency: NAME}`. "
+     "A check passes only if the runs provide its evidence.",
+     "Evidence", "Only with"},
+    {INDEX_PROBE, "Coverage probes",
+     "`sometimes: {probe: NAME}` requires that the event occurs in at least one run.", NULL,
+     "Models"},
+    {INDEX_METRIC, "Threshold metrics",
+     "`thresholds` maps a metric to conditions, such as `latency: [\"p(99) < 250ms\"]`.",
+     "Aggregations", NULL},
+    {INDEX_GAUGE, "Gauges", "A threshold on `gauge{name:NAME}` limits a gauge.", NULL, "Models"},
+    {INDEX_COUNTER, "Counters", "A threshold on `counter{name:NAME}` limits a counter.", NULL,
+     "Models"},
+    {INDEX_FAULT, "Faults",
+     "These are the values of `action` in `faults`. [scenario.md](scenario.md) describes their "
+     "keys, and the keys that choose the time and the nodes.",
+     "Keys", "Kind"},
+    {INDEX_WORKLOAD, "Workloads", "These are the values of `workload.type` in a load.", "Check",
+     NULL},
+};
+
+static void print_section(const struct index *index, const struct section *section)
+{
+    char columns[128];
+    snprintf(columns, sizeof(columns), "Name | Description%s%s%s%s",
+             section->owner != NULL ? " | " : "", section->owner != NULL ? section->owner : "",
+             section->detail != NULL ? " | " : "", section->detail != NULL ? section->detail : "");
+    printf("\n## %s\n\n%s\n", section->title, section->introduction);
+    print_table_head(columns);
+    const struct index_entry *entry = NULL;
+    for (uint32_t at = 0; (entry = index_next(index, section->kind, &at)) != NULL;) {
+        printf("|");
+        reference_code_cell(entry->name);
+        reference_cell(entry->description);
+        if (section->owner != NULL) {
+            reference_cell(entry->owner);
+        }
+        if (section->detail != NULL) {
+            reference_cell(entry->detail);
+        }
+        printf("\n");
+    }
+}
+
+static bool print_checks(struct err *err)
+{
+    struct index index;
+    (void)err;
+    index_init(&index);
+    printf("This page lists the names that a scenario can use. The retry presets are in "
+           "[scenario.md](scenario.md#retry-presets). `squall explain WORD` searches all of "
+           "them.\n");
+    for (uint32_t i = 0; i < ARRAY_COUNT(sections); i++) {
+        print_section(&index, &sections[i]);
+    }
+    index_release(&index);
+    printf("\n## Errors\n\nAn operation fails with one of these errors. `retryOn` and "
+           "`failures{status:NAME}` use their names.\n\n");
+    for (uint32_t i = 0; i < SQ_STATUS_COUNT; i++) {
+        printf("%s`%s`", i == 0 ? "" : ", ", status_failure_name(i));
+    }
+    printf("\n");
+    return true;
+}
+
+/* ------------------------------------------------------------------------------- examples */
+
+/* Prints the examples under their topics or, if `is_selection`, the recommended ones. */
+static void print_examples(const struct vec *examples, bool is_selection)
+{
+    const char *heading = "";
+    for (uint32_t i = 0; i < examples->count; i++) {
+        const struct example *example = vec_at(examples, i);
+        const char *title = is_selection ? "Recommended examples" : examples_title(example->topic);
+        if (is_selection && !example->is_recommended) {
+            continue;
+        }
+        if (strcmp(title, heading) != 0) {
+            heading = title;
+            printf("\n## %s\n", title);
+            if (!is_selection) {
+                printf("\nThe files are in `scenarios/%s/`.\n", example->topic);
+            }
+            print_table_head("Scenario | Summary");
+        }
+        printf("| `%s`", example->name);
+        if (!is_selection && *example->former_name != '\0') {
+            printf(" (formerly `%s`)", example->former_name);
+        }
+        printf(" |");
+        reference_cell(example->summary);
+        printf("\n");
+    }
+}
+
+static bool print_scenarios(struct err *err)
+{
+    struct arena arena;
+    struct vec examples;
+    arena_init(&arena);
+    examples_read(&examples, &arena);
+    examples_sort_by_topic(&examples);
+    printf("`squall run NAME` runs an example, and `squall explain NAME` prints its description "
+           "and its path. `squall list scenarios WORD` searches the examples. Former names still "
+           "work.\n");
+    print_examples(&examples, true);
+    print_examples(&examples, false);
+    const bool has_any = examples.count > 0;
+    vec_release(&examples);
+    arena_release(&arena);
+    return has_any || err_set(err, ERR_INPUT, "no example scenarios were found");
+}
+
+/* ------------------------------------------------------------------------------- the pages */
+
+static const struct reference_page pages[] = {
+    {"commands", "Commands", reference_commands},
+    {"scenario", "Scenario format", print_keys},
+    {"models", "Models", print_models},
+    {"checks", "Checks, metrics, faults and workloads", print_checks},
+    {"scenarios", "Example scenarios", print_scenarios},
+};
+
+const struct reference_page *reference_page_at(uint32_t index)
+{
+    return index < ARRAY_COUNT(pages) ? &pages[index] : NULL;
+}
+
+bool reference_print(const char *name, struct err *err)
+{
+    for (uint32_t i = 0; i < ARRAY_COUNT(pages); i++) {
+        if (strcmp(pages[i].name, name) == 0) {
+            printf("# %s\n\n*This page is generated by `make docs` (`squall explain --page %s`). "
+                   "Do not edit it.*\n\n",
+                   pages[i].title, name);
+            return pages[i].print(err);
+        }
+    }
+    return err_set(err, ERR_INPUT, "unknown page '%.200s'; `squall list pages` lists the pages",
+                   name);
+}

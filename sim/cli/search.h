@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Searches the index. Case, hyphens, spaces and plural endings are ignored, so "time-outs" finds
+ * "electionTimeout". Synonyms are in synonyms.def. */
+#ifndef SQUALL_CLI_SEARCH_H
+#define SQUALL_CLI_SEARCH_H
+
+#include "sim/cli/examples.h"
+#include "sim/cli/index.h"
+
+/* Prints the entries that match, by kind and best first. Unless `is_whole`, only the best of each
+ * kind are printed, with short descriptions. Returns false, and prints nothing, if none matches. */
+bool search_print(const struct index *index, const char *query, bool is_whole);
+/* Removes the examples (struct example) that do not match. */
+void search_examples(struct vec *examples, const char *query);
+
+#endif
