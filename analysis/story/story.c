@@ -227,7 +227,7 @@ static void join_operations(struct story *story)
 void story_choose(const struct story *whole, uint32_t most, struct story *chosen)
 {
     /* Out of 16; the rest of the room is for the lighter ones. */
-    const uint32_t shares[STORY_WEIGHT_COUNT] = {0, has_operation(whole) ? 16 : 4, 10, 8, 8};
+    const uint32_t shares[STORY_WEIGHT_COUNT] = {0, has_operation(whole) ? 16 : 4, 10, 8, 8, 8};
     bool *is_chosen = calloc(whole->events.count + 1, sizeof(*is_chosen));
     ASSERT(is_chosen != NULL);
     story_clear(chosen);

@@ -40,7 +40,8 @@ enum story_kind {
 enum story_weight {
     STORY_ASIDE,   /* unrelated */
     STORY_NEAR,    /* other operations on the same keys, disk requests */
-    STORY_AROUND,  /* faults, node lifecycles, leaders */
+    STORY_AROUND,  /* node lifecycles; faults and leader changes before the first operation */
+    STORY_CAUSE,   /* faults and leader changes between the first operation and the violation */
     STORY_CARRIES, /* messages of the operations that show the violation */
     STORY_SHOWS,   /* these operations, and the finding */
     STORY_WEIGHT_COUNT
@@ -57,7 +58,8 @@ struct story_event {
     uint32_t whom;      /* MESSAGE: the same */
     uint32_t operation; /* id of the client's operation that it is part of, or NOBODY */
     uint32_t handling;  /* MESSAGE: the event that handles it, or NOBODY */
-    bool is_lost;
+    bool
+        is_lost; /* MESSAGE: dropped; LIFE: the node is down; OPERATION: cut off by the run's end */
     size_t text; /* story_text */
     int64_t value;
 };

@@ -210,8 +210,10 @@ static void write_event(const struct layout *layout, uint32_t index, struct text
     text_add(&what, story_text(layout->story, event));
     if (event->kind == STORY_MESSAGE) {
         text_add(&what, event->is_lost                ? ": lost"
-                        : event->end_ns == STORY_OPEN ? ": on its way"
+                        : event->end_ns == STORY_OPEN ? ": in flight"
                                                       : "");
+    } else {
+        story_add_end(event, &what);
     }
     add_label(layout, "when", layout->when_x, y,
               units_format_instant(event->start_ns, when, sizeof(when)), layout->width, out);
@@ -247,7 +249,7 @@ void story_write_svg(const struct story *story, enum story_form form, struct tex
     text_init(&left);
     text_printf(out,
                 "<svg class=\"story\"%s viewBox=\"0 0 %u %u\" width=\"%u\" height=\"%u\" "
-                "role=\"img\" aria-label=\"What happened, from top to bottom\">\n",
+                "role=\"img\" aria-label=\"Sequence of events, from top to bottom\">\n",
                 form == STORY_ALONE ? " xmlns=\"http://www.w3.org/2000/svg\"" : "", layout.width,
                 height, layout.width, height);
     if (form == STORY_ALONE) {

@@ -14,10 +14,11 @@
 
 void story_add_left_out(const struct story *story, struct text *out)
 {
-    static const char *const names[] = {"operation", "message", "handled item", "disk call", "life",
-                                        "fault",     "note",    "value",        "finding"};
+    static const char *const names[] = {"operation", "message",     "handler call",
+                                        "disk call", "lifecycle",   "fault",
+                                        "note",      "gauge value", "violation"};
     static_assert(ARRAY_COUNT(names) == STORY_KIND_COUNT, "a name for each kind");
-    const char *before = "left out: ";
+    const char *before = "omitted: ";
     for (uint32_t i = 0; i < STORY_KIND_COUNT; i++) {
         if (story->left_out[i] > 0) {
             text_printf(out, "%s%u %s%s", before, story->left_out[i], names[i],
@@ -54,20 +55,19 @@ static void add_plain(struct text *out, const char *string)
     text_add_escaped(out, string, escapes);
 }
 
-/* What became of it, behind its text. */
-static void add_end(const struct story_event *event, struct text *out)
+void story_add_end(const struct story_event *event, struct text *out)
 {
     const bool is_open = event->end_ns == STORY_OPEN;
     const int64_t took_ns = is_open ? 0 : event->end_ns - event->start_ns;
     if (event->kind == STORY_MESSAGE) {
-        text_add(out, event->is_lost ? ": LOST" : is_open ? ": on its way" : "");
+        text_add(out, event->is_lost ? ": LOST" : is_open ? ": in flight" : "");
     } else if (event->kind == STORY_FAULT) {
-        text_add(out, is_open ? ", to the end" : "");
-        if (!is_open) {
+        text_add(out, is_open ? ", still active" : "");
+        if (took_ns > 0) {
             add_time(out, ", until ", event->end_ns);
         }
     } else if (event->kind == STORY_OPERATION && is_open) {
-        text_add(out, ", no answer yet");
+        text_add(out, event->is_lost ? ", cut off by the end of the run" : ", no response yet");
     } else if (event->kind == STORY_OPERATION) {
         add_span(out, ", after ", took_ns);
     }
@@ -103,7 +103,7 @@ void story_write_text(const struct story *story, struct text *out)
                     units_format_instant(event->start_ns, when, sizeof(when)), (int)width,
                     text_of(&who));
         add_plain(out, story_text(story, event));
-        add_end(event, out);
+        story_add_end(event, out);
         text_add(out, "\n");
     }
     text_clear(&who);
@@ -165,7 +165,7 @@ void story_write_mermaid(const struct story *story, struct text *out)
         } else {
             add_note(story, event, out);
         }
-        add_end(event, &end);
+        story_add_end(event, &end);
         add_mermaid(out, text_of(&end));
         text_printf(out, " (%s)\n", units_format_instant(event->start_ns, when, sizeof(when)));
         text_release(&end);

@@ -18,6 +18,8 @@
 #include <string.h>
 
 #define BEFORE_NS INT64_C(1000000000) /* how far back messages of a node matter */
+#define EARLIER_FAULTS  3 /* kept from before the first operation of a violation */
+#define EARLIER_LEADERS 4 /* leader changes kept from that time */
 
 /* --------------------------------------------------------------------------------------- focus */
 
@@ -519,7 +521,7 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
 static void on_life(struct recorder *recorder, const struct trace_record *record)
 {
     const bool is_end = record->word == SQ_LIFE_CRASH || record->word == SQ_LIFE_POWER ||
-                        record->word == SQ_LIFE_EXIT;
+                        record->word == SQ_LIFE_EXIT || record->word == SQ_LIFE_WIPE;
     /* Every story begins with nodes that start. */
     const bool is_beginning = !is_end && record->extra == 1;
     if (is_end) {
@@ -623,18 +625,85 @@ static void on_fault(struct recorder *recorder, const struct trace_record *recor
     if (event != NULL) {
         event->start_order = recorder->order;
         text_printf(&recorder->words, "%s: %s of ", fault->name, fault->action);
-        event->weight = add_target(recorder, fault->target) ? STORY_AROUND : STORY_ASIDE;
+        event->weight = add_target(recorder, fault->target) ? STORY_CAUSE : STORY_ASIDE;
         set_words(recorder, event);
         map_put(&recorder->faults, fault->id, keep_open(recorder, event));
     }
 }
 
+/* A leader change explains a later violation too, so it is recorded before the focus begins. It
+ * replaces the node's note of the same instant, because a model may report both a role and a term.
+ */
+static void add_leader_change(struct recorder *recorder, const struct trace_record *record)
+{
+    struct story *story = recorder->story;
+    const bool is_other = weight_of_node(recorder, record->node) == STORY_ASIDE;
+    if (is_other || (recorder->focus == NULL && !is_heard(recorder, record->time_ns))) {
+        return;
+    }
+    struct story_event *event =
+        story->events.count > 0 ? story_at(story, story->events.count - 1) : NULL;
+    if (event == NULL || event->kind != STORY_NOTE || event->weight != STORY_CAUSE ||
+        event->who != record->node || event->start_ns != record->time_ns ||
+        record->kind != TRACE_SEEN || recorder->roles[record->node] != SQ_ROLE_LEADER) {
+        event = story_add(story, STORY_NOTE, record->node, record->time_ns);
+    }
+    if (event != NULL) {
+        event->weight = STORY_CAUSE;
+        event->start_order = recorder->order;
+        event->end_order = recorder->order;
+        set_words(recorder, event);
+    }
+}
+
+/* Roles are not in the trace, whose digest is fixed. A new role is noticed at the node's next
+ * record, at the latest when its handler ends. */
+static void watch_role(struct recorder *recorder, const struct trace_record *record)
+{
+    static const char *const names[] = {"", "follower", "candidate", "leader"};
+    if (record->node >= recorder->world->node_count) {
+        return;
+    }
+    const enum sq_role role = recorder->world->nodes[record->node].role;
+    const enum sq_role before = (enum sq_role)recorder->roles[record->node];
+    recorder->roles[record->node] = (uint8_t)role;
+    /* A crash resets the role, and has an event of its own. */
+    if (role == before || role == SQ_ROLE_NONE || role >= ARRAY_COUNT(names) ||
+        before >= ARRAY_COUNT(names)) {
+        return;
+    }
+    text_printf(&recorder->words, "is now %s", names[role]);
+    if (before != SQ_ROLE_NONE) {
+        text_printf(&recorder->words, " (was %s)", names[before]);
+    }
+    if (role == SQ_ROLE_LEADER || before == SQ_ROLE_LEADER) {
+        /* The only node of a group leads it whenever it is up. */
+        if (recorder->world->nodes[record->node].group->count > 1) {
+            add_leader_change(recorder, record);
+        }
+    } else {
+        const enum story_weight weight = weight_of_node(recorder, record->node);
+        struct story_event *event =
+            add(recorder, STORY_NOTE, weight == STORY_ASIDE ? weight : STORY_NEAR, record->node,
+                record->time_ns);
+        if (event != NULL) {
+            set_words(recorder, event);
+        }
+    }
+    text_clear(&recorder->words);
+    recorder->order++;
+}
+
 static void on_seen(struct recorder *recorder, const struct trace_record *record, const char *name)
 {
     const uint64_t what = record->word >> 48;
+    if (what == SQ_SEE_LEADER) {
+        trace_add_words(&recorder->words, recorder->world, record, name);
+        add_leader_change(recorder, record);
+        return;
+    }
     const bool is_value = what == SQ_SEE_GAUGE;
-    const bool is_around = what == SQ_SEE_LEADER || record->word == (uint64_t)SQ_SEE_INTEGRITY
-                                                                        << 48;
+    const bool is_around = record->word == (uint64_t)SQ_SEE_INTEGRITY << 48;
     struct story_event *event =
         add(recorder, is_value ? STORY_VALUE : STORY_NOTE,
             is_around ? weight_of_node(recorder, record->node) : STORY_ASIDE, record->node,
@@ -671,6 +740,7 @@ static void on_record(struct trace_sink *sink, uint64_t number, const struct tra
     }
     recorder->order++;
     text_clear(&recorder->words);
+    watch_role(recorder, record);
     if (record->kind == TRACE_LIFE) {
         on_life(recorder, record);
     } else if (record->kind == TRACE_SEEN) {
@@ -732,13 +802,51 @@ void recorder_begin(struct recorder *recorder, struct world *world, struct story
     trace_sink_add(&world->trace, &recorder->sink);
 }
 
-/* Faults that were over before it began have nothing to do with it. */
-static void drop_old_faults(const struct recorder *recorder)
+static bool is_earlier(const struct recorder *recorder, const struct story_event *event)
 {
+    return event->weight == STORY_CAUSE && event->end_ns < recorder->from_ns;
+}
+
+/* The cause of a violation can precede its first operation: a deposed leader may accept writes long
+ * after a partition has healed. The last few faults before the focus are therefore kept, and the
+ * last leader changes that followed a fault. */
+static void choose_earlier(const struct recorder *recorder)
+{
+    const struct story *story = recorder->story;
+    uint32_t faults = recorder->focus != NULL ? EARLIER_FAULTS : 0;
+    uint32_t leaders = EARLIER_LEADERS;
+    int64_t first_fault_ns = INT64_MAX;
+    for (uint32_t i = story->events.count; i > 0; i--) {
+        struct story_event *event = story_at(story, i - 1);
+        if (event->kind == STORY_FAULT && is_earlier(recorder, event)) {
+            event->weight = faults > 0 ? STORY_AROUND : STORY_ASIDE;
+            faults -= faults > 0 ? 1 : 0;
+        }
+        if (event->kind == STORY_FAULT && event->weight != STORY_ASIDE) {
+            first_fault_ns = event->start_ns;
+        }
+    }
+    for (uint32_t i = story->events.count; i > 0; i--) {
+        struct story_event *event = story_at(story, i - 1);
+        if (is_earlier(recorder, event)) {
+            const bool is_kept = leaders > 0 && event->start_ns >= first_fault_ns;
+            event->weight = is_kept ? STORY_AROUND : STORY_ASIDE;
+            leaders -= is_kept ? 1 : 0;
+        }
+    }
+}
+
+/* If the run ended before the recorder stopped it, its in-flight operations never complete. */
+static void mark_cut_off(const struct recorder *recorder)
+{
+    const enum world_end end = recorder->world->end;
+    if (end == WORLD_RUNNING || end == WORLD_STOPPED) {
+        return;
+    }
     for (uint32_t i = 0; i < recorder->story->events.count; i++) {
         struct story_event *event = story_at(recorder->story, i);
-        if (event->kind == STORY_FAULT && event->end_ns < recorder->from_ns) {
-            event->weight = STORY_ASIDE;
+        if (event->kind == STORY_OPERATION && event->end_ns == STORY_OPEN) {
+            event->is_lost = true;
         }
     }
 }
@@ -746,7 +854,8 @@ static void drop_old_faults(const struct recorder *recorder)
 void recorder_end(struct recorder *recorder, struct world *world)
 {
     trace_sink_remove(&world->trace, &recorder->sink);
-    drop_old_faults(recorder);
+    choose_earlier(recorder);
+    mark_cut_off(recorder);
     map_release(&recorder->messages);
     map_release(&recorder->calls);
     map_release(&recorder->operations);

@@ -53,6 +53,7 @@ struct recorder {
     uint32_t booting[NODE_SET_MAX];  /* each node's boot event while it boots, or STORY_NOBODY */
     uint32_t serving[NODE_SET_MAX];  /* requests of such operations at each node */
     uint32_t waiting[NODE_SET_MAX];  /* each node's input queue, as last observed */
+    uint8_t roles[NODE_SET_MAX];     /* each node's enum sq_role, as last observed */
     struct text words;
 };
 

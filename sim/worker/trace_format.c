@@ -85,7 +85,10 @@ void trace_add_operation(struct text *out, const struct world *world,
     if (operation->outcome == SQ_OUTCOME_OPEN) {
         return;
     }
-    if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ) {
+    if (operation->outcome == SQ_OUTCOME_INFO && world->end != WORLD_RUNNING &&
+        operation->completed == world_now(world)) {
+        text_add(out, " -> cut off by the end of the run"); /* see history_close */
+    } else if (operation->outcome != SQ_OUTCOME_OK || operation->kind != SQ_KV_READ) {
         text_printf(out, " -> %s", status_word(operation->status));
     } else if (operation->result == 0) {
         text_add(out, " -> nothing");

@@ -372,6 +372,66 @@ static void find_first(const struct told *told, struct result_violation *violati
         .node = SQ_NODE_NONE, .operations = {first}, .operation_count = 1, .time_ns = 3 * NS_PER_S};
 }
 
+/* The text of the story of a violation between two instants, with one override of the scenario. */
+static void tell_between(const char *set, int64_t from_ns, int64_t until_ns, struct text *out)
+{
+    const struct focus focus = {.from_ns = from_ns, .until_ns = until_ns, .node = SQ_NODE_NONE};
+    struct told told;
+    struct story chosen;
+    told_open_with(&told, set, &focus, until_ns);
+    REQUIRE(told.is_open);
+    story_init(&chosen);
+    story_choose(&told.story, 32, &chosen);
+    story_write_text(&chosen, out);
+    story_release(&chosen);
+    told_close(&told);
+}
+
+TEST(story, keeps_the_last_faults_and_leader_changes_before_the_first_operation)
+{
+    struct text out;
+    text_init(&out);
+    tell_between(NULL, 2900 * NS_PER_MS, 2950 * NS_PER_MS, &out);
+    CHECK(strstr(text_of(&out), "blackout: power-loss of n1, until 1.5s\n") != NULL);
+    CHECK(strstr(text_of(&out), "leader") != NULL);
+    CHECK(strstr(text_of(&out), "lost power") == NULL);
+    text_clear(&out);
+    tell_between(NULL, 400 * NS_PER_MS, 450 * NS_PER_MS, &out);
+    CHECK_TEXT(text_of(&out), ""); /* the first election follows no fault */
+    text_release(&out);
+}
+
+TEST(story, a_fault_that_outlasts_the_story_is_not_said_to_last_to_the_end)
+{
+    struct text out;
+    text_init(&out);
+    tell_between("faults.blackout.action=wipe", 900 * NS_PER_MS, 1200 * NS_PER_MS, &out);
+    CHECK(strstr(text_of(&out), "blackout: wipe of n1, still active\n") != NULL);
+    CHECK(strstr(text_of(&out), "wiped") != NULL);
+    text_clear(&out);
+    tell_between("faults.blackout.action=wipe", 900 * NS_PER_MS, 1600 * NS_PER_MS, &out);
+    CHECK(strstr(text_of(&out), "blackout: wipe of n1, until 1.5s\n") != NULL);
+    text_release(&out);
+}
+
+TEST(story, a_fault_is_kept_among_many_lifecycle_events)
+{
+    struct story whole;
+    struct story chosen;
+    story_init(&whole);
+    story_init(&chosen);
+    story_add_lane(&whole, "n1", false);
+    for (int64_t i = 0; i < 201; i++) {
+        struct story_event *event = story_add(&whole, i == 100 ? STORY_FAULT : STORY_LIFE, 0, i);
+        event->weight = i == 100 ? STORY_CAUSE : STORY_AROUND;
+    }
+    story_choose(&whole, 32, &chosen);
+    CHECK_EQUAL(count_faults(&chosen, ""), 1);
+    CHECK(chosen.left_out[STORY_LIFE] > 0);
+    story_release(&chosen);
+    story_release(&whole);
+}
+
 TEST(story, tells_when_the_file_goes_that_had_the_write)
 {
     static const char raft[] = "system={model: raft, nodes: 3, options: {snapshotThreshold: 10, "
