@@ -107,7 +107,7 @@ static bool find_newest(struct loading *loading, struct err *err)
         return false;
     }
     return loading->is_found ||
-           err_set(err, ERR_INPUT, "the results file holds no cell: nothing was run yet");
+           err_set(err, ERR_INPUT, "the results file is empty; run the scenario first");
 }
 
 static bool on_head(void *context, const struct results_row *row)
@@ -144,6 +144,7 @@ static bool on_cell(void *context, const struct results_row *row)
     cell->cell_id = values[0].integer;
     cell->label = keep(data, &values[1]);
     cell->title = cell->label[0] == '\0' ? "all runs" : cell->label;
+    cell->name = cell->title;
     cell->series = "";
     cell->replicas = values[2].type == RESULTS_NULL ? -1 : values[2].integer;
     int64_t *const counts[] = {&cell->runs,     &cell->pass,       &cell->fail,    &cell->unknown,
@@ -366,6 +367,11 @@ static bool load_kept(struct report_data *data, struct err *err)
         cell->kept = arena_alloc_array(&data->arena, keeping.count, sizeof(*cell->kept));
         memcpy(cell->kept, keeping.runs, keeping.count * sizeof(*cell->kept));
         cell->kept_count = keeping.count;
+        for (uint32_t k = 0; k < cell->kept_count; k++) {
+            struct report_run *run = &cell->kept[k];
+            run->has_story =
+                strcmp(run->verdict, "fail") == 0 && results_has_story(data->results, run->run_id);
+        }
     }
     return true;
 }
@@ -392,7 +398,7 @@ static bool load_head(struct loading *loading, struct err *err)
     data->others = all - (int64_t)loading->places.count;
     return data->scenario != NULL ||
            err_set(err, ERR_SYSTEM,
-                   "the results file is damaged: a cell without its scenario or its build");
+                   "the results file is damaged: a configuration has no scenario or build");
 }
 
 bool report_data_load(struct report_data *data, struct results *results, struct err *err)
@@ -419,6 +425,8 @@ void report_data_release(struct report_data *data)
 }
 
 /* -------------------------------------------------------------------------------- a time series */
+
+#define LOST_WRITE "no-lost-acked-write"
 
 struct reading {
     struct report_series *series;
@@ -541,6 +549,47 @@ static bool on_fault(void *context, const struct results_row *row)
     return true;
 }
 
+/* invariant, time */
+static bool on_violation(void *context, const struct results_row *row)
+{
+    struct report_series *series = context;
+    const char *check = row->values[0].text;
+    const double found_s = row->values[1].real / 1e9;
+    series->mark.found_s = fmin(found_s, series->end_s);
+    series->mark.text = strcmp(check, LOST_WRITE) != 0
+                            ? arena_printf(series->arena, "failed: %s", check)
+                        : found_s > series->end_s ? "data loss detected at the end"
+                                                  : "data loss detected";
+    return false;
+}
+
+static bool on_lost_write(void *context, const struct results_row *row)
+{
+    struct report_series *series = context;
+    series->mark.write_s = number_of(&row->values[0]) / 1e9;
+    return false;
+}
+
+/* A verdict of the recovery test is stored as a violation too, but it has no instant. The story of
+ * a lost write contains no client event before that write. */
+static bool load_mark(struct report_series *series, const struct report_data *data,
+                      const struct report_run *run, const char *run_id, struct err *err)
+{
+    static const char first[] =
+        "SELECT invariant, sim_ns FROM violation WHERE run_id = ?1 AND known = 0 AND invariant NOT "
+        "IN "
+        "('metastable', 'unstable', 'permanent', 'degraded', 'did-not-recover') ORDER BY ord";
+    static const char write[] = "SELECT min(start_ns) FROM story WHERE run_id = ?1 AND kind IN "
+                                "('message', 'operation') AND "
+                                "(SELECT invariant FROM violation WHERE run_id = ?1 AND known = 0 "
+                                "ORDER BY ord) = '" LOST_WRITE "'";
+    const char *parameters[] = {run_id};
+    series->mark = (struct report_mark){.write_s = NAN};
+    return results_query(data->results, first, parameters, 1, on_violation, series, err) &&
+           (!run->has_story ||
+            results_query(data->results, write, parameters, 1, on_lost_write, series, err));
+}
+
 bool report_series_load(struct report_series *series, struct report_data *data,
                         const struct report_run *run, uint32_t bins_max, struct err *err)
 {
@@ -553,6 +602,7 @@ bool report_series_load(struct report_series *series, struct report_data *data,
     const char *parameters[] = {run_id};
     bool is_fine =
         load_bins(series, data->results, run_id, bins_max, err) &&
+        load_mark(series, data, run, run_id, err) &&
         results_query(
             data->results,
             "SELECT name, kind, action, target, start_ns, end_ns FROM fault WHERE run_id = ?1"

@@ -24,12 +24,14 @@ struct report_run {
     const char *verdict; /* "pass", "fail", "unknown", "error" */
     const char *reason;
     int64_t sim_ns;
+    bool has_story; /* the events that led to its failure are stored */
 };
 
 struct report_cell {
     int64_t cell_id;
     const char *label;  /* as the file has it; "" for a scenario without a sweep */
     const char *title;  /* label, or "all runs" when that is empty */
+    const char *name;   /* for people: the outcome's readable name, or else the title */
     const char *series; /* the label without the axis that counts the replicas */
     int64_t replicas;   /* -1: not known */
     int64_t runs;
@@ -99,7 +101,14 @@ struct report_fault {
     double end_s;
     uint32_t lane; /* number of the name, in order of first strike */
 };
+/* The first failed check of a run. */
+struct report_mark {
+    const char *text; /* "data loss detected"; NULL: no check failed at a known time */
+    double found_s;   /* at most the end of the series; the final read-back comes after it */
+    double write_s;   /* when the lost write was sent; NaN: not known, or no write was lost */
+};
 struct report_series {
+    struct report_mark mark;
     struct arena *arena; /* of the texts; borrowed */
     struct vec bins;     /* struct report_bin; windows merged until `bins_max` suffice */
     struct vec faults; /* struct report_fault, in order of start; those before the end of the run */

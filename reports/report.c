@@ -10,6 +10,7 @@
 #include "reports/plot/experiment.h"
 #include "reports/plot/plot.h"
 #include "sim/base/base.h"
+#include "sim/base/map.h"
 
 #include <errno.h>
 #include <string.h>
@@ -57,7 +58,7 @@ static bool make_folder(const char *path, struct err *err)
     }
     text_release(&partial);
     return is_fine ||
-           err_set(err, ERR_SYSTEM, "making the folder '%.700s': %s", path, strerror(error));
+           err_set(err, ERR_SYSTEM, "creating the directory '%.700s': %s", path, strerror(error));
 }
 
 static bool make_folders(const char *folder, struct err *err)
@@ -108,17 +109,35 @@ static bool draw_figures(const struct plot_context *context, struct err *err)
     return gnuplot_draw(context->folder, context->format, names, count, err);
 }
 
+static void take_names(struct report_data *data, const struct outcome *outcome)
+{
+    struct map cells; /* id -> index in the outcome */
+    map_init(&cells);
+    for (uint32_t i = 0; outcome != NULL && i < outcome->cell_count; i++) {
+        map_put(&cells, (uint64_t)outcome->cells[i].id, i);
+    }
+    for (uint32_t i = 0; outcome != NULL && i < data->cell_count; i++) {
+        const uint64_t *index = map_find(&cells, (uint64_t)data->cells[i].cell_id);
+        if (index != NULL && outcome->cells[*index].name[0] != '\0') {
+            data->cells[i].name = outcome->cells[*index].name;
+        }
+    }
+    map_release(&cells);
+}
+
 bool report_write(struct results *results, const struct report_options *options, struct err *err)
 {
     ASSERT(results != NULL);
     ASSERT(options->folder != NULL);
     if (options->is_single && options->format == REPORT_PDF) {
-        return err_set(err, ERR_INPUT, "a page has no PDF pictures inside: use svg or pngcairo");
+        return err_set(err, ERR_INPUT,
+                       "--single-file cannot embed PDF charts; use --format svg or pngcairo");
     }
     struct report_data data;
     if (!report_data_load(&data, results, err)) {
         return false;
     }
+    take_names(&data, options->outcome);
     char version[64];
     struct err missing = {0};
     struct plot_context context = {
@@ -139,7 +158,7 @@ bool report_write(struct results *results, const struct report_options *options,
                    html_write(&context, &html, err);
     if (is_fine && !context.has_gnuplot) {
         is_fine = err_set(err, ERR_SYSTEM,
-                          "%s; page, data and scripts are in '%.300s', the pictures are not",
+                          "%s; the page, data and scripts were written to '%.300s' without charts",
                           missing.text, options->folder);
     }
     vec_release(&context.notes);

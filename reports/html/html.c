@@ -27,7 +27,14 @@ static const char style[] =
     ".outcome.bad{border-color:#d55e00;background:#fdf3ec}\n"
     ".outcome ul{list-style:none;margin:.5rem 0;padding:0}\n"
     ".outcome li,.about{overflow-wrap:anywhere}.word{font-size:1.4rem;font-weight:bold}\n"
-    ".word small{font-size:.9rem;font-weight:normal}\n"
+    ".word small{font-size:.9rem;font-weight:normal;white-space:nowrap}\n"
+    ".question,.answer{font-size:1.15rem;line-height:1.35;max-width:none;overflow-wrap:anywhere}\n"
+    ".question{font-weight:bold}.outcome summary{font-size:.85rem;margin:.2rem 0}\n"
+    ".tested{font-size:.9rem;color:#444;max-width:none;overflow-wrap:anywhere}\n"
+    ".outcome+h2{margin-top:1rem}.bars{max-width:48rem;margin:.5rem 0}\n"
+    ".bars p{margin:.5rem 0 0;font-size:.9rem;overflow-wrap:anywhere}\n"
+    ".bars div{height:.8rem;min-width:2px;background:#0072b2}.bars .no{background:#d55e00}\n"
+    ".bars .open{background:#999}\n"
     "table{border-collapse:collapse;font-size:.9rem;margin:.5rem 0}\n"
     "th,td{text-align:left;padding:.25rem .6rem;border-bottom:1px solid #ddd;vertical-align:top}\n"
     "th{background:#f0f0f0;vertical-align:bottom}td{overflow-wrap:break-word}\n"
@@ -51,11 +58,15 @@ static const char style[] =
     ".run{max-width:100%;height:auto}.run path{fill:none;stroke-width:1.5}.run .what{fill:#444}\n"
     ".run .axis{stroke:#444}.run .asked{stroke:#777;stroke-dasharray:3 2}\n"
     ".run .answered{stroke:#0072b2}.run .shade{fill:#fbebdb}.run .strike{fill:#d98c3f}\n"
-    ".run .fault{fill:#a33a00}.narrow{display:none}\n"
+    ".run .fault{fill:#a33a00}.narrow{display:none}.run .control{stroke:#009e73}\n"
+    ".run .slow{stroke:#d55e00}.run .grid{stroke:#e2e2e2;stroke-width:1}\n"
+    ".run path.mark{stroke:#c00000;stroke-width:2}.run text.mark{fill:#c00000;font-weight:bold}\n"
     ".places .name{font-weight:bold}.places .yes{fill:#0072b2}.places .no{fill:#f0b58e}\n"
     "footer{margin-top:2rem;border-top:1px solid #ccc;font-size:.8rem;color:#444}\n"
     "footer{overflow-wrap:anywhere}\n"
-    "@media(max-width:45rem){body{padding:.8rem}thead{display:none}table,tbody{display:block}\n"
+    "@media(max-width:45rem){h1{font-size:1.25rem}.word{font-size:1.15rem}\n"
+    ".question,.answer{font-size:1rem}.outcome{padding:.2rem .7rem}\n"
+    "body{padding:.8rem}thead{display:none}table,tbody{display:block}\n"
     "tr{display:flex;flex-wrap:wrap;gap:0 1.2rem;border-bottom:1px solid #bbb;padding:.5rem 0}\n"
     "td,td.n{display:block;white-space:normal;overflow-wrap:anywhere;border:0;padding:0;text-align:"
     "left;min-width:0}\n"
@@ -63,13 +74,12 @@ static const char style[] =
     ".verdicts td.verdict{flex:1 1 0;min-width:5rem;padding:.3rem .4rem}\n"
     ".verdicts tr{gap:.3rem}.verdicts "
     "td.verdict:before{content:attr(data-head);display:block;color:#333}\n"
-    "td.name,td.long{width:100%}.narrow{display:block}.wide img,.wide "
-    ".story{display:none}\n"
-    "td.name:before,td.long:before,td.no:before,td.ok:before{content:none!important}"
-    "td.name{font-weight:bold}}\n"
+    "td.name,td.long{width:100%}.narrow{display:block}.wide img,.wide .story{display:none}\n"
+    "td.name:before,td.long:before,td.no:before,td.ok:before{content:none!important}td.name{font-"
+    "weight:bold}}\n"
     "@media screen and (max-width:45rem){figure>div{overflow-x:auto}\n"
-    "figure img{max-width:none;width:42rem}figure>div>a:before{content:\"slide sideways "
-    "\\2192\";display:inline-block;width:42rem;font-size:.8rem;color:#555}\n"
+    "figure img{max-width:none;width:52rem}figure>div>a:before{content:\"scroll sideways "
+    "\\2192\";display:inline-block;width:52rem;font-size:.8rem;color:#555}\n"
     ".wide a:before{content:none!important}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
@@ -92,13 +102,14 @@ static void add_head(struct page *page, const struct html_options *options)
     text_add(text, "</h1>\n");
 }
 
-static bool section_description(struct page *page, struct err *err)
+static void add_description(struct page *page)
 {
-    (void)err;
-    text_add(&page->text, "<p class=\"about\">");
-    html_escape(&page->text, canonical_text(page->scenario, "description"));
-    text_add(&page->text, "</p>\n");
-    return true;
+    const char *description = canonical_text(page->scenario, "description");
+    if (*description != '\0') {
+        text_add(&page->text, "<p class=\"about\">");
+        html_escape(&page->text, description);
+        text_add(&page->text, "</p>\n");
+    }
 }
 
 /* An access log is a line of megabytes, which nobody reads. */
@@ -120,9 +131,9 @@ static void add_foot(struct page *page, const struct html_options *options)
 {
     struct text *text = &page->text;
     struct report_data *data = page->data;
-    text_add(text, "<h2 id=\"scenario\">Scenario</h2>\n<details><summary>The whole text, with all "
-                   "defaults filled "
-                   "in</summary><pre>");
+    text_add(text, "<h2 id=\"scenario\">Scenario</h2>\n");
+    add_description(page);
+    text_add(text, "<details><summary>Full scenario, including defaults</summary><pre>");
     add_scenario(page, data->yaml);
     text_add(text, "</pre></details>\n<footer><p>");
     for (uint32_t i = 0; i < page->context->notes.count; i++) {
@@ -131,15 +142,14 @@ static void add_foot(struct page *page, const struct html_options *options)
     }
     if (data->others > 0) {
         text_printf(text,
-                    "Only the newest build's cells of this text of the scenario are shown: %s "
-                    "other cells in the "
-                    "same results file are left out.<br>",
+                    "This report covers the newest build and scenario version. It omits %s other "
+                    "configurations in the same results file.<br>",
                     number_grouped(page->arena, data->others));
     }
     text_add(text, page->is_single ? "</p>\n<p>squall "
-                                   : "Every picture can be made again: <code>gnuplot -d "
-                                     "plot/NAME.gp</code> in this folder, from the files in "
-                                     "data/.</p>\n<p>squall ");
+                                   : "To redraw a chart from the files in data/, run <code>gnuplot "
+                                     "-d plot/NAME.gp</code> in this directory.</p>\n"
+                                     "<p>squall ");
     html_escape(text, data->version);
     text_add(text, " \xc2\xb7 commit ");
     html_escape(text, data->commit[0] == '\0' ? "unknown" : data->commit);
@@ -150,7 +160,7 @@ static void add_foot(struct page *page, const struct html_options *options)
     text_add(text, "<br>scenario sha256 ");
     html_escape(text, data->sha256);
     text_printf(text, "<br>results digest %s \xc2\xb7 ", data->digest);
-    html_escape(text, options->gnuplot[0] == '\0' ? "drawn without gnuplot" : options->gnuplot);
+    html_escape(text, options->gnuplot[0] == '\0' ? "gnuplot not found" : options->gnuplot);
     text_add(text, "</p></footer>\n</body></html>\n");
 }
 
@@ -158,17 +168,18 @@ static const struct {
     const char *name;
     bool (*write)(struct page *page, struct err *err);
 } sections[] = {
-    /* The order of the page. An experiment and estimated fleets begin with their pictures. */
+    /* The order of the page: the question, the answer, the chart that supports it, then details. */
+    {.name = "question", .write = section_question},
     {.name = "outcome", .write = section_outcome},
-    {.name = "description", .write = section_description},
+    {.name = "lead", .write = section_lead},
     {.name = "experiment", .write = section_experiment},
     {.name = "fleet", .write = section_fleet},
+    {.name = "metastability", .write = section_metastability},
     {.name = "clients", .write = section_clients},
     {.name = "prominent tables", .write = section_prominent_tables},
     {.name = "failures", .write = section_failures},
     {.name = "system", .write = section_system},
     {.name = "crashes", .write = section_crashes},
-    {.name = "metastability", .write = section_metastability},
     {.name = "checks", .write = section_checks},
     {.name = "cells", .write = section_cells},
     {.name = "other tables", .write = section_other_tables},

@@ -40,6 +40,21 @@ const char *page_label(const char *label)
     return *label == '\0' ? "all runs" : label;
 }
 
+const char *page_name(const struct page *page, const struct outcome_cell *cell)
+{
+    return cell->name == NULL || strcmp(cell->name, cell->label) == 0
+               ? page_label(cell->label)
+               : arena_printf(page->arena, "%s (%s)", cell->name, cell->label);
+}
+
+bool page_is_about_answer(const struct page *page, const struct plot_figure *figure)
+{
+    const struct outcome *outcome = page->outcome;
+    return outcome == NULL || outcome->answer.cell >= outcome->cell_count ||
+           (figure->cell != NULL &&
+            figure->cell->cell_id == outcome->cells[outcome->answer.cell].id);
+}
+
 /* The address of a picture, or the picture itself. */
 static void add_source(struct page *page, const struct plot_figure *figure)
 {
@@ -61,7 +76,8 @@ static void add_picture(struct page *page, const struct plot_figure *figure)
 {
     struct text *text = &page->text;
     if (!figure->is_drawn) {
-        text_add(text, "<p class=\"none\">Not drawn: gnuplot was not found.</p>");
+        text_add(text,
+                 "<p class=\"none\">This chart is missing because gnuplot was not found.</p>");
         return;
     }
     if (!page->is_single) {
@@ -92,7 +108,7 @@ void page_figure(struct page *page, const struct plot_figure *figure)
     html_escape(text, figure->caption);
     if (!page->is_single) {
         if (figure->is_drawn) {
-            text_printf(text, " <a href=\"img/%s.%s\">Picture</a>,", figure->name,
+            text_printf(text, " <a href=\"img/%s.%s\">Chart</a>,", figure->name,
                         gnuplot_ending(page->context->format));
         }
         text_printf(text, " <a href=\"plot/%s.gp\">script</a>.", figure->name);

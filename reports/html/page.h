@@ -31,7 +31,8 @@ struct page {
     const struct canonical *scenario;
     const char *cell_ids; /* "(1,2,3)" for IN */
     struct table table;
-    const struct plot_figure *shown; /* the timeline shown at the top of the page, or NULL */
+    const struct plot_figure *shown; /* the timeline shown near the top of the page, or NULL */
+    const struct plot_figure *lead;  /* another chart shown right after the answer, or NULL */
     bool has_experiment;             /* the cells are points of an experiment */
     bool is_single;                  /* images are embedded in the page */
     bool is_whole;   /* false: an image could not be read, and `err` has the reason */
@@ -40,7 +41,9 @@ struct page {
 };
 
 /* Each writes its part of the page, or nothing when it has nothing to show. */
+bool section_question(struct page *page, struct err *err);
 bool section_outcome(struct page *page, struct err *err);
+bool section_lead(struct page *page, struct err *err);
 bool section_experiment(struct page *page, struct err *err);
 bool section_fleet(struct page *page, struct err *err);
 bool section_clients(struct page *page, struct err *err);
@@ -64,6 +67,10 @@ bool page_ask(struct page *page, const char *sql,
               bool (*on_row)(void *context, const struct results_row *row), struct err *err);
 /* "all runs" for the only cell of a scenario without a sweep. */
 const char *page_label(const char *label);
+/* The readable name of a cell, followed by its label if they differ: "always (arguments=#1:n1)". */
+const char *page_name(const struct page *page, const struct outcome_cell *cell);
+/* True if the figure shows only the cell that the answer is about, or the answer names no cell. */
+bool page_is_about_answer(const struct page *page, const struct plot_figure *figure);
 void page_figure(struct page *page, const struct plot_figure *figure);
 /* The section that shows a figure: an experiment shows single runs as its own. */
 enum plot_section page_section_of(const struct page *page, const struct plot_figure *figure);

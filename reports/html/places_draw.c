@@ -48,8 +48,8 @@ static const char *costs_text(const struct places_row *row, enum place_cost from
         const char *before;
         const char *behind;
     } words[PLACE_COST_COUNT] = {
-        {"99 % within ", ""}, {"oldest read: ", ""}, {"", " newer writes gone"},
-        {"", " conflicts"},   {"agreed after ", ""},
+        {"p99 latency ", ""}, {"stalest read: ", ""}, {"", " lost writes"},
+        {"", " conflicts"},   {"converged in ", ""},
     };
     const char *text = "";
     for (enum place_cost cost = from; cost <= until; cost++) {
@@ -68,13 +68,12 @@ void places_draw(const struct places *places, struct arena *arena, struct text *
     const uint32_t height = top_of(places, places->row_count);
     text_printf(out,
                 "<svg class=\"run places\" shape-rendering=\"crispEdges\" viewBox=\"0 0 %d %u\" "
-                "width=\"%d\" height=\"%u\" "
-                "role=\"img\" aria-label=\"Who is answered, place by place\">\n",
+                "width=\"%d\" height=\"%u\" role=\"img\" aria-label=\"Success rate by region\">\n",
                 WIDTH, height, WIDTH, height);
     text_add(out, "<rect class=\"yes\" x=\"0\" y=\"4\" width=\"12\" height=\"12\"/><rect "
                   "class=\"no\" x=\"140\" y=\"4\" width=\"12\" height=\"12\"/>\n");
-    add_label(out, "what", 17, 15, "answered in time");
-    add_label(out, "what", 157, 15, "not answered");
+    add_label(out, "what", 17, 15, "succeeded in time");
+    add_label(out, "what", 157, 15, "failed or late");
     for (uint32_t row = 0; row < places->row_count; row++) {
         const uint32_t top = top_of(places, row);
         const uint32_t below = top + HEAD + places->place_count * STRIP;

@@ -55,10 +55,11 @@ static const char *interval_of_one(struct page *page, const struct report_cell *
             batch_means(windows.down.items, windows.down.count, BATCHES, windows.cycles, .95);
         const double half = (batches.mean.interval.high - batches.mean.interval.low) / 2;
         if (half > 0) {
-            text = arena_printf(arena, "%s \xe2\x80\x93 %s, %u parts of one run%s",
-                                number_percent(page->arena, fmax(0, 1 - down - half)),
-                                number_percent(page->arena, fmin(1, 1 - down + half)), BATCHES,
-                                batches.is_too_short ? ": too short to be believed" : "");
+            text =
+                arena_printf(arena, "%s \xe2\x80\x93 %s, from %u batches of one run%s",
+                             number_percent(page->arena, fmax(0, 1 - down - half)),
+                             number_percent(page->arena, fmin(1, 1 - down + half)), BATCHES,
+                             batches.is_too_short ? ", which is too short for a reliable CI" : "");
         }
     }
     vec_release(&windows.down);
@@ -75,7 +76,8 @@ static const char *availability_text(struct page *page, const struct outcome_cel
         return DASH;
     }
     if (range->is_bound) {
-        return arena_printf(arena, "above %s", number_percent(arena, range->low));
+        return arena_printf(arena, "no downtime observed (lower bound %s)",
+                            number_percent(arena, range->low));
     }
     const char *value = number_percent(arena, range->value);
     if (isnan(range->low)) {
@@ -91,7 +93,7 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
     struct arena *arena = page->arena;
     const char *mean = number_seconds(arena, cell->recovery_s);
     const char *most = number_seconds(arena, cell->recovery_s_max);
-    const char *back = !(cell->recovery_s_max > 0) ? "at once"
+    const char *back = !(cell->recovery_s_max > 0) ? "0 s"
                        : strcmp(mean, most) == 0
                            ? mean
                            : arena_printf(arena, "%s, at most %s", mean, most);
@@ -100,18 +102,20 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
     text_init(&text);
     comebacks_add(&text, &recovery);
     table_field(page, recovery.never > 0 ? "no long" : "long",
-                cell->struck == 0 ? "no fault struck" : text_of(&text));
+                cell->struck == 0 ? "no fault injected" : text_of(&text));
     text_release(&text);
 }
 
-/* "20 passed", "17 of 20 passed, 1 undecided" */
+/* "failed in 2 of 20 runs, 1 undecided" */
 static const char *runs_text(struct arena *arena, const struct outcome_cell *cell)
 {
     const char *text =
-        cell->pass == cell->runs
-            ? arena_printf(arena, "%s passed", number_grouped(arena, cell->runs))
-            : arena_printf(arena, "%s of %s passed", number_grouped(arena, cell->pass),
-                           number_grouped(arena, cell->runs));
+        arena_printf(arena, "failed in %s of %s run%s", number_grouped(arena, cell->fail),
+                     number_grouped(arena, cell->runs), cell->runs == 1 ? "" : "s");
+    if (cell->error > 0) {
+        text = arena_printf(arena, "%s, %s ended in an error", text,
+                            number_grouped(arena, cell->error));
+    }
     if (cell->unknown > 0) {
         text = arena_printf(arena, "%s, %s undecided", text, number_grouped(arena, cell->unknown));
     }
@@ -126,9 +130,9 @@ static void add_cell(struct page *page, const struct outcome_cell *cell,
     struct arena *arena = page->arena;
     const double offered = (double)cell->offered;
     table_row_begin(page);
-    table_field(page, "name", page_label(cell->label));
+    table_field(page, "name", page_name(page, cell));
     table_field(page, cell->pass == cell->runs ? "" : "no", runs_text(arena, cell));
-    table_field(page, "n", number_about(arena, cell->offered));
+    table_field(page, "n", number_grouped(arena, cell->offered));
     table_field(page, "n",
                 cell->offered == 0 ? DASH : number_percent(arena, (double)cell->ok / offered));
     table_field(page, "n",
@@ -145,6 +149,9 @@ static struct outcome_cell counted(const struct report_cell *cell)
     const struct share_interval down = share_interval_of(&cell->share, 0.95);
     return (struct outcome_cell){
         .label = cell->label,
+        .name = cell->label,
+        .fail = cell->fail,
+        .error = cell->error,
         .runs = cell->runs,
         .pass = cell->pass,
         .unknown = cell->unknown,
@@ -179,9 +186,9 @@ bool section_cells(struct page *page, struct err *err)
     if (!page->has_runs) {
         return true;
     }
-    table_begin(page, "<h2 id=\"cells\">Cells</h2>\n",
-                "cell|runs|#operations|#answered|#sends each|#available (95% interval)|back after "
-                "the last fault");
+    table_begin(page, "<h2 id=\"cells\">Results by configuration</h2>\n",
+                "configuration|runs|#requests|#success rate|#attempts per request|#availability "
+                "(95% CI)|recovery time");
     page->table.open = CELLS_OPEN;
     for (uint32_t i = 0; i < count && i < CELLS_SHOWN; i++) {
         const struct outcome_cell cell =
@@ -193,15 +200,15 @@ bool section_cells(struct page *page, struct err *err)
     }
     if (count > CELLS_SHOWN) {
         text_printf(&page->text,
-                    "<p>The first %d of %u cells; all are in the view <code>v_cell</code> of the "
-                    "results file.</p>\n",
+                    "<p>The first %d of %u configurations are shown. The view <code>v_cell</code> "
+                    "of the results file has all of them.</p>\n",
                     CELLS_SHOWN, count);
     }
     if (outcome != NULL && outcome->unanswered[0] != '\0') {
-        text_printf(&page->text, "<p>Not answered: %s.</p>\n", outcome->unanswered);
+        text_printf(&page->text, "<p>Failed requests: %s.</p>\n", outcome->unanswered);
     }
     if (outcome != NULL && outcome->gone[0] != '\0') {
-        text_printf(&page->text, "<p>Gone: %s.</p>\n", outcome->gone);
+        text_printf(&page->text, "<p>Exited processes: %s.</p>\n", outcome->gone);
     }
     if (outcome != NULL && outcome->conflicts[0] != '\0') {
         text_add(&page->text, "<p>Conflicts: ");
@@ -215,15 +222,17 @@ bool section_cells(struct page *page, struct err *err)
         text_printf(&page->text, "<p>%s.</p>\n", outcome->cut_off);
     }
     if (outcome != NULL && outcome->explored[0] != '\0') {
-        text_add(&page->text, "<p>");
+        text_add(&page->text,
+                 "<details><summary>How many of the possible runs were tested</summary><p>");
         html_escape(&page->text, outcome->explored);
-        text_add(&page->text, ".</p>\n");
+        text_add(&page->text, ".</p></details>\n");
     }
-    text_add(
-        &page->text,
-        "<p>Available: the share of measured time in windows that meet the scenario's "
-        "predicate. Its interval comes from the spread between seeds; where no downtime was "
-        "seen there is only a bound. Operations are those meant to be done after the warm-up, "
-        "without those that were cut off when a run ended before they could be answered.</p>\n");
+    text_add(&page->text,
+             "<details><summary>Definitions</summary><p>Availability is the fraction of the "
+             "measured time that meets the scenario's availability condition. Its 95% confidence "
+             "interval (CI) comes from the variation between seeds. If no downtime was observed, "
+             "only a lower bound is known, and more seeds raise it. Requests are those scheduled "
+             "after the warm-up, excluding those cut off by the end of a run. Recovery time starts "
+             "at the end of the last fault.</p></details>\n");
     return true;
 }

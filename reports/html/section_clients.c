@@ -12,23 +12,27 @@
 
 #define BINS_MAX 120 /* points of a line */
 
+/* Prefers the configuration of the answer, then a run that did not pass, then one with a story. */
+static int rank_of(const struct page *page, const struct plot_figure *figure)
+{
+    return (page_is_about_answer(page, figure) ? 4 : 0) +
+           (strcmp(figure->run->verdict, "pass") != 0 ? 2 : 0) + (figure->run->has_story ? 1 : 0);
+}
+
 static const struct plot_figure *find_telling(const struct page *page)
 {
-    const struct plot_figure *first = NULL;
+    const struct plot_figure *best = NULL;
     for (uint32_t i = 0; i < page->context->figures.count; i++) {
         const struct plot_figure *figure = vec_at(&page->context->figures, i);
         if (strcmp(figure->name, PLOT_PLACES) == 0 && page->data->cell_count > 1) {
             return figure;
         }
-        if (page_section_of(page, figure) != PLOT_OF_RUN) {
-            continue;
+        if (page_section_of(page, figure) == PLOT_OF_RUN &&
+            (best == NULL || rank_of(page, figure) > rank_of(page, best))) {
+            best = figure;
         }
-        if (strcmp(figure->run->verdict, "pass") != 0) {
-            return figure;
-        }
-        first = first == NULL ? figure : first;
     }
-    return first;
+    return best;
 }
 
 /* The same, small enough for a phone. */
@@ -48,6 +52,9 @@ static bool draw_small(struct page *page, const struct plot_figure *figure, stru
         return false;
     }
     run_draw(&series, &page->text);
+    text_add(&page->text, "<p><small>");
+    html_escape(&page->text, figure->title);
+    text_add(&page->text, ". Shading marks active faults.</small></p>\n");
     report_series_release(&series);
     return true;
 }
@@ -55,10 +62,13 @@ static bool draw_small(struct page *page, const struct plot_figure *figure, stru
 bool section_clients(struct page *page, struct err *err)
 {
     const struct plot_figure *figure = find_telling(page);
-    if (figure == NULL) {
+    if (figure == NULL || page->shown != NULL) {
         return true;
     }
-    text_printf(&page->text, "<h2 id=\"clients\">What clients saw</h2>\n<div class=\"%s\">\n",
+    text_printf(&page->text, "<h2 id=\"clients\">%s</h2>\n<div class=\"%s\">\n",
+                figure->run == NULL                         ? "Success rate by region"
+                : strcmp(figure->run->verdict, "fail") == 0 ? "Timeline of a failed run"
+                                                            : "Timeline of one run",
                 figure->is_drawn ? "narrow" : "");
     if (!draw_small(page, figure, err)) {
         return false;

@@ -36,15 +36,15 @@ bool section_crashes(struct page *page, struct err *err)
         return false;
     }
     table_begin(page,
-                "<h2 id=\"crashes\">Crashes after every I/O</h2>\n"
-                "<p>From so many images of the disk a node had to start. Lost: something that was "
-                "acknowledged is missing, and nobody says so. Detected: the store says that it is "
-                "damaged.</p>\n",
-                "cell|#images|#survived|#lost|#detected|#died");
+                "<h2 id=\"crashes\">Power loss after every I/O</h2>\n"
+                "<p>A node was restarted from each disk image. Silent loss means that acknowledged "
+                "data was missing and no error was reported. Corruption detected means that the "
+                "store reported damage.</p>\n",
+                "configuration|#disk images|#intact|#silent loss|#corruption detected|#crashed");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct crashes *own = &crashes[i];
         table_row_begin(page);
-        table_field(page, "name", page_label(outcome->cells[i].label));
+        table_field(page, "name", page_name(page, &outcome->cells[i]));
         table_number(page, own->images);
         table_number(page, own->images - own->lost - own->detected - own->died);
         add_bad(page, own->lost);

@@ -27,13 +27,12 @@ static void on_difference(void *context, const struct compare_pair *pair)
     const char *year = fleet_downtime(page->data, fabs(downtime_s_per_year(mean->mean)));
     if (differences->csv.length == 0) {
         text_add(&differences->csv, "difference,low,high,seeds,gain,service,cell,less_cell\n");
-        table_begin(page, "<h2 id=\"differences\">Variants on the same seeds</h2>\n",
+        table_begin(page, "<h2 id=\"differences\">Differences between configurations</h2>\n",
                     page->context->fleet.is_loss
-                        ? "cell|less cell|placement|#difference of the chance of a "
-                          "loss|#interval|#a year|#seeds|#worth so many times the seeds"
-                        : "cell|less cell|service|#difference of "
-                          "unavailability|#interval|#a year|#seeds|#worth so many times the "
-                          "seeds");
+                        ? "configuration|minus configuration|placement|#difference in loss "
+                          "probability|#95% CI|#downtime per year|#seeds|#variance reduction"
+                        : "configuration|minus configuration|service|#difference in "
+                          "unavailability|#95% CI|#downtime per year|#seeds|#variance reduction");
     }
     const double numbers[] = {mean->mean, mean->interval.low, mean->interval.high};
     for (uint32_t i = 0; i < ARRAY_COUNT(numbers); i++) {
@@ -53,8 +52,8 @@ static void on_difference(void *context, const struct compare_pair *pair)
         return;
     }
     table_row_begin(page);
-    table_field(page, "name", left);
-    table_field(page, "name", right);
+    table_field(page, "name", page->data->cells[pair->left].name);
+    table_field(page, "name", page->data->cells[pair->right].name);
     table_field(page, "name", is_fleet ? pair->service : "clients");
     table_digits(page, 4, mean->mean);
     table_field(
@@ -86,11 +85,12 @@ bool section_differences(struct page *page, struct err *err)
     bool is_fine = compare_cells(page->data->results, ids, count, on_difference, &differences, err);
     if (is_fine && differences.csv.length > 0) {
         table_end(page);
-        text_add(&page->text,
-                 "<p>Cells that differ in one thing had the same chances, seed by seed, so the "
-                 "interval is that of the differences (paired, Student's t). Independent seeds "
-                 "would have had to be so many times more for the same width. Clients: of the "
-                 "time that was measured.</p>\n");
+        text_add(
+            &page->text,
+            "<p>Configurations that differ in one setting are compared seed by seed. The "
+            "confidence interval (CI) is that of the paired differences (Student's t). Variance "
+            "reduction is the factor by which independent seeds would need more runs for the same "
+            "CI. For clients, unavailability is a fraction of the measured time.</p>\n");
         is_fine = report_file_write(page->context->folder, "data/differences.csv",
                                     text_of(&differences.csv), differences.csv.length, err);
     }

@@ -17,8 +17,9 @@ bool section_experiment(struct page *page, struct err *err)
         runs += data->cells[i].runs;
         errors += data->cells[i].error;
     }
-    text_printf(&page->text, "<p>An experiment: %s runs", number_grouped(page->arena, runs));
-    text_printf(&page->text, " in %s cells.", number_grouped(page->arena, data->cell_count));
+    text_printf(&page->text, "<p>This experiment has %s runs", number_grouped(page->arena, runs));
+    text_printf(&page->text, " in %s configurations.",
+                number_grouped(page->arena, data->cell_count));
     if (errors > 0) {
         text_printf(&page->text, " <b>%s ended in an error.</b>",
                     number_grouped(page->arena, errors));
@@ -26,13 +27,13 @@ bool section_experiment(struct page *page, struct err *err)
     text_add(&page->text, "</p>\n");
     if (data->nondeterministic > 0) {
         text_printf(&page->text,
-                    "<div class=\"outcome bad\"><p class=\"word\">\xe2\x9c\x97 %s not "
-                    "deterministic</p><p>Done again with the same seed, they came out differently. "
-                    "Nothing here can be trusted until that is mended.</p></div>\n",
+                    "<div class=\"outcome bad\"><p class=\"word\">\xe2\x9c\x97 %s runs were not "
+                    "deterministic</p><p>Rerunning the same seed gave different results. Fix this "
+                    "before you rely on the report; <code>squall doctor</code> helps to find the "
+                    "cause.</p></div>\n",
                     number_grouped(page->arena, data->nondeterministic));
     }
     page_figures(page, PLOT_OF_EXPERIMENT);
-    text_add(&page->text, "<details><summary>All points, and the commands that repeat their "
-                          "runs</summary>\n");
+    text_add(&page->text, "<details><summary>All configurations and replay commands</summary>\n");
     return true;
 }

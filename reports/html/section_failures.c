@@ -24,8 +24,8 @@ static bool has_cells(const struct page *page)
 static void begin(struct page *page, const char *before)
 {
     table_begin(page, before,
-                has_cells(page) ? "what|cell|#at|what happened, and the command that repeats it"
-                                : "what|#at|what happened, and the command that repeats it");
+                has_cells(page) ? "reason|configuration|#time|details and replay command"
+                                : "reason|#time|details and replay command");
 }
 
 /* What happened, and the command that makes it happen again. */
@@ -61,9 +61,14 @@ static void add_story(struct page *page, const struct outcome_failure *failure)
     }
     story_init(&story);
     moments_read(failure->moments, &story);
-    text_add(text, "<figure><figcaption><b>What led to ");
+    text_add(text, "<figure><figcaption><b>Events leading to the failure of ");
     html_escape(text, failure->reason);
-    text_printf(text, "</b>, seed 0x%" PRIx64 ": ", failure->seed);
+    text_add(text, "</b>, ");
+    if (has_cells(page)) {
+        html_escape(text, page_name(page, &page->outcome->cells[failure->cell]));
+        text_add(text, ", ");
+    }
+    text_printf(text, "seed 0x%" PRIx64 ": ", failure->seed);
     html_escape(text, failure->message);
     text_add(text, "</figcaption><div class=\"wide\">");
     story_write_svg(&story, STORY_WIDE, text);
@@ -80,19 +85,21 @@ static void add_failures(struct page *page)
     page->table.open = FAILURES_OPEN;
     for (uint32_t i = 0; i < outcome->failure_count; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
-        add_failure(page, outcome->cells[failure->cell].label, failure);
+        add_failure(page, page_name(page, &outcome->cells[failure->cell]), failure);
     }
     if (!table_end(page)) {
         return;
     }
     if (outcome->failing > outcome->failure_count) {
         text_printf(&page->text,
-                    "<p>The %u shortest of %s; all are in the view <code>v_failure</code>.</p>\n",
+                    "<p>The %u shortest of %s runs are shown. The view <code>v_failure</code> of "
+                    "the results file has all of them.</p>\n",
                     outcome->failure_count, number_grouped(page->arena, outcome->failing));
     }
-    text_add(&page->text,
-             "<p>A command repeats its run bit for bit, and tells what led to the failure. With "
-             "<code>trace --to svg</code> for <code>replay</code> it draws that.</p>\n");
+    text_add(
+        &page->text,
+        "<p>Each command reproduces its run exactly and prints the events that led to the failure. "
+        "For a diagram, replace <code>replay</code> with <code>trace --to svg</code>.</p>\n");
 }
 
 /* label, reason, message, at_s, command */
@@ -117,7 +124,7 @@ static bool ask_failures(struct page *page, struct err *err)
         "JOIN scenario s USING(scenario_id) LEFT JOIN cell_replay p USING(cell_id) LEFT JOIN "
         "violation v ON v.run_id = r.run_id AND v.ord = 0 WHERE r.verdict <> 'pass' AND r.cell_id "
         "IN %s ORDER BY r.events, r.seed LIMIT 50";
-    begin(page, "<h2 id=\"failing\">Runs that did not pass, the shortest first</h2>\n");
+    begin(page, "<h2 id=\"failing\">Runs that did not pass, shortest first</h2>\n");
     const bool is_fine = page_ask(page, sql, on_failing, err);
     table_end(page);
     return is_fine;
@@ -145,10 +152,10 @@ static bool add_known(struct page *page, struct err *err)
         "cell_replay p USING(cell_id) WHERE v.known = 1 AND r.cell_id IN %s GROUP BY v.invariant "
         "ORDER BY 2 DESC, 1";
     table_begin(page,
-                "<h2 id=\"known\">Known defects seen</h2>\n<p>Violations that the scenario lists "
-                "under <code>knownDefects</code>: they do not fail a run. The command repeats the "
-                "shortest.</p>\n",
-                "check|#runs|what happened, and the command that repeats it");
+                "<h2 id=\"known\">Known bugs</h2>\n"
+                "<p>The scenario lists these violations under <code>knownDefects</code>, so they "
+                "do not fail a run. Each command replays the shortest affected run.</p>\n",
+                "check|#runs|details and replay command");
     const bool is_fine = page_ask(page, sql, on_known, err);
     table_end(page);
     return is_fine;

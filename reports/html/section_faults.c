@@ -74,7 +74,7 @@ static const char *victims_text(struct page *page, const struct results_value *f
     return count == 1 ? victims.most_name
            : victims.is_tied
                ? arena_printf(page->arena, "%u", count)
-               : arena_printf(page->arena, "%u, %s the most often", count, victims.most_name);
+               : arena_printf(page->arena, "%u, most often %s", count, victims.most_name);
 }
 
 /* What it did; a load that strikes has no such row. */
@@ -122,8 +122,8 @@ bool section_faults(struct page *page, struct err *err)
     if (!page->has_runs) {
         return true;
     }
-    table_begin(page, "<h2 id=\"faults\">Faults that struck</h2>\n",
-                "fault|kind|nodes struck|#strikes|#mean duration|what it did");
+    table_begin(page, "<h2 id=\"faults\">Injected faults</h2>\n",
+                "fault|kind|affected nodes|#injections|#mean duration|effect");
     const bool is_fine = page_ask(page, sql, on_fault, err);
     table_end(page);
     return is_fine;

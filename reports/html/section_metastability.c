@@ -31,7 +31,7 @@ static void add_arms(struct page *page, const struct outcome_cell *cell)
     }
     const bool is_stable = arms->verdicts[OUTCOME_STABLE] == cell->runs;
     table_row_begin(page);
-    table_field(page, "name", page_label(cell->label));
+    table_field(page, "name", page_name(page, cell));
     table_field(page, is_stable ? "ok" : "no", verdicts);
     table_field(page, "n",
                 isnan(cell->stuck.value)
@@ -69,29 +69,27 @@ bool section_metastability(struct page *page, struct err *err)
     if (!has_verdicts) {
         return true;
     }
-    text_add(&page->text, "<h2 id=\"metastability\">Does it come back by itself?</h2>\n");
+    text_add(&page->text, "<h2 id=\"metastability\">Recovery test</h2>\n");
     const bool has_grid = page_verdict_grid(page);
-    table_begin(page, has_grid ? "<details><summary>All numbers, cell by cell</summary>\n" : "",
-                "cell|verdict (runs)|#P(stuck), 95% interval|#goodput after the trigger|#sends "
-                "each|#useless answers|recovery");
+    table_begin(page, has_grid ? "<details><summary>Measurements by configuration</summary>\n" : "",
+                "configuration|verdict (runs)|#probability of no recovery [95% CI]|#goodput after "
+                "the trigger, of control run|#attempts per request|#wasted work|recovery time");
     for (uint32_t i = 0; i < outcome->cell_count && page->table.rows < ROWS_SHOWN; i++) {
         add_arms(page, &outcome->cells[i]);
     }
     text_add(&page->text, table_end(page) && has_grid ? "</details>\n" : "");
-    text_add(
-        &page->text,
-        "<details><summary>How this is found out</summary><p>Every seed is run in up to four arms "
-        "with the same arrivals. <em>Control</em>: "
-        "without the trigger; when that fails, the load is <b>unstable</b> by itself. "
-        "<em>Trigger</em>: as the scenario has it; when it comes back it is <b>stable</b>. "
-        "<em>Doubled</em>: twice as long, for what has not come back yet; what is back only in "
-        "part by then is <b>degraded</b>. <em>Probe</em>: "
-        "what is still stuck is relieved for a while; when it then stays well it was held "
-        "down by nothing but itself, <b>metastable</b>; when no more is answered in time than "
-        "before, the damage is <b>permanent</b>. An inconclusive probe is extended up to 16 times "
-        "its length. Anything else is <b>undecided</b>, and an undecided run that does not recover "
-        "fails as <code>did-not-recover</code>. Goodput is compared "
-        "with that of the control arm.</p></details>\n");
+    text_add(&page->text,
+             "<details><summary>Method</summary><p>Each seed is run up to four times with the same "
+             "arrivals. The <em>control run</em> has no trigger. If it fails, the load is "
+             "<b>unstable</b>. The second run has the trigger. If goodput recovers, the verdict is "
+             "<b>stable</b>. Otherwise an <em>extended run</em> observes twice as long, and "
+             "partial recovery is <b>degraded</b>.</p><p>If there is still no recovery, the last "
+             "run applies a temporary <em>mitigation</em>. If the system then stays healthy, the "
+             "failure was <b>metastable</b>. If goodput does not improve, it was <b>permanent</b>. "
+             "An inconclusive mitigation is extended up to 16 times its length. Any other result "
+             "is <b>undecided</b>, and fails as <code>did-not-recover</code> if the run did not "
+             "recover.</p><p>Goodput is given as a fraction of the control run's. Wasted work is "
+             "the fraction of responses for which no client was waiting.</p></details>\n");
     page_figures(page, PLOT_OF_VERDICTS);
     return true;
 }

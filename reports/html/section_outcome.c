@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The top of the page: the campaign's result, its expectations, and the claims that did not pass. A
- * claim that fails in several cells takes one line. */
+ * The banner: the campaign's result and its answer. A collapsed block has the expectations and the
+ * claims that did not pass. A claim that fails in several cells takes one line. */
 #include "reports/html/page.h"
 
 #include "sim/base/base.h"
@@ -61,12 +61,14 @@ static void add_group(struct page *page, const struct group *group)
     text_add(text, "</b>: ");
     html_escape(text, claim->observed);
     text_add(text, claim->is_expected ? ", as the scenario expects" : "");
-    const char *label = claim->cell == OUTCOME_WHOLE ? "" : page->outcome->cells[claim->cell].label;
-    if (*label != '\0') {
+    const struct outcome_cell *cell =
+        claim->cell == OUTCOME_WHOLE ? NULL : &page->outcome->cells[claim->cell];
+    if (cell != NULL && cell->label[0] != '\0') {
         text_add(text, " <small>in ");
-        html_escape(text, label);
+        html_escape(text, page_name(page, cell));
         if (group->count > 1) {
-            text_printf(text, " and %s more cell%s", number_grouped(page->arena, group->count - 1),
+            text_printf(text, " and %s more configuration%s",
+                        number_grouped(page->arena, group->count - 1),
                         group->count == 2 ? "" : "s");
         }
         text_add(text, "</small>");
@@ -100,8 +102,8 @@ static void add_groups(struct page *page)
 /* "9 checks, 3 rare events": names that were asked for, however many cells they are about. */
 static const char *asked_text(struct page *page)
 {
-    static const char *const words[] = {"check",       "rare event", "threshold",
-                                        "expectation", "validation", "fault"};
+    static const char *const words[] = {"check",       "coverage probe", "threshold",
+                                        "expectation", "validation",     "fault"};
     int64_t counts[ARRAY_COUNT(words)] = {0};
     struct map seen;
     map_init(&seen);
@@ -133,7 +135,8 @@ static void add_asked(struct page *page)
     text_add(text, "<p>Seeds ");
     html_escape(text, outcome->seeds);
     if (outcome->cell_count > 1) {
-        text_printf(text, " in %s cells", number_grouped(page->arena, outcome->cell_count));
+        text_printf(text, " in %s configurations",
+                    number_grouped(page->arena, outcome->cell_count));
     }
     text_printf(text, ": %s run%s", number_grouped(page->arena, outcome->runs),
                 outcome->runs == 1 ? "" : "s");
@@ -148,7 +151,7 @@ static void add_asked(struct page *page)
         text_printf(text, ", %s not needed", number_grouped(page->arena, (int64_t)outcome->spared));
     }
     const char *asked = asked_text(page);
-    text_printf(text, *asked == '\0' ? ".%s</p>\n" : ". Asked for: %s.</p>\n", asked);
+    text_printf(text, *asked == '\0' ? ".%s</p>\n" : ". Evaluated: %s.</p>\n", asked);
 }
 
 /* "verdicts: metastable: [all]; share: 100%" */
@@ -181,18 +184,21 @@ bool section_outcome(struct page *page, struct err *err)
     if (outcome == NULL) {
         return true;
     }
-    text_printf(&page->text,
-                "<div class=\"outcome%s\"><p class=\"word\">%s %s <small>exit status "
-                "%d</small></p>\n",
-                box_class(outcome->status),
-                outcome->status == EXIT_HELD ? "\xe2\x9c\x93"
-                : outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED
-                    ? "?"
-                    : "\xe2\x9c\x97",
-                exit_word(outcome->status), outcome->status);
+    text_printf(
+        &page->text, "<div class=\"outcome%s\"><p class=\"word\">%s %s", box_class(outcome->status),
+        outcome->status == EXIT_HELD                                             ? "\xe2\x9c\x93"
+        : outcome->status == EXIT_UNKNOWN || outcome->status == EXIT_INTERRUPTED ? "?"
+                                                                                 : "\xe2\x9c\x97",
+        exit_word(outcome->status));
+    text_add(&page->text, outcome->answer.remark[0] == '\0' ? "" : ": ");
+    html_escape(&page->text, outcome->answer.remark);
+    text_printf(&page->text, " <small>exit status %d</small></p>\n<p class=\"answer\">",
+                outcome->status);
+    html_escape(&page->text, outcome->answer.text);
+    text_add(&page->text, "</p>\n<details><summary>What was evaluated</summary>\n");
     add_asked(page);
     add_groups(page);
     add_expectation(page);
-    text_add(&page->text, "</div>\n");
+    text_add(&page->text, "</details></div>\n");
     return true;
 }

@@ -46,14 +46,14 @@ bool section_system(struct page *page, struct err *err)
     }
     system_read(&system, page->arena, page->scenario);
     const bool is_fine = count_calls(page, &system, &is_known, err);
-    text_add(&page->text, "<h2 id=\"system\">Who calls whom</h2>\n<figure>");
+    text_add(&page->text, "<h2 id=\"system\">Topology</h2>\n"
+                          "<figure>");
     system_draw(&system, &page->text);
-    text_add(&page->text, "<figcaption>Loads and groups of nodes, and the faults that are meant "
-                          "for each.");
     text_add(&page->text,
-             is_known ? " Requests a second, with retries: the mean of all runs.</figcaption>"
-                        "</figure>\n"
-                      : "</figcaption></figure>\n");
+             "<figcaption>Boxes are loads and node groups, with the faults that target them.");
+    text_add(&page->text, is_known ? " Arrows give attempts per second, including retries, "
+                                     "averaged over all runs.</figcaption></figure>\n"
+                                   : "</figcaption></figure>\n");
     system_release(&system);
     return is_fine;
 }

@@ -12,13 +12,13 @@
 
 static void add_recovery(struct page *page, const struct table_recovery *runs)
 {
-    const char *mean = runs->mean_s > 0 ? number_seconds(page->arena, runs->mean_s) : "at once";
+    const char *mean = runs->mean_s > 0 ? number_seconds(page->arena, runs->mean_s) : "0 s";
     const struct comebacks recovery = comebacks_of_row(runs, mean);
     struct text text;
     text_init(&text);
     comebacks_add(&text, &recovery);
     table_field(page, recovery.never > 0 ? "no long" : "",
-                runs->struck == 0 ? "no fault struck" : text_of(&text));
+                runs->struck == 0 ? "no fault injected" : text_of(&text));
     text_release(&text);
 }
 
@@ -30,7 +30,7 @@ static void add_value(struct page *page, enum column_type type, const union tabl
         table_field(page, "name", value->text);
         break;
     case COLUMN_COUNT:
-        table_field(page, "n", number_about(arena, value->count));
+        table_field(page, "n", number_grouped(arena, value->count));
         break;
     case COLUMN_PART:
         table_field(page, "n",
@@ -74,7 +74,7 @@ static const char *heads_of(const struct page *page, const struct table_schema *
         const bool is_number = column->type != COLUMN_NAME && column->type != COLUMN_RECOVERY &&
                                column->type != COLUMN_WORST;
         if (i == label_index(page, schema)) {
-            heads = arena_printf(page->arena, "%scell|", heads);
+            heads = arena_printf(page->arena, "%sconfiguration|", heads);
         }
         if (column->html_title != NULL) {
             heads = arena_printf(page->arena, "%s%s%s|", heads, is_number ? "#" : "",
@@ -99,7 +99,7 @@ static void add_table(struct page *page, const struct outcome_table *table)
         for (uint32_t i = 0; i < schema->column_count; i++) {
             if (i == label_index(page, schema)) {
                 table_field(page, i == 0 ? "name" : "",
-                            page_label(page->outcome->cells[row->cell].label));
+                            page_name(page, &page->outcome->cells[row->cell]));
             }
             if (schema->columns[i].html_title != NULL) {
                 add_value(page, schema->columns[i].type, &row->values[i]);
@@ -109,8 +109,8 @@ static void add_table(struct page *page, const struct outcome_table *table)
     }
     if (table_end(page) && table->row_count > shown) {
         text_printf(&page->text,
-                    "<p>The first %u of %u lines; all are in the view <code>%s</code> of the "
-                    "results file.</p>\n",
+                    "<p>The first %u of %u rows are shown. The view <code>%s</code> of the results "
+                    "file has all of them.</p>\n",
                     shown, table->row_count, schema->view);
     }
 }

@@ -197,14 +197,14 @@ static const char *load_detail(struct arena *arena, const struct canonical *scen
     const char *rate = swept(arena, scenario, arena_printf(arena, "load.%s.rate", load->key),
                              canonical_text(load, "rate"));
     if (*rate != '\0') {
-        return arena_printf(arena, "asks %s", rate);
+        return arena_printf(arena, "offered load %s", rate);
     }
     const char *operations = canonical_text(load, "operations");
     if (*operations != '\0') {
-        return arena_printf(arena, "asks %s times at once", operations);
+        return arena_printf(arena, "burst of %s requests", operations);
     }
     const char *users = canonical_text(load, "vus");
-    return *users != '\0' ? arena_printf(arena, "%s users, each waits for its answer", users)
+    return *users != '\0' ? arena_printf(arena, "%s users in a closed loop", users)
                           : canonical_text(load, "executor");
 }
 
@@ -241,7 +241,7 @@ static void add_loads(struct system *system, const struct canonical *scenario,
             system->actors.count < SYSTEM_ACTORS_MAX) {
             const struct system_actor actor = {
                 .name = name,
-                .detail = count > LOADS_SHOWN ? arena_printf(system->arena, "of %u loads", count)
+                .detail = count > LOADS_SHOWN ? arena_printf(system->arena, "among %u loads", count)
                                               : load_detail(system->arena, scenario, load),
                 .is_load = true,
             };

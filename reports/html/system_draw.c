@@ -167,7 +167,7 @@ void system_draw(const struct system *system, struct text *out)
     const uint32_t left = 1 + TRACK * lay_tracks(system, boxes);
     text_printf(out,
                 "<svg class=\"system\" viewBox=\"0 0 %u %u\" width=\"%u\" height=\"%u\" "
-                "role=\"img\" aria-label=\"Who calls whom\">\n",
+                "role=\"img\" aria-label=\"Topology\">\n",
                 WIDTH, height, WIDTH, height);
     for (uint32_t i = 0; i < count; i++) {
         const struct system_actor *actor = vec_at(&system->actors, i);

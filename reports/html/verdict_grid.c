@@ -18,13 +18,13 @@ static const struct {
     const char *colour;
     const char *meaning;
 } looks[] = {
-    {OUTCOME_STABLE, "#a9dec9", "comes back by itself after the trigger"},
+    {OUTCOME_STABLE, "#a9dec9", "recovers on its own after the trigger"},
     {OUTCOME_METASTABLE, "#f0a070",
-     "stays down after the trigger; comes back when relieved, and stays"},
-    {OUTCOME_UNSTABLE, "#e4b8d4", "collapses without any trigger: the load is too much"},
-    {OUTCOME_PERMANENT, "#b4b4b4", "stays down after the trigger, whatever relieves it"},
-    {OUTCOME_UNDECIDED, "#f2f2f2", "the arms do not tell"},
-    {OUTCOME_DEGRADED, "#f7d488", "comes back only in part after the trigger"},
+     "stays overloaded after the trigger, and recovers only with mitigation"},
+    {OUTCOME_UNSTABLE, "#e4b8d4", "is overloaded even without a trigger"},
+    {OUTCOME_PERMANENT, "#b4b4b4", "does not recover, even with mitigation"},
+    {OUTCOME_UNDECIDED, "#f2f2f2", "the recovery test was inconclusive"},
+    {OUTCOME_DEGRADED, "#f7d488", "recovers only partly after the trigger"},
 };
 static_assert(ARRAY_COUNT(looks) == OUTCOME_VERDICT_COUNT, "a colour for each verdict");
 
@@ -98,7 +98,7 @@ static void add_head(struct page *page, const struct grid *grid, bool has_becaus
         text_add(&page->text, "</th><th>");
         html_escape(&page->text, text_of(&words));
     }
-    text_add(&page->text, has_because ? "</th><th>what decides it" : "");
+    text_add(&page->text, has_because ? "</th><th>reason" : "");
     text_add(&page->text, "</th></tr></thead><tbody>\n");
     text_release(&words);
 }
@@ -113,11 +113,11 @@ static void add_meanings(struct page *page)
             runs += page->outcome->cells[cell].arms.verdicts[looks[i].verdict];
         }
         if (runs > 0) {
-            text_printf(&page->text, "<b style=\"background:%s\">%s</b> %s. ", looks[i].colour,
+            text_printf(&page->text, "<b style=\"background:%s\">%s</b>: %s. ", looks[i].colour,
                         outcome_verdict_name(looks[i].verdict), looks[i].meaning);
         }
     }
-    text_add(&page->text, "Where the seeds of a box disagree, it has their numbers.</p>\n");
+    text_add(&page->text, "A box with several verdicts gives the number of runs for each.</p>\n");
 }
 
 bool page_verdict_grid(struct page *page)

@@ -150,7 +150,7 @@ bool gnuplot_version(char *version, size_t size, struct err *err)
     }
     words[strcspn(words, "\r\n")] = '\0';
     if (status != 0 || strncmp(words, "gnuplot ", 8) != 0) {
-        return err_set(err, ERR_SYSTEM, "'%.200s --version' does not answer like gnuplot: '%.200s'",
+        return err_set(err, ERR_SYSTEM, "'%.200s --version' printed no gnuplot version: '%.200s'",
                        program, words);
     }
     snprintf(version, size, "%.60s", words);
@@ -224,8 +224,8 @@ static bool keep_picture(const struct drawing *drawing, const char *name, bool i
     }
     return is_kept || !is_wanted ||
            err_set(err, ERR_SYSTEM,
-                   "gnuplot could not write the whole picture '%.300s/%s': is the disk full, or "
-                   "the size of files limited?",
+                   "gnuplot could not write the whole chart '%.300s/%s': check the free disk space "
+                   "and the file size limit",
                    drawing->folder, path);
 }
 

@@ -28,7 +28,7 @@ const char *report_axis_title(struct report_data *data, const struct report_axis
     const char *unit = strcmp(axis->unit, "1/s") == 0 ? ", per second"
                        : strcmp(axis->unit, "s") == 0 ? ", seconds"
                                                       : "";
-    const char *what = strcmp(axis->name, "trigger") == 0 ? "size of the trigger" : axis->name;
+    const char *what = strcmp(axis->name, "trigger") == 0 ? "trigger size" : axis->name;
     return arena_printf(&data->arena, "%s (%s)%s", what, axis->path, unit);
 }
 

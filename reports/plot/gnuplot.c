@@ -178,7 +178,7 @@ void figure_init(struct figure *figure, const char *folder, const char *name,
         .folder = folder, .name = name, .format = format, .width = width, .height = height};
     struct text *script = &figure->script;
     text_init(script);
-    text_printf(script, "# gnuplot -d plot/%s.gp, in the folder of the report, makes img/%s.%s\n",
+    text_printf(script, "# gnuplot -d plot/%s.gp, run in the report directory, creates img/%s.%s\n",
                 name, name, gnuplot_ending(format));
     switch (format) {
     case REPORT_SVG:

@@ -128,7 +128,7 @@ static void choose_rows(struct places *places, struct report_data *data)
     for (uint32_t i = 0; i < data->cell_count && seed != NULL; i++) {
         const struct report_run *run = plot_run_of(&data->cells[i], seed);
         if (run != NULL && places->row_count < PLACES_ROWS_MAX) {
-            titles[places->row_count] = data->cells[i].title;
+            titles[places->row_count] = data->cells[i].name;
             places->rows[places->row_count++] =
                 (struct places_row){.cell = &data->cells[i], .run = run};
         } else {
@@ -136,7 +136,7 @@ static void choose_rows(struct places *places, struct report_data *data)
         }
     }
     for (uint32_t i = 0; i < places->row_count; i++) {
-        const char *title = places->rows[i].cell->title;
+        const char *title = places->rows[i].cell->name;
         const char *value = strchr(title, '='); /* that of the only axis needs no name */
         const bool is_one = value != NULL && strchr(value + 1, '=') == NULL;
         places->rows[i].title =

@@ -378,9 +378,9 @@ const char *plot_bin_text(struct report_data *data, const struct report_series *
     units_format_duration((int64_t)llround(series->window_s * series->merged * 1e9), duration,
                           sizeof(duration));
     if (series->merged == 1) {
-        return arena_printf(&data->arena, "Each point is one window of %s.", duration);
+        return arena_printf(&data->arena, "Each point covers %s.", duration);
     }
-    return arena_printf(&data->arena, "Each point is %u recorded windows, %s together.",
+    return arena_printf(&data->arena, "Each point combines %u windows and covers %s.",
                         series->merged, duration);
 }
 
@@ -389,18 +389,19 @@ const char *plot_left_out_text(struct report_data *data, uint32_t count, uint32_
     if (left_out == 0) {
         return "";
     }
-    return arena_printf(&data->arena, " The first %u of %u cells.", count, count + left_out);
+    return arena_printf(&data->arena, " The first %u of %u configurations are shown.", count,
+                        count + left_out);
 }
 
 const char *plot_theory_text(struct report_data *data, const char *lines, bool has_curve)
 {
     struct text out;
     text_init(&out);
-    text_add(&out, has_curve ? "" : " Theory draws nothing here");
+    text_add(&out, has_curve ? "" : " No prediction is available");
     for (const char *at = lines; *at != '\0';) {
         size_t length = strcspn(at, "\n");
         size_t lead = strspn(at, " -");
-        text_add(&out, at != lines ? "; " : has_curve ? " Theory: " : ": ");
+        text_add(&out, at != lines ? "; " : has_curve ? " Prediction: " : ": ");
         text_add_bytes(&out, at + lead, length > lead ? length - lead : 0);
         at += length + (at[length] == '\n' ? 1 : 0);
     }

@@ -28,7 +28,8 @@ struct plot_figure {
     uint32_t width;      /* CSS pixels */
     uint32_t height;
     bool is_drawn; /* the picture is to be drawn; else only .csv and .gp are there */
-    const struct report_run *run; /* whose timeline it is; NULL: of no single run */
+    const struct report_run *run;   /* the run that it shows; NULL: no single run */
+    const struct report_cell *cell; /* the configuration that it shows; NULL: several */
 };
 
 struct plot_context {

@@ -148,12 +148,12 @@ static void add_times(struct figure *figure, const struct curves *curves, uint32
 {
     const struct plot_panel panel = {LEFT, TOP, right, BOTTOM};
     plot_panel_add(figure, &panel);
-    plot_label_add(figure, panel.left, TOP - 12, 12, "left", "seconds until all hold the same");
+    plot_label_add(figure, panel.left, TOP - 12, 12, "left", "convergence time (s)");
     text_printf(&figure->script, "set yrange [0:%.9g]\nplot ", plot_ceiling(curves->highest_s));
     if (curves->has_theory) {
         text_printf(&figure->script,
                     "'data/%s-1.csv' using 1:5 with lines linecolor rgb '" PREDICTED
-                    "' dashtype (6,4) linewidth 1.4 title 'theory', \\\n",
+                    "' dashtype (6,4) linewidth 1.4 title 'predicted', \\\n",
                     figure->name);
     }
     add_items(figure, curves, "2:3:4", "yerrorlines", true);
@@ -207,11 +207,11 @@ static bool draw(struct plot_context *context, struct figure *figure, const stru
         }
     }
     plot_label_add(figure, LEFT, 20, 15, "left",
-                   arena_printf(&data->arena, "%lld nodes hold the same again after %.2g s",
+                   arena_printf(&data->arena, "%lld nodes converge in %.2g s",
                                 (long long)last->cell->replicas, last->mean_s));
-    plot_label_add(
-        figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-        arena_printf(&data->arena, "%s: what grows like log n is a straight line", data->scenario));
+    plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
+                   arena_printf(&data->arena, "%s: logarithmic growth appears as a straight line",
+                                data->scenario));
     add_axis_of_nodes(figure, curves);
     add_times(figure, curves, has_bytes ? MIDDLE : RIGHT);
     if (has_bytes) {
@@ -219,11 +219,11 @@ static bool draw(struct plot_context *context, struct figure *figure, const stru
     }
     text_add(&figure->script, "unset multiplot\n");
     const struct plot_figure about = {
-        .title = "Time to agree against the number of nodes",
-        .caption = "Points: from the end of the last fault, or from when nodes came to differ, "
-                   "until all held the same; the mean over the seeds. Bars: the quickest and the "
-                   "slowest seed. Theory: each node greets another one at random times, and both "
-                   "know afterwards what either did.",
+        .title = "Convergence time by node count",
+        .caption = "Convergence time runs from the end of the last fault, or from the moment that "
+                   "nodes diverged, until all nodes have the same state. Points are means over the "
+                   "seeds. Bars span the fastest and the slowest seed. The prediction assumes that "
+                   "each node exchanges its full state with a random peer at random times.",
     };
     return plot_finish(context, figure, &about, err);
 }

@@ -176,22 +176,31 @@ static bool measure(struct arms_figure *of, int64_t *bin_ns, struct err *err)
 /* --------------------------------------------------------------------------------------- the
  * picture */
 
+static const char *title_of(const struct arm_row *row)
+{
+    return strcmp(row->name, "control") == 0   ? "Control run"
+           : strcmp(row->name, "trigger") == 0 ? "With the trigger"
+           : strcmp(row->name, "doubled") == 0 ? "Extended run"
+                                               : "With mitigation";
+}
+
 static const char *about_arm(const struct arms_figure *of, const struct arm_row *row)
 {
     struct arena *arena = &of->context->data->arena;
     if (strcmp(row->name, "control") == 0) {
-        return "the same, without the trigger";
+        return "same seed, without the trigger";
     }
     if (strcmp(row->name, "trigger") == 0) {
-        return "as the scenario has it";
+        return "the scenario as written";
     }
     if (strcmp(row->name, "doubled") == 0) {
-        return "the trigger arm, twice as long";
+        return "with the trigger, observed twice as long";
     }
     return row->since_s > of->relief_s
-               ? arena_printf(arena, "the trigger arm, relieved %.4g\xe2\x80\x93%.4g s",
+               ? arena_printf(arena, "with the trigger, load shed %.4g\xe2\x80\x93%.4g s",
                               of->relief_s, row->since_s)
-               : arena_printf(arena, "the trigger arm, all restarted at %.4g s", row->since_s);
+               : arena_printf(arena, "with the trigger, all nodes restarted at %.4g s",
+                              row->since_s);
 }
 
 static const char *about_outcome(const struct arms_figure *of, const struct arm_row *row)
@@ -200,18 +209,19 @@ static const char *about_outcome(const struct arms_figure *of, const struct arm_
     bool is_probe = strcmp(row->name, "probe") == 0;
     bool is_control = strcmp(row->name, "control") == 0;
     if (strcmp(row->outcome, "cut") == 0) {
-        return "cut short: nothing can be said";
+        return "stopped early: no result";
     }
     if (!isnan(row->recovery_s)) {
         return arena_printf(arena, "recovered %.3g s after the %s", row->recovery_s,
-                            is_probe ? "relief" : "trigger");
+                            is_probe ? "mitigation" : "trigger");
     }
     if (is_control) {
-        return strcmp(row->outcome, "failed") == 0 ? "failed, without any trigger"
-                                                   : "held throughout";
+        return strcmp(row->outcome, "failed") == 0 ? "failed without a trigger"
+                                                   : "healthy throughout";
     }
-    return arena_printf(arena, "%s for %.4g s after the %s", row->outcome, row->looked_s,
-                        is_probe ? "relief" : "trigger");
+    const char *state = strcmp(row->outcome, "stuck") == 0 ? "not recovered" : row->outcome;
+    return arena_printf(arena, "%s %.4g s after the %s", state, row->looked_s,
+                        is_probe ? "mitigation" : "trigger");
 }
 
 static void add_notes(struct figure *figure, const struct arms_figure *of,
@@ -219,15 +229,15 @@ static void add_notes(struct figure *figure, const struct arms_figure *of,
 {
     struct arena *arena = &of->context->data->arena;
     bool is_well = strcmp(row->outcome, "held") == 0 || strcmp(row->outcome, "recovered") == 0;
-    plot_label_add(figure, NOTE, top + 12, 14, "left", row->name);
+    plot_label_add(figure, NOTE, top + 12, 14, "left", title_of(row));
     plot_label_add(figure, NOTE, top + 34, 11, "left textcolor rgb '#444444'", about_arm(of, row));
     plot_label_add(figure, NOTE, top + 54, 12,
                    is_well ? "left textcolor rgb '#00704F'" : "left textcolor rgb '#B03A00'",
                    about_outcome(of, row));
     if (!isnan(row->good)) {
         plot_label_add(figure, NOTE, top + 74, 11, "left textcolor rgb '#444444'",
-                       arena_printf(arena, "%.1f%% in time, sends for each: %.3g", 100 * row->good,
-                                    row->sends));
+                       arena_printf(arena, "%.1f%% succeed in time, %.3g attempts per request",
+                                    100 * row->good, row->sends));
     }
 }
 
@@ -252,7 +262,7 @@ static void add_panel(struct figure *figure, const struct arms_figure *of, uint3
     plot_panel_add(figure, &panel);
     add_notes(figure, of, row, top);
     text_printf(script, "set format x '%s'\nset xlabel '%s' offset 0,0.4\nset yrange [0:%.9g]\n",
-                is_last ? "%g" : "", is_last ? "virtual time, seconds" : "", ceiling);
+                is_last ? "%g" : "", is_last ? "simulated time (s)" : "", ceiling);
     text_printf(script, "unset key\nset ytics %.9g\n", ceiling / 2);
     bool is_probe = strcmp(row->name, "probe") == 0;
     if (is_probe && row->since_s <= of->relief_s) {
@@ -288,13 +298,13 @@ static void add_head(struct figure *figure, const struct arms_figure *of, bool h
     bool is_swept = of->cell->label[0] != '\0';
     plot_label_add(figure, LEFT, 20, 15, "left",
                    arena_printf(&data->arena, "%s%s%s: %s", data->scenario, is_swept ? ", " : "",
-                                of->cell->label, of->verdict));
+                                is_swept ? of->cell->name : "", of->verdict));
     plot_label_add(figure, LEFT, 42, 11, "left textcolor rgb '#555555'",
                    arena_printf(&data->arena,
-                                "seed %s, per second: grey asked for, orange sent with retries, "
-                                "blue answered in time; shaded orange the trigger%s",
+                                "seed %s, requests per second: offered load (grey), attempts "
+                                "(orange), goodput (blue); shaded: trigger (orange)%s",
                                 plot_short_seed(data, of->run->seed),
-                                has_relief ? ", green the relief" : ""));
+                                has_relief ? ", mitigation (green)" : ""));
 }
 
 static bool draw(struct arms_figure *of, struct err *err)
@@ -329,17 +339,20 @@ static bool draw(struct arms_figure *of, struct err *err)
         text_add(&figure.script, "unset multiplot\n");
         char bin[32];
         struct plot_figure about = {
-            .title = arena_printf(&data->arena, "%s%s%s, seed %s", of->cell->label,
+            .run = of->run,
+            .cell = of->cell,
+            .title = arena_printf(&data->arena, "%s%s%s, seed %s",
+                                  of->cell->label[0] == '\0' ? "" : of->cell->name,
                                   of->cell->label[0] == '\0' ? "" : ": ", of->verdict, seed),
             .caption = arena_printf(
                 &data->arena,
-                "The same seed in each arm, so the same arrivals. An operation counts at the "
-                "instant at which it was meant to start, and as answered when the answer came "
-                "within one time-out. Each point is %s. The figures beside a panel are of the time "
-                "after the trigger (control: after the warm-up; probe: after the relief).%s",
+                "All panels use the same seed, so they have the same arrivals. A request is "
+                "counted at its scheduled start. It adds to goodput if it succeeds within one "
+                "timeout. Each point covers %s. The figures next to a panel cover the time after "
+                "the warm-up (control run), the trigger or the mitigation.%s",
                 units_format_duration(bin_ns, bin, sizeof(bin)),
                 fmax(of->asked, of->sent) > ceiling_of(of)
-                    ? " What is sent or asked for beyond the upper end is cut off there."
+                    ? " Rates above the axis range are clipped."
                     : ""),
         };
         is_fine = plot_finish(of->context, &figure, &about, err);
@@ -378,7 +391,8 @@ bool plot_arms(struct plot_context *context, struct err *err)
         text_release(&of.csv);
     }
     if (drawn == CELLS_MAX) {
-        plot_note(context, "Arms are drawn for the first %d cells.", CELLS_MAX);
+        plot_note(context, "The recovery test is shown for the first %d configurations.",
+                  CELLS_MAX);
     }
     return is_fine;
 }

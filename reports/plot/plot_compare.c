@@ -110,7 +110,7 @@ static void add_heading(struct figure *figure, struct report_data *data, const c
     plot_label_add(figure, LEFT, 20, 15, "left",
                    arena_printf(&data->arena, "%s: %s", data->scenario, what));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "one run of each cell, all with seed %s%s",
+                   arena_printf(&data->arena, "one run per configuration, all with seed %s%s",
                                 plot_short_seed(data, seed), more));
 }
 
@@ -140,12 +140,12 @@ static bool is_shaded(const struct arms *arms)
 static const char *shading_text(const struct arms *arms)
 {
     if (is_shaded(arms)) {
-        return "Shaded: a fault is active, in all cells alike.";
+        return "Shading marks active faults, which are the same in all configurations.";
     }
     for (uint32_t i = 0; i < arms->count; i++) {
         if (arms->items[i].series.faults.count > 0) {
-            return "Faults struck the cells at different times, so none is shaded here: the panels "
-                   "for each cell show them.";
+            return "Faults are not shaded because their times differ between configurations. The "
+                   "chart with one panel per configuration shows them.";
         }
     }
     return "The scenario injected no fault in these runs.";
@@ -158,9 +158,9 @@ static void add_lines(struct figure *figure, const struct arms *arms, const stru
     double top = plot_ceiling(arms->rate);
     struct plot_panel panel = {LEFT, 58, WIDTH - 20, figure->height - 74 - plot_key_height(key)};
     plot_panel_add(figure, &panel);
-    plot_axis_label(figure, &panel, "answered in time (goodput), operations/s");
+    plot_axis_label(figure, &panel, "goodput (requests/s)");
     text_printf(script, "set xrange [0:%.9g]\nset yrange [0:%.9g]\n", arms->end_s, top);
-    text_add(script, "set xlabel 'virtual time, seconds' offset 0,0.3\n");
+    text_add(script, "set xlabel 'simulated time (s)' offset 0,0.3\n");
     plot_key_add(figure, key, LEFT);
     text_add(script, "plot ");
     if (has_shade) {
@@ -168,7 +168,7 @@ static void add_lines(struct figure *figure, const struct arms *arms, const stru
     }
     if (is_same_load(arms)) {
         text_printf(script,
-                    "'data/%s-1.csv' using 1:4 with lines linestyle %u title 'asked for', \\\n",
+                    "'data/%s-1.csv' using 1:4 with lines linestyle %u title 'offered load', \\\n",
                     figure->name, GNUPLOT_OFFERED);
     }
     for (uint32_t i = 0; i < arms->count; i++) {
@@ -177,7 +177,7 @@ static void add_lines(struct figure *figure, const struct arms *arms, const stru
             script,
             "'data/%s-%u.csv' using 1:6 with linespoints linestyle %u pointinterval %u title ",
             figure->name, i + 1, i + 1, spacing);
-        gnuplot_quote(script, arms->items[i].cell->title, PLOT_KEY_TITLE_MAX);
+        gnuplot_quote(script, arms->items[i].cell->name, PLOT_KEY_TITLE_MAX);
         text_add(script, i + 1 < arms->count ? ", \\\n" : "\n");
     }
 }
@@ -199,10 +199,10 @@ static bool draw_compare(struct plot_context *context, const struct arms *arms, 
     struct report_data *data = context->data;
     struct plot_key key = {0};
     if (is_same_load(arms)) {
-        plot_key_count(&key, "asked for");
+        plot_key_count(&key, "offered load");
     }
     for (uint32_t i = 0; i < arms->count; i++) {
-        plot_key_count(&key, arms->items[i].cell->title);
+        plot_key_count(&key, arms->items[i].cell->name);
     }
     struct figure figure;
     figure_init(&figure, context->folder, "compare", context->format, WIDTH,
@@ -212,18 +212,17 @@ static bool draw_compare(struct plot_context *context, const struct arms *arms, 
     if (is_fine && is_shaded(arms)) {
         is_fine = plot_shade_csv(&figure, "-shade", &arms->items[0].series, &has_shade, err);
     }
-    add_heading(&figure, data, "goodput of the cells over time", "", arms->seed);
+    add_heading(&figure, data, "goodput over time", "", arms->seed);
     add_lines(&figure, arms, &key, has_shade);
     struct plot_figure about = {
-        .title = arena_printf(&data->arena, "Goodput of the cells, seed %s",
+        .title = arena_printf(&data->arena, "Goodput by configuration, seed %s",
                               plot_short_seed(data, arms->seed)),
         .caption = arena_printf(
-            &data->arena,
-            "One run of each cell, with the same seed and so with the same chance. %s %s %s%s",
+            &data->arena, "Each line is one run. All runs use the same seed. %s %s %s%s",
             shading_text(arms),
-            is_same_load(arms) ? "The grey line is what clients were asked to do."
-                               : "What clients were asked to do differs from cell to cell: the "
-                                 "panels for each cell show it.",
+            is_same_load(arms) ? "The grey line is the offered load."
+                               : "The offered load differs between configurations. The chart with "
+                                 "one panel per configuration shows it.",
             plot_bin_text(data, &arms->items[0].series),
             plot_left_out_text(data, arms->count, arms->left_out)),
     };
@@ -288,9 +287,9 @@ static void add_panel(struct figure *figure, struct report_data *data, const str
     plot_panel_add(figure, &panel);
     bool is_cut = arm->sends > grid->top;
     uint32_t room = grid->width / 8;
-    const char *title = plot_short(data, arm->cell->title, is_cut ? room - 22 : room);
+    const char *title = plot_short(data, arm->cell->name, is_cut ? room - 25 : room);
     if (is_cut) {
-        title = arena_printf(&data->arena, "%s  (up to %.0f sends/s)", title, arm->sends);
+        title = arena_printf(&data->arena, "%s  (up to %.0f attempts/s)", title, arm->sends);
     }
     plot_label_add(figure, left, top - 12, 13, "left", title);
     text_printf(script, "set format y '%s'\nset format x '%s'\n", column == 0 ? "%g" : "",
@@ -300,24 +299,24 @@ static void add_panel(struct figure *figure, struct report_data *data, const str
     if (has_shade) {
         plot_shade_add(figure, shade, grid->top);
     }
-    text_printf(
-        script,
-        "'data/%s-%u.csv' using 1:6 with filledcurves y1=0 fillstyle transparent solid 0.12 "
-        "fillcolor rgb '#0072B2' notitle, \\\n"
-        "'' using 1:4 with lines linestyle %u title 'asked for', \\\n"
-        "'' using 1:($5 < %.9g ? $5 : %.9g) with lines linestyle %u "
-        "title 'sent, retries included', \\\n"
-        "'' using 1:6 with lines linestyle %u title 'answered in time (goodput)'\n"
-        "unset label\nunset key\n",
-        figure->name, index + 1, GNUPLOT_OFFERED, grid->top, grid->top, GNUPLOT_ATTEMPTS,
-        GNUPLOT_GOODPUT);
+    text_printf(script,
+                "'data/%s-%u.csv' using 1:6 with filledcurves y1=0 fillstyle transparent solid "
+                "0.12 fillcolor rgb '#0072B2' notitle, \\\n"
+                "'' using 1:4 with lines linestyle %u title 'offered load', \\\n"
+                "'' using 1:($5 < %.9g ? $5 : %.9g) with lines linestyle %u title 'attempts (with "
+                "retries)', \\\n"
+                "'' using 1:6 with lines linestyle %u title 'goodput'\n"
+                "unset label\n"
+                "unset key\n",
+                figure->name, index + 1, GNUPLOT_OFFERED, grid->top, grid->top, GNUPLOT_ATTEMPTS,
+                GNUPLOT_GOODPUT);
 }
 
 static bool add_grid(struct figure *figure, struct report_data *data, const struct arms *arms,
                      const struct grid *grid, struct err *err)
 {
-    add_heading(figure, data, "the cells side by side",
-                "; operations per second over virtual seconds", arms->seed);
+    add_heading(figure, data, "load and goodput by configuration",
+                "; requests per second over simulated time (s)", arms->seed);
     text_printf(&figure->script,
                 "set multiplot\nset xrange [0:%.9g]\nset yrange [0:%.9g]\n"
                 "set key at screen %.5f, screen %.5f left center Left reverse maxrows 1 samplen 3 "
@@ -346,18 +345,17 @@ static bool draw_cells(struct plot_context *context, const struct arms *arms, st
                 106 + grid.rows * (grid.height + 52));
     bool is_fine = write_arms(&figure, arms, err) && add_grid(&figure, data, arms, &grid, err);
     struct plot_figure about = {
-        .title = arena_printf(&data->arena, "The cells side by side, seed %s",
+        .title = arena_printf(&data->arena,
+                              "Offered load, attempts and goodput by configuration, seed %s",
                               plot_short_seed(data, arms->seed)),
-        .caption = arena_printf(
-            &data->arena,
-            "One run of each cell, with the same seed and the same axes. Shaded: a fault is "
-            "active. %s%s%s",
-            plot_bin_text(data, &arms->items[0].series),
-            grid.is_clipped
-                ? " Where clients send more than the axis shows, the line runs along its upper "
-                  "end and the panel's title says how much."
-                : "",
-            plot_left_out_text(data, arms->count, arms->left_out)),
+        .caption = arena_printf(&data->arena,
+                                "Each panel is one run. All panels use the same seed and axes. "
+                                "Shading marks active faults. %s%s%s",
+                                plot_bin_text(data, &arms->items[0].series),
+                                grid.is_clipped ? " Attempts above the axis range are clipped, and "
+                                                  "the panel title gives their peak."
+                                                : "",
+                                plot_left_out_text(data, arms->count, arms->left_out)),
     };
     is_fine = is_fine && plot_finish(context, &figure, &about, err);
     figure_release(&figure);
@@ -466,7 +464,7 @@ static void add_share(struct figure *figure, const struct arms *arms, uint32_t r
     for (uint32_t i = 0; i < arms->count; i++) {
         text_printf(script, "'data/%s-%u%s with linespoints linestyle %u pointinterval %u title ",
                     figure->name, i + 1, columns, i + 1, BINS_MAX / 8 + i);
-        gnuplot_quote(script, arms->items[i].cell->title, PLOT_KEY_TITLE_MAX);
+        gnuplot_quote(script, arms->items[i].cell->name, PLOT_KEY_TITLE_MAX);
         text_add(script, i + 1 < arms->count ? ", \\\n" : "\n");
     }
     text_add(script, "unset label\nunset key\n");
@@ -484,29 +482,29 @@ static bool draw_harvest(struct plot_context *context, const struct arms *arms,
     if (is_fine && is_shaded(arms)) {
         is_fine = plot_shade_csv(figure, "-shade", &arms->items[0].series, &has_shade, err);
     }
-    add_heading(figure, data, "how much of the data answers covered, and how many there were", "",
-                arms->seed);
+    add_heading(figure, data, "harvest and yield over time", "", arms->seed);
     text_printf(&figure->script,
                 "set multiplot\nset xrange [0:%.9g]\nset yrange [0:105]\nset ytics 0,25,100\n"
                 "set format y '%%g%%%%'\n",
                 arms->end_s);
     plot_key_add(figure, key, LEFT);
     text_add(&figure->script, "set format x ''\n");
-    add_share(figure, arms, 0, "harvest: share of the data that is in an answer",
+    add_share(figure, arms, 0, "harvest: fraction of the data included in a response",
               "-share.csv' using 1:2", has_shade);
-    text_add(&figure->script,
-             "set format x '%g'\nset xlabel 'virtual time, seconds' offset 0,0.3\n");
-    add_share(figure, arms, 1, "yield: share of the operations that were answered in time",
+    text_add(&figure->script, "set format x '%g'\n"
+                              "set xlabel 'simulated time (s)' offset 0,0.3\n");
+    add_share(figure, arms, 1, "yield: fraction of requests that succeeded in time",
               ".csv' using 1:($6 + $7 > 0 ? 100 * $6 / ($6 + $7) : NaN)", has_shade);
     text_add(&figure->script, "unset multiplot\n");
     const struct plot_figure about = {
         .title = "Harvest and yield",
-        .caption = arena_printf(
-            &data->arena,
-            "Fox and Brewer, HotOS 1999: when part of a store is out of reach, it can answer less, "
-            "or answer less often. One run of each cell, with the same seed. %s %s%s",
-            shading_text(arms), plot_bin_text(data, &arms->items[0].series),
-            plot_left_out_text(data, arms->count, arms->left_out)),
+        .caption =
+            arena_printf(&data->arena,
+                         "When part of a store is unreachable, it can return incomplete responses "
+                         "(lower harvest) or fail requests (lower yield); see Fox and Brewer, "
+                         "HotOS 1999. Each line is one run. All runs use the same seed. %s %s%s",
+                         shading_text(arms), plot_bin_text(data, &arms->items[0].series),
+                         plot_left_out_text(data, arms->count, arms->left_out)),
     };
     return is_fine && plot_finish(context, figure, &about, err);
 }
@@ -521,7 +519,7 @@ bool plot_harvest(struct plot_context *context, struct err *err)
         report_series_release(&arms.items[--arms.count].series);
     }
     for (uint32_t i = 0; i < arms.count; i++) {
-        plot_key_count(&key, arms.items[i].cell->title);
+        plot_key_count(&key, arms.items[i].cell->name);
     }
     if (is_fine && arms.count > 0) {
         struct figure figure;

@@ -217,31 +217,31 @@ static bool add_sheet(struct plot_context *context, struct sheet *sheet,
     bool is_swept = sheet->cell->label[0] != '\0';
     plot_label_add(figure, LEFT, 20, 15, "left",
                    arena_printf(&data->arena, "%s%s%s", data->scenario, is_swept ? ", " : "",
-                                sheet->cell->label));
+                                is_swept ? sheet->cell->name : ""));
     plot_label_add(
         figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-        arena_printf(&data->arena, "seed %s: what the nodes showed of themselves", seed));
+        arena_printf(&data->arena, "seed %s: gauges and counters reported by the nodes", seed));
     text_printf(&figure->script,
                 "set multiplot\nset xrange [0:%.9g]\nset border 3\nset xtics nomirror out\n"
                 "set ytics nomirror out\n",
                 series->end_s);
     for (uint32_t i = 0; i < sheet->panel_count; i++) {
         if (i + 1 == sheet->panel_count) {
-            text_add(&figure->script, "set xlabel 'virtual time, seconds' offset 0,0.4\n");
+            text_add(&figure->script, "set xlabel 'simulated time (s)' offset 0,0.4\n");
         }
         add_panel(sheet, i, has_shade);
         if (sheet->panels[i].left_out > 0) {
-            plot_note(context, "Gauge %s: the first %u nodes are drawn, %u are not.",
+            plot_note(context, "Gauge %s: the first %u nodes are shown, and %u are omitted.",
                       sheet->panels[i].name, LINES_MAX, sheet->panels[i].left_out);
         }
     }
     text_add(&figure->script, "unset multiplot\n");
     struct plot_figure about = {
-        .title = arena_printf(&data->arena, "%s%sseed %s: inside the nodes", sheet->cell->label,
-                              is_swept ? ", " : "", seed),
-        .caption = "What the models of one run reported: the mean of the samples of each window, "
-                   "one line a node; counters as rates. Shaded: a fault is active. Minimum and "
-                   "maximum of each window are in the data.",
+        .title = arena_printf(&data->arena, "%s%sseed %s: node gauges and counters",
+                              sheet->cell->label, is_swept ? ", " : "", seed),
+        .caption = "Each line is one node in one run. Gauges are averaged over each window, and "
+                   "counters are shown as rates. Shading marks active faults. The CSV data also "
+                   "has the minimum and maximum of each window.",
     };
     return plot_finish(context, figure, &about, err);
 }
@@ -270,7 +270,7 @@ static bool draw(struct plot_context *context, const struct report_cell *cell,
         }
     }
     if (sheet.left_out > 0) {
-        plot_note(context, "Gauges of %s: %u more names than the %u that are drawn.", cell->title,
+        plot_note(context, "Gauges of %s: %u gauges are omitted, and %u are shown.", cell->name,
                   sheet.left_out, PANELS_MAX);
     }
     figure_release(&figure);
@@ -304,7 +304,7 @@ bool plot_gauges(struct plot_context *context, struct err *err)
         drawn += context->figures.count - before;
     }
     if (drawn == FIGURES_MAX) {
-        plot_note(context, "Gauges: of the first %u cells only.", FIGURES_MAX);
+        plot_note(context, "Gauges are shown for the first %u configurations only.", FIGURES_MAX);
     }
     return true;
 }

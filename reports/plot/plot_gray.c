@@ -106,7 +106,7 @@ static void add_table(struct figure *figure, struct report_data *data, const str
     static const char *const colours[] = {"#E8F1EC", GNUPLOT_FAULT, "#F4F0E0", "#D9D9D9"};
     static const char *const rows[] = {"detector up", "detector down"};
     static const char *const columns[] = {"clients up", "clients down"};
-    plot_label_add(figure, x, y + 8, 12, "left", plot_short(data, table->cell->title, 40));
+    plot_label_add(figure, x, y + 8, 12, "left", plot_short(data, table->cell->name, 40));
     for (uint32_t i = 0; i < 2; i++) {
         plot_label_add(figure, x + MARGIN + i * BOX_WIDTH + BOX_WIDTH / 2, y + 30, 10,
                        "center textcolor rgb '#555555'", columns[i]);
@@ -132,8 +132,8 @@ static const char *finding_of(const struct sheet *sheet, struct report_data *dat
     }
     const double seen = worst->seconds[3] + worst->seconds[1];
     return arena_printf(
-        &data->arena, "%s%sthe detector misses %.0f%% of the time in which clients are down",
-        sheet->count > 1 ? plot_short(data, worst->cell->title, 40) : "",
+        &data->arena, "%s%sthe detector misses %.0f%% of the downtime seen by clients",
+        sheet->count > 1 ? plot_short(data, worst->cell->name, 40) : "",
         sheet->count > 1 ? ": " : "", seen > 0 ? 100 * worst->seconds[1] / seen : 0);
 }
 
@@ -144,8 +144,8 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
     plot_label_add(figure, LEFT, 20, 15, "left", finding_of(sheet, data));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
                    arena_printf(&data->arena,
-                                "%s: share of time; coloured: the detector says up and the clients "
-                                "are down, a gray failure",
+                                "%s: fraction of time; highlighted: gray failure (detector reports "
+                                "up, clients see an outage)",
                                 data->scenario));
     for (uint32_t i = 0; i < sheet->count; i++) {
         add_table(figure, data, &sheet->tables[i], LEFT + i % COLUMNS * TABLE_WIDTH,
@@ -154,13 +154,13 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
     text_add(&figure->script, "unset border\nunset tics\nunset key\nset xrange [0:1]\n"
                               "set yrange [0:1]\nplot NaN notitle\n");
     struct plot_figure about = {
-        .title = "The detector's view and the clients'",
+        .title = "Failure detector compared with clients",
         .caption = arena_printf(
             &data->arena,
-            "Gray failure is differential observability (Huang et al., HotOS 2017). Rows: what the "
-            "scenario's detector said, from the moment it knew. Columns: whether the clients' "
-            "availability window was up. Time is that of all runs of a cell after the warm-up in "
-            "which clients asked for anything.%s",
+            "A gray failure is an outage that clients see and the failure detector misses (Huang "
+            "et al., HotOS 2017). Rows give the detector's state, from the moment it was reported. "
+            "Columns give the availability seen by clients. The time covers all runs of a "
+            "configuration, excluding the warm-up and windows without load.%s",
             plot_left_out_text(data, sheet->count, sheet->left_out)),
     };
     return write_csv(figure, sheet, err) && plot_finish(context, figure, &about, err);

@@ -184,19 +184,20 @@ static void add_notes(struct figure *figure, const struct loop *loop)
     double hidden = figure_of(loop, "hidden");
     uint32_t y = TOP + 118;
     plot_label_add(figure, NOTE, y, 14, "left textcolor rgb '" UP "'",
-                   isnan(tips) ? "does not tip" : arena_printf(arena, "tips at %.4g/s", tips));
-    const char *text = back > 0 ? arena_printf(arena, "comes back at %.4g/s", back)
-                                : arena_printf(arena, "not back at %.4g/s", loop->first);
+                   isnan(tips) ? "does not collapse"
+                               : arena_printf(arena, "collapses at %.4g/s", tips));
+    const char *text = back > 0 ? arena_printf(arena, "recovers at %.4g/s", back)
+                                : arena_printf(arena, "not recovered at %.4g/s", loop->first);
     plot_label_add(figure, NOTE, y + 26, 14, "left textcolor rgb '" DOWN "'",
                    isnan(tips) ? "" : text);
     const char *const lines[] = {
         isnan(tips) || !(back > 0)
             ? ""
             : arena_printf(arena, "The load had to fall by %.0f%%.", 100 * (1 - back / tips)),
-        isnan(hidden) ? "" : "Below the hidden capacity theory",
-        isnan(hidden) ? "" : "expects it to come back.",
-        arena_printf(arena, "Area of the loop: %.0f (1/s)\xc2\xb2", figure_of(loop, "area")),
-        arena_printf(arena, "%.4g s at each level", figure_of(loop, "dwell")),
+        isnan(hidden) ? "" : "Recovery is predicted below",
+        isnan(hidden) ? "" : "the hidden capacity.",
+        arena_printf(arena, "Loop area: %.0f (1/s)\xc2\xb2", figure_of(loop, "area")),
+        arena_printf(arena, "%.4g s per load level", figure_of(loop, "dwell")),
     };
     y += 56;
     for (uint32_t i = 0; i < ARRAY_COUNT(lines); i++) {
@@ -212,8 +213,12 @@ static void add_plot(struct figure *figure, const struct loop *loop)
     struct text *script = &figure->script;
     double ceiling = plot_ceiling(loop->highest);
     text_printf(script,
-                "set xrange [0:%.9g]\nset yrange [0:%.9g]\nset border 3\nset xtics nomirror out\n"
-                "set ytics nomirror out\nset xlabel 'load, operations per second' offset 0,0.3\n"
+                "set xrange [0:%.9g]\n"
+                "set yrange [0:%.9g]\n"
+                "set border 3\n"
+                "set xtics nomirror out\n"
+                "set ytics nomirror out\n"
+                "set xlabel 'offered load (requests/s)' offset 0,0.3\n"
                 "set key at screen %.5f, screen %.5f left top Left reverse samplen 3 spacing 1.4 "
                 "noenhanced\n",
                 loop->last * 1.05, ceiling, (double)(NOTE - 10) / WIDTH, 1 - (TOP - 6.0) / HEIGHT);
@@ -221,12 +226,12 @@ static void add_plot(struct figure *figure, const struct loop *loop)
                 "plot 'data/%s-area.csv' using 1:2:3 with filledcurves fillstyle solid 1 noborder "
                 "fillcolor rgb '#EEF3F7' notitle, \\\n"
                 "'+' using (%.9g * $0):(%.9g * $0) every ::0::1 with lines linestyle %u title "
-                "'what is asked for', \\\n",
+                "'offered load', \\\n",
                 figure->name, fmin(loop->last, ceiling), fmin(loop->last, ceiling),
                 GNUPLOT_OFFERED);
     static const char *const names[] = {"up", "down"};
     static const char *const colours[] = {UP, DOWN};
-    static const char *const titles[] = {"on the way up", "on the way down"};
+    static const char *const titles[] = {"rising load", "falling load"};
     for (uint32_t i = 0; i < 2; i++) {
         text_printf(script,
                     "'data/%s-%s.csv' using 1:2:3:4 with yerrorbars linecolor rgb '%s' linewidth 1 "
@@ -254,27 +259,27 @@ static bool draw(struct loop *loop, uint32_t number, struct err *err)
     if (is_fine) {
         struct plot_panel panel = {LEFT, TOP + 24, RIGHT, BOTTOM};
         plot_panel_add(&figure, &panel);
-        plot_axis_label(&figure, &panel, "answered in time, per second");
+        plot_axis_label(&figure, &panel, "goodput (requests/s)");
         bool is_swept = loop->label[0] != '\0';
         plot_label_add(&figure, LEFT, 20, 15, "left",
-                       arena_printf(arena, "%s%s%s: how far must the load fall?", data->scenario,
-                                    is_swept ? ", " : "", loop->label));
+                       arena_printf(arena, "%s%s%s: goodput under rising and falling load",
+                                    data->scenario, is_swept ? ", " : "", loop->label));
         plot_label_add(&figure, LEFT, 42, 11, "left textcolor rgb '#555555'",
-                       "the load climbs level by level, and comes down again; bars are 95% "
-                       "intervals over the seeds");
+                       "the load rises in steps, then falls; bars are 95% confidence intervals "
+                       "over the seeds");
         add_line(&figure, loop, figure_of(loop, "hidden"), "hidden capacity", HIDDEN, 0);
         add_line(&figure, loop, figure_of(loop, "saddle"), "saddle-node", SADDLE, 1);
         add_notes(&figure, loop);
         add_plot(&figure, loop);
         struct plot_figure about = {
-            .title = is_swept ? loop->label : "Goodput over load, up and down",
+            .title = is_swept ? loop->label : "Goodput under rising and falling load",
             .caption =
-                "Each level of the staircase lasts one dwell and is measured in its second half. "
-                "An operation counts when it was answered within one time-out from when it was "
-                "meant to start. Tips: the first level on the way up at which too few were; comes "
-                "back: the first on the way down at which enough are again (median of the seeds). "
-                "Hidden capacity: below it theory expects any trigger to be survived. Saddle-node: "
-                "from it on theory expects a collapse without any.",
+                "Each load level lasts one dwell time and is measured in its second half. Goodput "
+                "counts requests that succeed within one timeout of their scheduled start. The "
+                "system collapses at the first rising level with too little goodput. It recovers "
+                "at the first falling level with enough goodput. Both are medians over the seeds. "
+                "Below the hidden capacity, the system is predicted to recover from any trigger. "
+                "Above the saddle-node load, it is predicted to collapse without a trigger.",
         };
         is_fine = plot_finish(loop->context, &figure, &about, err);
     }
@@ -314,7 +319,8 @@ bool plot_hysteresis(struct plot_context *context, struct err *err)
         is_fine = draw(&loop, i, err);
     }
     if (count > CELLS_MAX) {
-        plot_note(context, "Loops are drawn for the first %d of %u cells.", CELLS_MAX, count);
+        plot_note(context, "Hysteresis is shown for the first %d of %u configurations.", CELLS_MAX,
+                  count);
     }
     return is_fine;
 }

@@ -102,7 +102,7 @@ static bool write_all(struct lines *lines, struct plot_context *context,
         }
         if (spectrum.count > 0) {
             lines->cells[lines->count++] = &data->cells[i];
-            plot_key_count(&lines->key, data->cells[i].title);
+            plot_key_count(&lines->key, data->cells[i].name);
             lines->low_ms = fmin(lines->low_ms, spectrum.low_ms);
             lines->high_ms = fmax(lines->high_ms, spectrum.high_ms);
             lines->operations = fmax(lines->operations, spectrum.count);
@@ -119,13 +119,15 @@ static void add_axes(struct figure *figure, const struct lines *lines)
                                figure->height - 78 - plot_key_height(&lines->key)};
     plot_panel_add(figure, &panel);
     plot_axis_label(figure, &panel, "latency");
-    text_printf(script,
-                "set logscale x\nset xrange [1:%.9g]\nset grid xtics\n"
-                "set xtics (%s'median' 2, '90%%%%' 10, '99%%%%' 100, '99.9%%%%' 1e3, "
-                "'99.99%%%%' 1e4, "
-                "'99.999%%%%' 1e5, '6 nines' 1e6, '7 nines' 1e7, '8 nines' 1e8, '9 nines' 1e9)\n"
-                "set xlabel 'share of operations that were at least this fast' offset 0,0.3\n",
-                right, right > 1e4 ? "" : "'fastest' 1, "); /* it would cover the median */
+    text_printf(
+        script,
+        "set logscale x\n"
+        "set xrange [1:%.9g]\n"
+        "set grid xtics\n"
+        "set xtics (%s'median' 2, '90%%%%' 10, '99%%%%' 100, '99.9%%%%' 1e3, '99.99%%%%' 1e4, "
+        "'99.999%%%%' 1e5, '6 nines' 1e6, '7 nines' 1e7, '8 nines' 1e8, '9 nines' 1e9)\n"
+        "set xlabel 'percentile' offset 0,0.3\n",
+        right, right > 1e4 ? "" : "'fastest' 1, "); /* it would cover the median */
     plot_latency_axis(script, lines->low_ms, lines->high_ms);
     plot_key_add(figure, &lines->key, LEFT);
 }
@@ -137,7 +139,7 @@ static void add_lines(struct figure *figure, const struct lines *lines)
         text_printf(script, "%s'data/latency-%u.csv' using 1:2 with lines linestyle %u%s title ",
                     i == 0 ? "plot " : "", i + 1, i % GNUPLOT_LINES + 1,
                     i < GNUPLOT_LINES ? "" : " linewidth 1");
-        gnuplot_quote(script, lines->cells[i]->title, PLOT_KEY_TITLE_MAX);
+        gnuplot_quote(script, lines->cells[i]->name, PLOT_KEY_TITLE_MAX);
         text_add(script, i + 1 < lines->count ? ", \\\n" : "\n");
     }
 }
@@ -156,21 +158,20 @@ bool plot_latency(struct plot_context *context, struct err *err)
     figure_init(&figure, context->folder, "latency", context->format, WIDTH,
                 450 + plot_key_height(&lines.key));
     plot_label_add(&figure, LEFT, 20, 15, "left",
-                   arena_printf(&data->arena, "%s: how long do answers take?", data->scenario));
-    plot_label_add(
-        &figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-        "all runs of a cell together; operations that were never answered are not in here");
+                   arena_printf(&data->arena, "%s: latency by percentile", data->scenario));
+    plot_label_add(&figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
+                   "successful requests of all runs, by configuration");
     add_axes(&figure, &lines);
     add_lines(&figure, &lines);
     struct plot_figure about = {
-        .title = "Latency at every percentile",
-        .caption = arena_printf(
-            &data->arena,
-            "From the moment an operation was meant to start to its answer, retries included, over "
-            "all runs of a cell after the warm-up. Operations without an answer are not in here: "
-            "the table of cells counts them. Values are known within 1.6%%. A line ends at its "
-            "slowest operation.%s",
-            plot_left_out_text(data, lines.count, lines.left_out)),
+        .title = "Latency percentiles",
+        .caption =
+            arena_printf(&data->arena,
+                         "Latency runs from a request's scheduled start to its response, including "
+                         "retries. The chart covers all runs after the warm-up. Failed requests "
+                         "are excluded, and the results table counts them. Values are accurate to "
+                         "1.6%%. Each line ends at the slowest request.%s",
+                         plot_left_out_text(data, lines.count, lines.left_out)),
     };
     is_fine = plot_finish(context, &figure, &about, err);
     figure_release(&figure);

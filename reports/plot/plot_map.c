@@ -235,7 +235,7 @@ static uint32_t add_capacity(struct map_figure *map, struct figure *figure, uint
                    arena_printf(arena, "simulated %s", bracket_text(map, point)));
     if (!isnan(point->y)) {
         plot_label_add(figure, NOTE, y + 34, 11, "left textcolor rgb '" THEORY "'",
-                       arena_printf(arena, "theory %.6g, dotted line", point->y));
+                       arena_printf(arena, "predicted %.6g (dotted)", point->y));
     }
     return y + 60;
 }
@@ -255,22 +255,22 @@ static bool has_values(const struct map_figure *map, const char *series)
 static void add_legend(struct map_figure *map, struct figure *figure)
 {
     uint32_t y = TOP - STRIP - 18;
-    plot_label_add(figure, NOTE, y, 12, "left", "class of the load (strip)");
-    y = add_swatch(figure, y + 22, STABLE, "stable: no trigger here sticks");
-    y = add_swatch(figure, y, VULNERABLE, "vulnerable: some do");
-    y = add_swatch(figure, y, UNSTABLE, "unstable: needs no trigger");
+    plot_label_add(figure, NOTE, y, 12, "left", "load class (strip)");
+    y = add_swatch(figure, y + 22, STABLE, "stable: always recovers");
+    y = add_swatch(figure, y, VULNERABLE, "vulnerable: may not recover");
+    y = add_swatch(figure, y, UNSTABLE, "unstable: fails without trigger");
     if (map->has_unknown) {
-        y = add_swatch(figure, y, UNKNOWN, "not told");
+        y = add_swatch(figure, y, UNKNOWN, "undetermined");
     }
     y = add_stroke(figure, y + 10, "linewidth 3 linecolor rgb '#000000'",
-                   "half of the seeds stick");
+                   "50% of runs do not recover");
     if (has_values(map, "predicted-tipping")) {
         y = add_stroke(figure, y, "linewidth 2 dashtype (10,5) linecolor rgb '" THEORY "'",
-                       "theory: tips from here");
+                       "predicted tipping point");
     }
     if (has_values(map, "predicted-tipping-service")) {
         y = add_stroke(figure, y, "linewidth 1.5 dashtype (2,3) linecolor rgb '" THEORY "'",
-                       "theory, less one service time");
+                       "same, minus one service time");
     }
     y = add_capacity(map, figure, y + 14, "hidden-capacity", "hidden capacity");
     add_capacity(map, figure, y, "advertised-capacity", "advertised capacity");
@@ -324,7 +324,8 @@ static void add_plot(struct map_figure *map, struct figure *figure)
              "set cbrange [0:1]\nset cbtics 0.25 scale 0.4\nunset key\nunset grid\n");
     text_printf(script,
                 "set colorbox horizontal user origin screen %.5f, screen %.5f size screen %.5f, "
-                "screen %.5f\nset cblabel 'share of seeds that stick'\n",
+                "screen %.5f\n"
+                "set cblabel 'runs that do not recover'\n",
                 (double)NOTE / figure->width, 1 - (double)(BOTTOM - 10) / figure->height,
                 200.0 / figure->width, 14.0 / figure->height);
     text_printf(script,
@@ -364,18 +365,18 @@ static const char *caption_of(struct map_figure *map)
                            (unsigned long long)map->seeds_max);
     return arena_printf(
         arena,
-        "%s for each tile. A run sticks when its load is served without the trigger and goodput is "
-        "back neither in the run nor in one twice as long. Black: the size at which half of the "
-        "seeds stick, by logistic regression over all sizes where the runs of a load overlap "
-        "(bars: "
-        "95%% interval), else between the two neighbouring sizes that differ (bars: these two). "
-        "Classes: unstable when at least half of the runs of a load fail without a trigger; "
-        "vulnerable when any run sticks. %sIntervals of each tile (Wilson) are in data/map.csv.%s",
+        "Each tile has %s. A run counts as not recovered if it serves its load without the "
+        "trigger, but with the trigger its goodput does not return even in twice the run time. The "
+        "black line is the trigger size at which half of the runs do not recover. Where outcomes "
+        "overlap, it comes from logistic regression, and bars are 95%% confidence intervals. "
+        "Otherwise it lies between the two adjacent sizes with different outcomes, and bars span "
+        "them. A load is unstable if at least half of its runs fail without a trigger. It is "
+        "vulnerable if any run does not recover. %sdata/map.csv has the Wilson confidence interval "
+        "of each tile.%s",
         seeds,
-        map->has_alike
-            ? "Dots: runs were made here; elsewhere, those on either side came out alike in each "
-              "seed, and what lies between them counts as they did. "
-            : "",
+        map->has_alike ? "Dots mark simulated tiles. The others are inferred from neighbours that "
+                         "had the same outcome for every seed. "
+                       : "",
         plot_theory_text(map->context->data, map->experiment.theory,
                          has_values(map, "predicted-tipping")));
 }
@@ -391,11 +392,11 @@ static bool draw(struct map_figure *map, struct err *err)
         plot_panel_add(&figure, &panel);
         plot_label_add(
             &figure, LEFT, 22, 15, "left",
-            arena_printf(&data->arena, "%s: which triggers stick at which load?", data->scenario));
+            arena_printf(&data->arena, "%s: recovery by load and trigger size", data->scenario));
         plot_label_add(&figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
                        arena_printf(&data->arena,
-                                    "%u loads, %u triggers, %llu seeds each; yellow: no seed comes "
-                                    "back, dark blue: all do",
+                                    "%u loads, %u triggers, %llu seeds each; yellow: no run "
+                                    "recovers, dark blue: all runs recover",
                                     map->loads->count, map->sizes->count,
                                     (unsigned long long)map->seeds_max));
         plot_axis_label(&figure, &panel, report_axis_title(data, map->sizes));
@@ -406,7 +407,7 @@ static bool draw(struct map_figure *map, struct err *err)
         add_line(map, &figure, "hidden-capacity");
         add_line(map, &figure, "advertised-capacity");
         add_plot(map, &figure);
-        struct plot_figure about = {.title = "Which triggers stick at which load",
+        struct plot_figure about = {.title = "Recovery by load and trigger size",
                                     .caption = caption_of(map)};
         is_fine = plot_finish(map->context, &figure, &about, err);
     }

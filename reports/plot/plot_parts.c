@@ -33,15 +33,15 @@ static const struct {
     bool is_light; /* what is written on it is dark */
 } terms[] = {
     {"no-quorum", "no quorum", "#0072B2", false},
-    {"leader-lost", "fail-over", "#D55E00", false},
-    {"quorum-back", "the quorum is back", "#56B4E9", true},
-    {"group-lost", "a group is lost", "#E69F00", true},
-    {"quorum-lost", "the quorum is lost", "#CC79A7", true},
-    {"machine-back", "a machine is back", "#009E73", false},
-    {"follower-lost", "a follower is lost", "#F0E442", true},
-    {"machine-lost", "a machine is lost", "#F0E442", true},
-    {"shock", "a shock", "#444444", false},
-    {"steady", "missed while nothing happens", "#999999", false},
+    {"leader-lost", "failover", "#D55E00", false},
+    {"quorum-back", "quorum restored", "#56B4E9", true},
+    {"group-lost", "zone or rack outage", "#E69F00", true},
+    {"quorum-lost", "quorum lost", "#CC79A7", true},
+    {"machine-back", "node rejoins", "#009E73", false},
+    {"follower-lost", "follower fails", "#F0E442", true},
+    {"machine-lost", "node fails", "#F0E442", true},
+    {"shock", "correlated failure", "#444444", false},
+    {"steady", "steady-state failures", "#999999", false},
 };
 #define TERMS ARRAY_COUNT(terms)
 
@@ -142,7 +142,7 @@ static const char *name_of(const struct bars *bars, uint32_t index, struct repor
 {
     const char *titles[CELLS_MAX];
     for (uint32_t i = 0; i < bars->count; i++) {
-        titles[i] = bars->items[i].cell->title;
+        titles[i] = bars->items[i].cell->name;
     }
     return plot_distinct(data, titles[index], titles, bars->count);
 }
@@ -161,7 +161,7 @@ static const char *finding_of(const struct bars *bars, struct report_data *data)
 {
     const struct bar *last = &bars->items[bars->count - 1];
     const uint32_t largest = largest_of(last);
-    return arena_printf(&data->arena, "%s: %.0f %% of the downtime is \"%s\"",
+    return arena_printf(&data->arena, "%s: %.0f%% of the downtime is \"%s\"",
                         plot_short(data, name_of(bars, bars->count - 1, data), 40),
                         100 * last->values[largest] / last->positive, terms[largest].title);
 }
@@ -175,7 +175,7 @@ static void add_texts(struct figure *figure, const struct bars *bars, struct rep
         plot_label_add(figure, LEFT - 10, middle, 11, "right",
                        plot_short(data, name_of(bars, i, data), 34));
         plot_label_add(figure, RIGHT + 10, middle, 11, "left",
-                       arena_printf(&data->arena, "%s a year",
+                       arena_printf(&data->arena, "%s per year",
                                     fleet_downtime(data, bar->sum * SECONDS_A_YEAR)));
         for (uint32_t t = 0; t < TERMS; t++) {
             const double share = fmax(bar->values[t], 0) / bar->positive;
@@ -220,7 +220,7 @@ static void add_key(struct figure *figure, struct bars *bars)
 /* " Most of it: nodes=5: no quorum (58 %); ...", and what checked it. */
 static const char *words(const struct bars *bars, struct report_data *data)
 {
-    const char *text = " The largest part of it is";
+    const char *text = " The largest cause is";
     uint32_t checked = 0;
     uint32_t wrong = 0;
     for (uint32_t i = 0; i < bars->count; i++) {
@@ -229,23 +229,25 @@ static const char *words(const struct bars *bars, struct report_data *data)
         checked += isnan(bar->agrees) ? 0 : 1;
         wrong += bar->agrees < .5 ? 1 : 0;
         if (i < SPOKEN_MAX) {
-            text = arena_printf(&data->arena, "%s%s %s (%.0f %%)%s%s", text, i == 0 ? "" : ";",
+            text = arena_printf(&data->arena, "%s%s %s (%.0f%%)%s%s", text, i == 0 ? "" : ";",
                                 terms[t].title, 100 * bar->values[t] / bar->positive,
                                 bars->count > 1 ? " for " : "",
                                 bars->count > 1 ? name_of(bars, i, data) : "");
         }
     }
-    text = arena_printf(&data->arena, "%s%s.", text, bars->count > SPOKEN_MAX ? "; and so on" : "");
+    text = arena_printf(&data->arena, "%s%s.", text,
+                        bars->count > SPOKEN_MAX ? "; others are omitted" : "");
     if (checked == 0) {
         return text;
     }
     return wrong == 0
                ? arena_printf(&data->arena,
                               "%s Runs with accelerated faults agree with the sum in %s.", text,
-                              checked == 1 ? "the one that was checked" : "all that were checked")
+                              checked == 1 ? "the one configuration that was validated"
+                                           : "all configurations that were validated")
                : arena_printf(&data->arena,
                               "%s Runs with accelerated faults DISAGREE with the sum in %u of %u "
-                              "that were checked: it lacks something.",
+                              "validated configurations, so the sum misses a cause.",
                               text, wrong, checked);
 }
 
@@ -269,15 +271,14 @@ static bool draw(struct bars *bars, struct plot_context *context, struct err *er
                 "boxxyerror fillstyle solid 1 noborder fillcolor rgb variable notitle\n",
                 bars->count - .5, figure.name);
     struct plot_figure about = {
-        .title = "Where the downtime comes from",
-        .caption = arena_printf(
-            &data->arena,
-            "Unavailability as a sum: the time without a quorum, which the failures and repairs of "
-            "the machines alone decide, and for each kind of transition its rate times the mean "
-            "outage that clients saw in episodes of the real code around it. Each bar is one "
-            "cell; its whole length is what stands beside it. Terms below nothing are not "
-            "drawn.%s%s",
-            words(bars, data), plot_left_out_text(data, bars->count, bars->left_out)),
+        .title = "Downtime by cause",
+        .caption =
+            arena_printf(&data->arena,
+                         "Each bar is one configuration, labelled with its total downtime. The "
+                         "time without a quorum depends only on node failures and repairs. Each "
+                         "other cause is an event rate times the mean outage that clients saw in "
+                         "simulated episodes of that event. Negative terms are not shown.%s%s",
+                         words(bars, data), plot_left_out_text(data, bars->count, bars->left_out)),
     };
     is_fine = is_fine && plot_finish(context, &figure, &about, err);
     figure_release(&figure);

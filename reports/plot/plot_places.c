@@ -27,9 +27,8 @@ static const struct {
     const char *second;
     uint32_t right; /* end of its numbers, CSS pixels */
 } columns[PLACE_COST_COUNT] = {
-    {"99 % answered", "within", 668},   {"oldest", "read", 724},
-    {"newer writes", "gone", 808},      {"conflicts", "met", 868},
-    {"all agreed", "again after", 946},
+    {"p99", "latency", 668},     {"stalest", "read", 724},     {"lost", "writes", 808},
+    {"merge", "conflicts", 868}, {"convergence", "time", 946},
 };
 
 static uint32_t top_of(const struct places *places, uint32_t row)
@@ -80,15 +79,14 @@ static void add_row(struct figure *figure, const struct places *places, uint32_t
 
 static void add_head(struct figure *figure, const struct places *places, struct report_data *data)
 {
-    plot_label_add(
-        figure, LEFT, 20, 15, "left",
-        arena_printf(&data->arena, "%s: who is answered, and what it costs", data->scenario));
+    plot_label_add(figure, LEFT, 20, 15, "left",
+                   arena_printf(&data->arena, "%s: success rate by region", data->scenario));
     plot_label_add(figure, LEFT, 42, 12, "left textcolor rgb '" ANSWERED "'",
-                   "\xe2\x96\xa0 answered in time");
+                   "\xe2\x96\xa0 succeeded in time");
     plot_label_add(figure, LEFT + 140, 42, 12, "left textcolor rgb '#C4662A'",
-                   "\xe2\x96\xa0 not answered");
+                   "\xe2\x96\xa0 failed or late");
     plot_label_add(figure, (LEFT + RIGHT) / 2, top_of(places, places->row_count) + 44, 12, "center",
-                   "virtual time, seconds");
+                   "simulated time (s)");
     for (enum place_cost cost = PLACE_LATE; cost < PLACE_COST_COUNT; cost++) {
         if (places_has(places, cost)) {
             plot_label_add(figure, columns[cost].right, 62, 11, GREY, columns[cost].first);
@@ -159,15 +157,15 @@ static bool draw(struct plot_context *context, struct figure *figure, const stru
     }
     add_strips(figure, places, has_shade);
     if (places->left_out > 0) {
-        plot_note(context, "Places: the first %u cells are drawn, %u are not.", places->row_count,
-                  places->left_out);
+        plot_note(context, "Regions: the first %u configurations are shown, and %u are omitted.",
+                  places->row_count, places->left_out);
     }
     const struct plot_figure about = {
-        .title = "Who is answered, place by place",
-        .caption = "A strip for each place: as high as it is filled, so many of the operations of "
-                   "the clients there were answered in time, in one run. The numbers are means "
-                   "over the seeds, the oldest read of all of them. Gone are acknowledged writes "
-                   "that were newer than what is left of their key in the end.",
+        .title = "Success rate by region",
+        .caption = "Each strip is one region in one run. Its filled height is the fraction of that "
+                   "region's requests that succeeded in time. The numbers are means over the "
+                   "seeds, except the stalest read, which is the maximum. Lost writes are "
+                   "acknowledged writes that are newer than the final value of their key.",
     };
     return is_fine && plot_finish(context, figure, &about, err);
 }

@@ -123,7 +123,8 @@ static void add_axes(struct figure *figure, const struct curves *curves)
         text_printf(script, "%s'%g s' 1e%d", power == low ? "" : ", ", pow(10, power), power);
     }
     text_printf(script,
-                ")\nset xlabel 'load, operations per second' offset 0,0.3\n"
+                ")\n"
+                "set xlabel 'offered load (requests/s)' offset 0,0.3\n"
                 "set key at screen %.5f, screen %.5f left top Left reverse samplen 3 spacing 1.4 "
                 "noenhanced\n",
                 (double)(NOTE - 10) / WIDTH, 1 - (TOP - 6.0) / HEIGHT);
@@ -145,7 +146,7 @@ static void add_hidden(struct figure *figure, const struct curves *curves)
     plot_label_add(
         figure, is_right ? place - 5 : place + 5, TOP - 10, 11,
         is_right ? "right textcolor rgb '" HIDDEN "'" : "left textcolor rgb '" HIDDEN "'",
-        arena_printf(arena, "hidden capacity %.4g/s: never, says theory", curves->hidden));
+        arena_printf(arena, "hidden capacity %.4g/s: no recovery predicted", curves->hidden));
 }
 
 /* Of one size of the trigger: theory, points, arrows. */
@@ -165,7 +166,7 @@ static bool add_series(struct figure *figure, const struct curves *curves, uint3
         text_printf(script,
                     "'data/%s-predicted-%u.csv' using 1:2 with lines linecolor rgb '" PREDICTED
                     "' dashtype (6,4) linewidth 1.4 %s, \\\n",
-                    figure->name, index + 1, index == 0 ? "title 'theory'" : "notitle");
+                    figure->name, index + 1, index == 0 ? "title 'predicted'" : "notitle");
     }
     if (rows[1] > 0) {
         text_printf(script,
@@ -191,10 +192,10 @@ static void add_notes(struct figure *figure, const struct curves *curves)
 {
     const char *const lines[] = {
         "Time from the end of the trigger",
-        "until all is answered in time again.",
+        "until goodput is restored.",
         "",
-        curves->has_censored ? "Arrows: not back when last" : "",
-        curves->has_censored ? "looked at; it takes longer." : "",
+        curves->has_censored ? "Arrows: not recovered when" : "",
+        curves->has_censored ? "the observation ended." : "",
     };
     uint32_t y = TOP + 40 + 27 * (curves->count + (curves->has_theory ? 1 : 0));
     for (uint32_t i = 0; i < ARRAY_COUNT(lines); i++, y += 20) {
@@ -214,11 +215,10 @@ static bool draw(struct curves *curves, struct err *err)
     plot_panel_add(&figure, &panel);
     plot_axis_label(&figure, &panel, "recovery time");
     plot_label_add(&figure, LEFT, 20, 15, "left",
-                   arena_printf(&data->arena, "%s: how long until it is back?", data->scenario));
+                   arena_printf(&data->arena, "%s: recovery time by load", data->scenario));
     plot_label_add(&figure, LEFT, 42, 11, "left textcolor rgb '#555555'",
-                   "the same trigger at each load; bars are 95% intervals over the seeds, open "
-                   "above where the "
-                   "seeds are too few");
+                   "same trigger at each load; bars are 95% confidence intervals, open-ended with "
+                   "too few seeds");
     add_axes(&figure, curves);
     add_hidden(&figure, curves);
     add_notes(&figure, curves);
@@ -228,14 +228,13 @@ static bool draw(struct curves *curves, struct err *err)
         is_fine = add_series(&figure, curves, i, err);
     }
     struct plot_figure about = {
-        .title = "Recovery time over load",
-        .caption =
-            "From the end of the trigger to the first healthy stretch: enough operations answered "
-            "within one time-out, and hardly an attempt that times out; a time-out shows a "
-            "time-out later, so points lie one to two windows above theory. The median over the "
-            "seeds is that of Kaplan and Meier, which knows that what is not back takes longer. "
-            "Theory: the closed form of a full outage with one retry, else the fluid of queue and "
-            "retries.",
+        .title = "Recovery time by load",
+        .caption = "Recovery time runs from the end of the trigger to the first healthy period, in "
+                   "which enough requests succeed within one timeout and few attempts time out. A "
+                   "timeout is observed only when it expires, so points lie one to two windows "
+                   "above the prediction. The median is a Kaplan-Meier estimate, which accounts "
+                   "for runs that did not recover. The prediction is a closed form for a full "
+                   "outage with one retry, and otherwise a fluid model of the queue and retries.",
     };
     is_fine = is_fine && plot_finish(curves->context, &figure, &about, err);
     figure_release(&figure);
@@ -253,7 +252,7 @@ bool plot_recovery(struct plot_context *context, struct err *err)
         measure(&curves);
     }
     if (curves.left_out > 0) {
-        plot_note(context, "Recovery is drawn for the first %d sizes of the trigger.", SERIES_MAX);
+        plot_note(context, "Recovery time is shown for the first %d trigger sizes.", SERIES_MAX);
     }
     return curves.count == 0 || draw(&curves, err);
 }

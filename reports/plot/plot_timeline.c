@@ -17,6 +17,7 @@
 
 #define TIMELINES_MAX  24
 #define TIMELINES_CELL 3   /* of one cell */
+#define TIMELINES_TOLD 5   /* further ones, of runs whose failure story the page shows */
 #define BINS_MAX       160 /* points of a line */
 #define LANES_MAX      20
 
@@ -176,7 +177,7 @@ static void add_lanes(struct figure *figure, struct report_data *data,
                        plot_short(data, text, LANE_TEXT));
     }
     if (has_down) {
-        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left", "no service");
+        plot_label_add(figure, LEGEND, top + lanes * LANE + LANE / 2, 11, "left", "unavailable");
     }
     if (lanes > 0) {
         plot_label_add(figure, LEFT - 10, top + lanes * LANE / 2, 12, "right",
@@ -222,6 +223,35 @@ static void add_key(struct figure *figure, uint32_t top)
                 (double)(LEGEND - 8) / figure->width, 1 - (double)top / figure->height);
 }
 
+/* A vertical line through the next panel. */
+static void add_mark_line(struct figure *figure, double at_s, const char *dashes)
+{
+    text_printf(
+        &figure->script,
+        "set arrow from first %.9g, graph 0 to first %.9g, graph 1 nohead front linewidth 2 "
+        "dashtype %s linecolor rgb '" GNUPLOT_MARK "'\n",
+        at_s, at_s, dashes);
+}
+
+/* Marks the failed check in the goodput panel, with its label in the row above it. */
+static void add_mark(struct figure *figure, struct report_data *data,
+                     const struct report_mark *mark, double end_s, uint32_t top)
+{
+    const uint32_t x = LEFT + (uint32_t)((RIGHT - LEFT) * mark->found_s / fmax(end_s, 1e-9));
+    const bool has_write = !isnan(mark->write_s);
+    add_mark_line(figure, mark->found_s, "1");
+    plot_label_add(
+        figure, x - 5, top - LANE / 2, 13, "left textcolor rgb '" GNUPLOT_MARK "'",
+        arena_printf(&data->arena, "\xe2\x96\xbc %s", plot_short(data, mark->text, LANE_TEXT)));
+    if (has_write) {
+        const uint32_t write_x =
+            LEFT + (uint32_t)((RIGHT - LEFT) * mark->write_s / fmax(end_s, 1e-9));
+        add_mark_line(figure, mark->write_s, "(4,3)");
+        plot_label_add(figure, write_x + 12 < x ? write_x : x - 12, top - LANE / 2, 13,
+                       "right textcolor rgb '" GNUPLOT_MARK "'", "lost write sent");
+    }
+}
+
 static void add_rates(struct figure *figure, const struct rates *rates, bool has_shade)
 {
     struct text *script = &figure->script;
@@ -241,19 +271,21 @@ static void add_rates(struct figure *figure, const struct rates *rates, bool has
                     "'#0072B2' notitle, \\\n",
                     figure->name);
     }
-    text_printf(script, "'data/%s.csv' using 1:4 with lines linestyle %u title 'asked for'",
+    text_printf(script, "'data/%s.csv' using 1:4 with lines linestyle %u title 'offered load'",
                 figure->name, GNUPLOT_OFFERED);
     if (rates->has_sends) {
         text_printf(script,
-                    ", \\\n'' using 1:5 with lines linestyle %u title 'sent, retries included'",
+                    ", \\\n"
+                    "'' using 1:5 with lines linestyle %u title 'attempts (with retries)'",
                     GNUPLOT_ATTEMPTS);
     }
     if (rates->has_goodput) {
         text_printf(script,
-                    ", \\\n'' using 1:6 with lines linestyle %u title 'answered in time (goodput)'",
+                    ", \\\n"
+                    "'' using 1:6 with lines linestyle %u title 'goodput'",
                     GNUPLOT_GOODPUT);
     }
-    text_add(script, "\nunset label\n");
+    text_add(script, "\nunset label\nunset arrow\n");
 }
 
 static void add_latency(struct figure *figure, const struct extent *extent, uint32_t top,
@@ -264,7 +296,8 @@ static void add_latency(struct figure *figure, const struct extent *extent, uint
     plot_panel_add(figure, &panel);
     plot_axis_label(figure, &panel, "latency");
     add_key(figure, top);
-    text_add(script, "set format x '%g'\nset xlabel 'virtual time, seconds' offset 0,0.4\n");
+    text_add(script, "set format x '%g'\n"
+                     "set xlabel 'simulated time (s)' offset 0,0.4\n");
     plot_latency_axis(script, extent->latency_low, extent->latency_high);
     text_add(script, "plot ");
     if (has_shade) {
@@ -290,9 +323,9 @@ static void add_panels(struct figure *figure, struct report_data *data,
     bool is_swept = timeline->cell->label[0] != '\0';
     plot_label_add(figure, LEFT, 20, 15, "left",
                    arena_printf(&data->arena, "%s%s%s", data->scenario, is_swept ? ", " : "",
-                                timeline->cell->label));
+                                is_swept ? timeline->cell->name : ""));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "seed %s, verdict %s%s%s", seed, run->verdict,
+                   arena_printf(&data->arena, "one run, seed %s: %s%s%s", seed, run->verdict,
                                 separator, run->reason));
     text_printf(script, "set multiplot\nset xrange [0:%.9g]\nset xtics nomirror out\n",
                 extent->end_s);
@@ -304,13 +337,17 @@ static void add_panels(struct figure *figure, struct report_data *data,
         add_lanes(figure, data, timeline, top, has_down);
         top += lanes * LANE + 10;
     }
+    if (timeline->series.mark.text != NULL) {
+        top += LANE;
+        add_mark(figure, data, &timeline->series.mark, extent->end_s, top);
+    }
     double rate = plot_ceiling(extent->is_storm ? extent->rate : fmax(extent->rate, extent->sends));
-    struct rates rates = {top, top + 190, rate, true, !extent->is_storm, "operations per second"};
+    struct rates rates = {top, top + 190, rate, true, !extent->is_storm, "requests per second"};
     add_rates(figure, &rates, has_shade);
     top += 190 + 20;
     if (extent->is_storm) {
         struct rates sends = {top,   top + 120, plot_ceiling(extent->sends),
-                              false, true,      "sends per second"};
+                              false, true,      "attempts per second"};
         add_rates(figure, &sends, has_shade);
         top += 120 + 20;
     }
@@ -324,7 +361,8 @@ static uint32_t height_of(const struct timeline *timeline, const struct extent *
     uint32_t lanes =
         timeline->series.lane_count > LANES_MAX ? LANES_MAX : timeline->series.lane_count;
     lanes += has_down ? 1 : 0;
-    return 58 + (lanes > 0 ? lanes * LANE + 10 : 0) + 210 + (extent->is_storm ? 140 : 0) + 140 + 62;
+    return 58 + (timeline->series.mark.text != NULL ? LANE : 0) +
+           (lanes > 0 ? lanes * LANE + 10 : 0) + 210 + (extent->is_storm ? 140 : 0) + 140 + 62;
 }
 
 static bool draw(struct plot_context *context, const struct timeline *timeline,
@@ -349,7 +387,7 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
         return false;
     }
     if (timeline->series.lane_count > LANES_MAX) {
-        plot_note(context, "Timeline %s: %u of %u faults have a lane.", name, LANES_MAX,
+        plot_note(context, "Timeline %s: %u of %u faults are shown.", name, LANES_MAX,
                   timeline->series.lane_count);
     }
     figure_init(&figure, context->folder, name, context->format, WIDTH,
@@ -357,15 +395,19 @@ static bool draw(struct plot_context *context, const struct timeline *timeline,
     add_panels(&figure, data, timeline, extent, has_shade, has_down);
     struct plot_figure about = {
         .run = run,
-        .title = arena_printf(&data->arena, "%s%sseed %s: %s", timeline->cell->label,
+        .cell = timeline->cell,
+        .title = arena_printf(&data->arena, "%s%sseed %s: %s",
+                              timeline->cell->label[0] == '\0' ? "" : timeline->cell->name,
                               timeline->cell->label[0] == '\0' ? "" : ", ", seed, run->verdict),
         .caption = arena_printf(
             &data->arena,
-            "One run. Shaded: a fault is active. \"No service\": windows that miss the scenario's "
-            "availability predicate. Latency is of answered operations, from the moment they were "
-            "meant to start. %s%s All timelines here have the same axes.",
+            "Goodput is the rate of successful requests. Shading marks active faults. "
+            "\"Unavailable\" marks windows that do not meet the scenario's availability condition. "
+            "Latency is measured for successful requests, from their scheduled start. %s%s All "
+            "timelines use the same axes.",
             plot_bin_text(data, &timeline->series),
-            timeline->series.merged == 1 ? "" : " Its 99th percentile is the worst of them."),
+            timeline->series.merged == 1 ? ""
+                                         : " The 99th percentile is the highest of these windows."),
     };
     is_fine = plot_finish(context, &figure, &about, err);
     figure_release(&figure);
@@ -401,17 +443,49 @@ static bool load_all(struct plot_context *context, struct timeline *timelines, u
         }
     }
     if (left_out > 0) {
-        plot_note(context, "Timelines: the first %u are drawn; %u more cells have kept runs.",
-                  *count, left_out);
+        plot_note(context, "Timelines: the first %u are shown, and %u more are omitted.", *count,
+                  left_out);
+    }
+    return true;
+}
+
+static bool is_loaded(const struct timeline *timelines, uint32_t count,
+                      const struct report_run *run)
+{
+    uint32_t i = 0;
+    while (i < count && timelines[i].run != run) {
+        i++;
+    }
+    return i < count;
+}
+
+/* Adds the runs that have a failure story, so that the chart and the story show the same run. */
+static bool load_told(struct report_data *data, struct timeline *timelines, uint32_t *count,
+                      struct err *err)
+{
+    for (uint32_t i = 0; i < data->cell_count; i++) {
+        const struct report_cell *cell = &data->cells[i];
+        for (uint32_t k = 0; k < cell->kept_count && *count < TIMELINES_MAX + TIMELINES_TOLD; k++) {
+            const struct report_run *run = &cell->kept[k];
+            if (!run->has_story || is_loaded(timelines, *count, run)) {
+                continue;
+            }
+            timelines[*count] = (struct timeline){.cell = cell, .run = run};
+            if (!report_series_load(&timelines[*count].series, data, run, BINS_MAX, err)) {
+                return false;
+            }
+            (*count)++;
+        }
     }
     return true;
 }
 
 bool plot_timeline(struct plot_context *context, struct err *err)
 {
-    struct timeline timelines[TIMELINES_MAX];
+    struct timeline timelines[TIMELINES_MAX + TIMELINES_TOLD];
     uint32_t count = 0;
-    bool is_fine = load_all(context, timelines, &count, err);
+    bool is_fine = load_all(context, timelines, &count, err) &&
+                   load_told(context->data, timelines, &count, err);
     struct extent extent = {.latency_low = INFINITY, .latency_high = 0};
     for (uint32_t i = 0; i < count; i++) {
         extend(&extent, &timelines[i].series);

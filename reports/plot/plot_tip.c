@@ -181,10 +181,10 @@ static void add_vertical(struct tip_figure *tip, struct figure *figure, const ch
 static void add_theory_legend(struct tip_figure *tip, struct figure *figure, uint32_t y)
 {
     if (has_theory(tip, "predicted-tipping")) {
-        y = add_stroke(figure, y, STYLE_THEORY, "theory: tips from here");
+        y = add_stroke(figure, y, STYLE_THEORY, "predicted tipping point");
     }
     if (has_theory(tip, "predicted-tipping-service")) {
-        add_stroke(figure, y, STYLE_SERVICE, "theory, less one service time");
+        add_stroke(figure, y, STYLE_SERVICE, "same, minus one service time");
     }
 }
 
@@ -218,8 +218,8 @@ static void add_steps(struct tip_figure *tip, struct figure *figure)
                 high);
     add_vertical(tip, figure, "predicted-tipping", STYLE_THEORY);
     add_vertical(tip, figure, "predicted-tipping-service", STYLE_SERVICE);
-    uint32_t y = add_stroke(figure, TOP + 10, "linewidth 2.5 linecolor rgb '#0072B2'",
-                            "share of seeds tipped");
+    uint32_t y =
+        add_stroke(figure, TOP + 10, "linewidth 2.5 linecolor rgb '#0072B2'", "runs not recovered");
     add_theory_legend(tip, figure, y);
     text_printf(&figure->script,
                 "plot 'data/tip-steps.csv' using 1:2 with steps linewidth 2.5 linecolor rgb "
@@ -236,9 +236,9 @@ static void add_curves(struct tip_figure *tip, struct figure *figure)
     double margin = last > first ? 0.04 * (last - first) : 0.1 * fabs(last);
     text_printf(&figure->script, "set xrange [%.9g:%.9g]\nset yrange [%.9g:%.9g]\nunset key\n",
                 first - margin, last + margin, low, high);
-    uint32_t y = add_stroke(figure, TOP + 10, "linewidth 2.5 linecolor rgb '#0072B2'",
-                            "median of the seeds, 95%");
-    y = add_stroke(figure, y, "linewidth 6 linecolor rgb '#BBD9EC'", "all seeds");
+    uint32_t y =
+        add_stroke(figure, TOP + 10, "linewidth 2.5 linecolor rgb '#0072B2'", "median, 95% CI");
+    y = add_stroke(figure, y, "linewidth 6 linecolor rgb '#BBD9EC'", "range of all seeds");
     add_theory_legend(tip, figure, y);
     text_add(&figure->script,
              "plot 'data/tip-rows.csv' using 1:5:6 with filledcurves fillstyle solid 1 noborder "
@@ -258,10 +258,10 @@ static const char *caption_of(struct tip_figure *tip)
     const struct report_axis *sizes = tip->sizes;
     return arena_printf(
         &tip->context->data->arena,
-        "Found by bisection in each seed, between %s and %s in %u steps; found in %u of %u "
-        "searches. A run sticks when its load is served without the trigger and goodput is back "
-        "neither in the run nor in one twice as long. The interval of the median is of order "
-        "statistics.%s",
+        "Each seed was bisected between %s and %s in %u steps. A tipping point was found in %u of "
+        "%u searches. A run counts as not recovered if it serves its load without the trigger, but "
+        "with the trigger its goodput does not return even in twice the run time. The confidence "
+        "interval of the median uses order statistics.%s",
         sizes->values[0], sizes->values[sizes->count - 1], sizes->count - 1, tip->found_count,
         tip->seed_count,
         plot_theory_text(tip->context->data, tip->experiment.theory,
@@ -279,9 +279,9 @@ static bool draw(struct tip_figure *tip, struct err *err)
     if (is_fine) {
         struct plot_panel panel = {LEFT, TOP, RIGHT, BOTTOM};
         plot_panel_add(&figure, &panel);
-        plot_label_add(
-            &figure, LEFT, 22, 15, "left",
-            arena_printf(&data->arena, "%s: the smallest trigger that sticks", data->scenario));
+        plot_label_add(&figure, LEFT, 22, 15, "left",
+                       arena_printf(&data->arena, "%s: smallest trigger that prevents recovery",
+                                    data->scenario));
         plot_label_add(&figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
                        tip->loads != NULL
                            ? arena_printf(&data->arena, "%lld seeds at each of %u loads",
@@ -289,7 +289,7 @@ static bool draw(struct tip_figure *tip, struct err *err)
                            : arena_printf(&data->arena, "%u seeds at one load", tip->seed_count));
         plot_axis_label(&figure, &panel,
                         tip->loads != NULL ? report_axis_title(data, tip->sizes)
-                                           : "share of seeds that have tipped");
+                                           : "runs that do not recover");
         plot_label_add(&figure, (LEFT + RIGHT) / 2, BOTTOM + 44, 13, "center",
                        report_axis_title(data, tip->loads != NULL ? tip->loads : tip->sizes));
         if (tip->loads != NULL) {
@@ -297,7 +297,7 @@ static bool draw(struct tip_figure *tip, struct err *err)
         } else {
             add_steps(tip, &figure);
         }
-        struct plot_figure about = {.title = "The smallest trigger that sticks",
+        struct plot_figure about = {.title = "Smallest trigger that prevents recovery",
                                     .caption = caption_of(tip)};
         is_fine = plot_finish(tip->context, &figure, &about, err);
     }

@@ -214,7 +214,7 @@ static bool load_sheet(struct plot_context *context, struct sheet *sheet, struct
             continue;
         }
         sheet->count++;
-        plot_key_count(&sheet->key, line->cell->title);
+        plot_key_count(&sheet->key, line->cell->name);
         sheet->from_s = fmin(sheet->from_s, line->points[0].window_s);
         sheet->until_s = fmax(sheet->until_s, line->points[line->count - 1].window_s);
         for (uint32_t p = 0; p < line->count; p++) {
@@ -245,8 +245,8 @@ static void add_axes(struct figure *figure, const struct sheet *sheet)
     for (uint32_t i = 0; i < ARRAY_COUNT(tics); i++) {
         text_printf(script, "%s'%s' %.9g", i == 0 ? "" : ", ", tics[i].text, tics[i].at_s);
     }
-    text_add(script, ")\nset xlabel 'length of the window; the last point is the whole run' "
-                     "offset 0,0.3\n");
+    text_add(script, ")\n"
+                     "set xlabel 'window length (the last point is the whole run)' offset 0,0.3\n");
     plot_key_add(figure, &sheet->key, LEFT);
 }
 
@@ -267,8 +267,8 @@ static const char *finding_of(const struct sheet *sheet, struct report_data *dat
     }
     char window[64];
     return arena_printf(
-        &data->arena, "%s%sup for its users %.4g%% of the time, in the worst %s %.4g%%",
-        sheet->count > 1 ? plot_short(data, worst->cell->title, 40) : "",
+        &data->arena, "%s%suser-uptime is %.4g%% overall; in the worst %s it is %.4g%%",
+        sheet->count > 1 ? plot_short(data, worst->cell->name, 40) : "",
         sheet->count > 1 ? ": " : "", 100 * whole->mean,
         units_format_duration((int64_t)(bad->window_s * 1e9), window, sizeof(window)),
         100 * bad->mean);
@@ -282,8 +282,8 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
     plot_label_add(figure, LEFT, 20, 15, "left", finding_of(sheet, data));
     plot_label_add(figure, LEFT, 40, 12, "left textcolor rgb '#555555'",
                    arena_printf(&data->arena,
-                                "%s: higher is better; a line that stays low to the right: one "
-                                "long outage; one that rises at once: short ones",
+                                "%s: higher is better; a slow rise indicates one long outage, a "
+                                "fast rise several short ones",
                                 data->scenario));
     add_axes(figure, sheet);
     for (uint32_t i = 0; i < sheet->count; i++) {
@@ -295,18 +295,18 @@ static bool draw(struct plot_context *context, const struct sheet *sheet, struct
                     sheet->lines[i].has_interval ? ":($3 * 100):($4 * 100) with yerrorlines"
                                                  : " with linespoints",
                     i % GNUPLOT_LINES + 1, i < GNUPLOT_LINES ? "" : " linewidth 1");
-        gnuplot_quote(script, sheet->lines[i].cell->title, PLOT_KEY_TITLE_MAX);
+        gnuplot_quote(script, sheet->lines[i].cell->name, PLOT_KEY_TITLE_MAX);
         text_add(script, i + 1 < sheet->count ? ", \\\n" : "\n");
     }
     struct plot_figure about = {
         .title = "User-uptime in the worst window of each length",
         .caption = arena_printf(
             &data->arena,
-            "User-uptime (Hauer et al., NSDI 2020): time for which the system was up to its users, "
-            "of the time for which they were there; to a user it is, until his next operation, "
-            "what his last one made it. Each point is the worst window of that length in a run, "
-            "as a mean over the seeds of the cell, with a 95%% interval (bootstrap over whole "
-            "runs); the lowest and the highest seed are in the data.%s",
+            "User-uptime is the fraction of users' active time in which the system was up for them "
+            "(Hauer et al., NSDI 2020). The outcome of a user's last request applies until their "
+            "next request. Each point is the worst window of that length in a run, averaged over "
+            "the seeds. Bars are 95%% confidence intervals (bootstrap over runs). The CSV data "
+            "also has the lowest and highest seed.%s",
             plot_left_out_text(data, sheet->count, sheet->left_out)),
     };
     return plot_finish(context, figure, &about, err);

@@ -95,7 +95,7 @@ static const char *name_of(const struct curves *curves, uint32_t index, struct r
 {
     const char *titles[LINES_MAX];
     for (uint32_t i = 0; i < curves->count; i++) {
-        titles[i] = curves->cells[i]->title;
+        titles[i] = curves->cells[i]->name;
     }
     return plot_distinct(data, titles[index], titles, curves->count);
 }
@@ -117,7 +117,7 @@ static bool write_all(struct curves *curves, struct plot_context *context,
             continue;
         }
         curves->cells[curves->count++] = &data->cells[i];
-        plot_key_count(&curves->key, data->cells[i].title);
+        plot_key_count(&curves->key, data->cells[i].name);
         curves->low_ms = fmin(curves->low_ms, curve.low_ms);
         curves->high_ms = fmax(curves->high_ms, curve.high_ms);
         curves->reads = fmax(curves->reads, curve.count);
@@ -134,12 +134,12 @@ static const char *finding_of(const struct curves *curves, struct report_data *d
     const double low = curves->level_low_ms;
     const double high = curves->level_high_ms;
     if (!(high > 0)) {
-        return "99.9% of the reads see the last write at once";
+        return "99.9% of reads see the last write immediately";
     }
     return high < 1.02 * low
-               ? arena_printf(&data->arena, "99.9%% of the reads see a write after %s",
+               ? arena_printf(&data->arena, "99.9%% of reads see a write after %s",
                               fleet_downtime(data, high / 1e3))
-               : arena_printf(&data->arena, "99.9%% of the reads see a write after %s to %s",
+               : arena_printf(&data->arena, "99.9%% of reads see a write after %s to %s",
                               fleet_downtime(data, low / 1e3), fleet_downtime(data, high / 1e3));
 }
 
@@ -152,15 +152,17 @@ static void add_axes(struct figure *figure, const struct curves *curves)
     const double high = pow(10, ceil(log10(curves->high_ms)));
     const double least = pow(10, ceil(log10(fmax(100 / fmax(curves->reads, 1e3), 1e-4))));
     plot_panel_add(figure, &panel);
-    plot_axis_label(figure, &panel, "reads that miss the write");
+    plot_axis_label(figure, &panel, "stale reads");
     text_printf(script,
-                "set logscale xy\nset xrange [%.9g:%.9g]\nset yrange [%.9g:100]\nset format y "
-                "'%%g%%%%'\nset grid xtics\nset xtics ('1 \xc2\xb5s' 1e-3, '10 \xc2\xb5s' 1e-2, "
-                "'100 \xc2\xb5s' 0.1, '1 ms' 1, '10 ms' 10, '100 ms' 100, '1 s' 1e3, '10 s' 1e4, "
-                "'100 s' 1e5)\nset xlabel 'time between the acknowledgement of the write and the "
-                "read' offset 0,0.3\n",
-                low, fmax(high, low * 10),
-                least);
+                "set logscale xy\n"
+                "set xrange [%.9g:%.9g]\n"
+                "set yrange [%.9g:100]\n"
+                "set format y '%%g%%%%'\n"
+                "set grid xtics\n"
+                "set xtics ('1 \xc2\xb5s' 1e-3, '10 \xc2\xb5s' 1e-2, '100 \xc2\xb5s' 0.1, '1 ms' "
+                "1, '10 ms' 10, '100 ms' 100, '1 s' 1e3, '10 s' 1e4, '100 s' 1e5)\n"
+                "set xlabel 'time from write acknowledgement to read' offset 0,0.3\n",
+                low, fmax(high, low * 10), least);
     plot_decades_add(script, "y", least, 100);
     plot_key_add(figure, &curves->key, LEFT);
 }
@@ -195,18 +197,19 @@ bool plot_visibility(struct plot_context *context, struct err *err)
     plot_label_add(&figure, 40, 20, 15, "left", finding_of(&curves, data));
     plot_label_add(&figure, 40, 40, 12, "left textcolor rgb '#555555'",
                    arena_printf(&data->arena,
-                                "%s: all runs of a cell together; the grey line is 0.1%%",
+                                "%s: all runs, by configuration; the grey line is 0.1%%",
                                 data->scenario));
     add_axes(&figure, &curves);
     add_lines(&figure, &curves, data);
     const struct plot_figure about = {
-        .title = "How soon reads see a write",
-        .caption = arena_printf(
-            &data->arena,
-            "The share of reads that would still miss the last acknowledged write if they began so "
-            "long after its acknowledgement: 100%% less the t-visibility of Bailis et al. (VLDB "
-            "2012). Cells whose reads never missed a write have no line.%s",
-            plot_left_out_text(data, curves.count, curves.left_out))};
+        .title = "Stale reads by time since the write",
+        .caption =
+            arena_printf(&data->arena,
+                         "Each line is the fraction of reads that would miss the last acknowledged "
+                         "write if they started this long after its acknowledgement. This is 100%% "
+                         "minus the t-visibility of Bailis et al. (VLDB 2012). Configurations "
+                         "without stale reads have no line.%s",
+                         plot_left_out_text(data, curves.count, curves.left_out))};
     is_fine = plot_finish(context, &figure, &about, err);
     figure_release(&figure);
     return is_fine;

@@ -28,28 +28,26 @@
 #define LOOK_S     5 /* from one look at the results to the next */
 
 static const char doc[] =
-    "Writes plots, tables and their data from the results of a campaign.\v"
-    "RESULTS is a results.sqlite, a folder that holds one, or the name of a scenario that was run "
-    "(then "
-    "out/NAME/results.sqlite). The report is a folder: index.html, img/, plot/ (gnuplot scripts) "
-    "and data/ (CSV); by "
-    "default 'report' beside the results file. GNUPLOT names another gnuplot.\n\n"
-    "Exit status 0: written; 2: no such results, or not a results file; 5: it could not be read or "
-    "written, or gnuplot "
-    "is missing.";
+    "Writes an HTML report with charts, tables and their data from the results of a "
+    "campaign.\vRESULTS is a results.sqlite, a directory that contains one, or the name of a "
+    "scenario that was run (out/NAME/results.sqlite). The report is a directory with index.html, "
+    "img/, plot/ (gnuplot scripts) and data/ (CSV). Set GNUPLOT to use another gnuplot program.\n"
+    "\n"
+    "Exit status: 0 if the report was written, 2 if the results are missing or not a results file, "
+    "5 if reading or writing failed or gnuplot is missing.";
 static const struct argp_option options[] = {
-    {"out", 'o', "DIR", 0, "folder to write (default: report, beside the results file)", 0},
-    {"plot", 'p', "NAME", 0, "make only this plot; 'list' shows the names", 0},
-    {"format", KEY_FORMAT, "svg|pngcairo|pdfcairo", 0, "kind of pictures (default svg)", 0},
-    {"list-plots", KEY_LIST, NULL, 0, "list the plots and what they show", 0},
-    {"seed", 's', "SEEDS", 0, "judge and show these seeds only", 0},
+    {"out", 'o', "DIR", 0, "output directory (default: 'report' next to the results file)", 0},
+    {"plot", 'p', "NAME", 0, "draw only this chart; 'list' prints the names", 0},
+    {"format", KEY_FORMAT, "svg|pngcairo|pdfcairo", 0, "chart format (default: svg)", 0},
+    {"list-plots", KEY_LIST, NULL, 0, "list the charts with their descriptions", 0},
+    {"seed", 's', "SEEDS", 0, "evaluate and show only these seeds", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"single-file", KEY_SINGLE, NULL, 0, "index.html has all pictures inside: one file to mail", 0},
+    {"single-file", KEY_SINGLE, NULL, 0, "embed all charts in index.html", 0},
     {"watch", KEY_WATCH, NULL, 0,
-     "write it again whenever there are more runs, until the campaign is complete; the page in a "
-     "browser renews itself",
+     "update the report as runs finish, until the campaign is complete; the page reloads "
+     "automatically",
      0},
-    {"title", 't', "TEXT", 0, "title of the page (default: the scenario's name)", 0},
+    {"title", 't', "TEXT", 0, "page title (default: the scenario name)", 0},
     {0},
 };
 
@@ -105,8 +103,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_FORMAT:
         if (!gnuplot_format(argument, &arguments->format)) {
-            argp_error(state, "unknown format '%s'; there are svg, pngcairo and pdfcairo",
-                       argument);
+            argp_error(state, "unknown format '%s'; use svg, pngcairo or pdfcairo", argument);
         }
         return 0;
     case KEY_SINGLE:
@@ -120,13 +117,13 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (arguments->results != NULL) {
-            argp_error(state, "more than one results file; a report is about one");
+            argp_error(state, "more than one results file given; name only one");
         }
         arguments->results = argument;
         return 0;
     case ARGP_KEY_END:
         if (arguments->results == NULL && !arguments->is_list) {
-            argp_error(state, "no results file, folder or scenario given");
+            argp_error(state, "no results file, directory or scenario given");
         }
         return 0;
     default:
@@ -174,7 +171,7 @@ static bool write_judged(struct results *results, const char *path, struct repor
     }
     if (outcome_judge(results, &stored.asked, &outcome, err)) {
         if (seeds != NULL) {
-            printf("%s  seeds %s judged, of %s in the results\n", stored.asked.scenario,
+            printf("%s  evaluated seeds %s; the results contain %s\n", stored.asked.scenario,
                    stored.asked.seeds_text, stored.there);
         }
         if (outcome.missing > 0) {
@@ -185,7 +182,8 @@ static bool write_judged(struct results *results, const char *path, struct repor
         report->refresh_s = outcome.missing > 0 ? report->refresh_s : 0;
         report->outcome = &outcome;
         is_written = outcome.runs == 0 && seeds != NULL
-                         ? err_set(err, ERR_INPUT, "no run has a seed of %.100s: there are %.100s",
+                         ? err_set(err, ERR_INPUT,
+                                   "no run has a seed in %.100s; the results contain seeds %.100s",
                                    stored.asked.seeds_text, stored.there)
                          : outcome_load_stories(&outcome, results, err) &&
                                report_write(results, report, err);

@@ -21,12 +21,12 @@
 enum { KEY_SET = 0x3000, KEY_OUT, KEY_CHECK };
 
 static const struct argp_option options[] = {
-    {"seed", 's', "SEED", 0, "the seed (default: that of the shortest failing run of the results)",
+    {"seed", 's', "SEED", 0, "seed of the run (default: the shortest failed run in the results)",
      0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
-    {"cell", 'c', "LABEL", 0, "which cell of a sweep, by its label", 0},
-    {"out", KEY_OUT, "DIR", 0, "where its results are (default out/NAME)", 0},
+    {"set", KEY_SET, "PATH=VALUE", 0, "override a scenario key", 0},
+    {"cell", 'c', "LABEL", 0, "configuration of a sweep, by its cell label", 0},
+    {"out", KEY_OUT, "DIR", 0, "results directory (default: out/NAME)", 0},
     {0},
 };
 
@@ -57,7 +57,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         asked->scenario = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no scenario and no results given");
+        argp_error(state, "no scenario or results given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -78,7 +78,9 @@ static error_t parse_check(int key, char *argument, struct argp_state *state)
 }
 
 static const struct argp_option check_options[] = {
-    {"check", KEY_CHECK, "NAME", 0, "the check (default: the first that the run breaks)", 0}, {0}};
+    {"check", KEY_CHECK, "NAME", 0, "name of the check (default: the first that fails in the run)",
+     0},
+    {0}};
 static const struct argp_child check_children[] = {{&failure_argp, 0, NULL, 0}, {0}};
 const struct argp failure_check_argp = {check_options,  parse_check, NULL, NULL,
                                         check_children, NULL,        NULL};
@@ -92,8 +94,10 @@ void failure_parse_output(struct argp_state *state, struct failure_options *aske
     } else if (find_results(name, &path, NULL)) {
         asked->out = name;
     } else {
-        argp_error(state, "-o takes a file to write, or a folder with results: '%s' is neither",
-                   name);
+        argp_error(
+            state,
+            "'%s' is a directory without results; -o takes an output file or a results directory",
+            name);
     }
     text_release(&path);
 }
@@ -110,7 +114,7 @@ static error_t parse_output(int key, char *argument, struct argp_state *state)
 
 static const struct argp_option output_options[] = {
     {"output", 'o', "FILE", 0,
-     "write to FILE (default: standard output); a folder with results is taken as --out", 0},
+     "write to FILE (default: standard output); a results directory is treated as --out", 0},
     {0}};
 static const struct argp_child output_children[] = {{&failure_check_argp, 0, NULL, 0}, {0}};
 const struct argp failure_output_argp = {output_options,  parse_output, NULL, NULL,
@@ -191,8 +195,8 @@ static bool choose_run(const char *path, const struct failure_options *asked, st
     struct err later = {0};
     results_close(results, &later);
     return is_read &&
-           (choice->label != NULL || err_set(err, ERR_INPUT, "'%.200s' holds no such run%s", path,
-                                             asked->takes_any ? "" : " that fails"));
+           (choice->label != NULL || err_set(err, ERR_INPUT, "'%.200s' contains no matching run%s",
+                                             path, asked->takes_any ? "" : " that failed"));
 }
 
 /* Splits lines of PATH=VALUE into overrides. */
@@ -293,7 +297,8 @@ static int take_stored_settings(struct failure *failure, const struct choice *ch
     struct failure stored = {0};
     const int status = open_choice(&stored, choice, path);
     if (status == EXIT_HELD) {
-        fprintf(stderr, "squall: '%s' was made with other settings than '%s'; using those\n", path,
+        fprintf(stderr,
+                "squall: '%s' has different settings than '%s'; using the stored settings\n", path,
                 failure->opened.plan.cells[0].spec.file);
         close_plan(&failure->opened);
         *failure = stored;
@@ -323,7 +328,9 @@ static int choose_seed(struct failure *failure, const struct failure_options *as
         choice->seed = plan_seed(plan, 0);
         choice->label = asked->label;
     } else if (!is_found) {
-        fprintf(stderr, "squall: which run? write --seed SEED, or name results instead of '%s'\n",
+        fprintf(stderr,
+                "squall: '%s' has several seeds and no results; pass --seed SEED or a results "
+                "directory\n",
                 asked->scenario);
         status = EXIT_USAGE;
     } else if (!is_chosen) {
@@ -345,7 +352,7 @@ static int take_cell(struct failure *failure, const struct failure_options *aske
     }
     failure->cell = &failure->opened.plan.cells[index];
     if (!asked->takes_estimates && asked_is_estimate(&failure->cell->spec)) {
-        fprintf(stderr, "squall: '%s' estimates a fleet, and runs no code that could fail\n",
+        fprintf(stderr, "squall: '%s' only estimates availability, so it has no runs to debug\n",
                 asked->scenario);
         return EXIT_USAGE;
     }
@@ -377,8 +384,10 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
     int status = EXIT_HELD;
     bool has_seed = true;
     if (are_results(asked->scenario) && asked->set_count > 0) {
-        fprintf(stderr, "squall: --set goes with a scenario, and '%s' has run as it is\n",
-                asked->scenario);
+        fprintf(
+            stderr,
+            "squall: --set cannot change the stored results '%s'; name the scenario file instead\n",
+            asked->scenario);
         status = EXIT_USAGE;
     } else if (are_results(asked->scenario)) {
         choice.label = NULL;
@@ -418,11 +427,13 @@ void failure_suggest(const struct plan *plan, const char *out)
     const bool is_chosen =
         find_results_of(plan, out, &path) && choose_run(text_of(&path), &any, &choice, &err);
     if (is_chosen && has_other_settings(plan, &choice)) {
-        fputs("squall: a run with other settings failed; repeat it with: squall replay ", stderr);
+        fputs("squall: a run with different settings failed; replay it with: squall replay ",
+              stderr);
         print_quoted(stderr, text_of(&path));
         fputc('\n', stderr);
     } else if (is_chosen) {
-        fprintf(stderr, "squall: that is the first seed; one that failed has --seed 0x%llx",
+        fprintf(stderr,
+                "squall: this was the first seed; to replay a failed run, pass --seed 0x%llx",
                 (unsigned long long)choice.seed);
         if (plan->cell_count > 1) {
             fputs(" --cell ", stderr);
@@ -437,8 +448,8 @@ void failure_suggest(const struct plan *plan, const char *out)
 int failure_is_none(const struct failure *failure, const struct failure_options *asked,
                     const char *to_do)
 {
-    fprintf(stderr, "squall: seed 0x%llx breaks no %s: there is nothing to %s\n",
-            (unsigned long long)failure->seed, asked->check != NULL ? asked->check : "check",
+    fprintf(stderr, "squall: seed 0x%llx does not fail %s, so there is nothing to %s\n",
+            (unsigned long long)failure->seed, asked->check != NULL ? asked->check : "any check",
             to_do);
     return EXIT_USAGE;
 }

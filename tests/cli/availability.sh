@@ -105,7 +105,7 @@ END
 expect 0 'mine +-9[0-9.]+ points of loss' '!a year' -- squall run placement.yaml
 expect 0 'mine: fraction of failures that lose data 0.9' -- squall replay placement.yaml --cell policy=random
 expect 0 -- squall report placement
-holds 'the page speaks of loss' grep -q 'difference of the chance of a loss' out/placement/report/index.html
+holds 'the page speaks of loss' grep -q 'difference in loss probability' out/placement/report/index.html
 expect 0 'crews=1 +writes .* (6|8|12|18|26|39|58|87|130)  [0-9]+ hits' 'for that it is 14 % wider' '[0-9]+ runs were not needed' \
     'DIFFERENCE +crews=1 less crews=2' 'writes +[0-9.]+ (h|min|s) a year \+- .*paired t' '!interrupted' -- \
     squall run crews.yaml -j1 --out p1
@@ -130,7 +130,7 @@ EOF
 expect 0 'DIFFERENCE +scatter=10 less scatter=4' '  copysets +-?[0-9.]+ points of loss \+- ' '!a year' -- \
     squall run placed.yaml --out placed
 expect 0 -- squall report placed
-holds 'differences of placements are of a chance' grep -q 'difference of the chance of a loss' placed/report/index.html
+holds 'differences of placements are of a chance' grep -q 'difference in loss probability' placed/report/index.html
 expect 0 "$precise_digest" -- squall run crews.yaml -j4 --out p4
 expect 3 'runs were not done \(time budget\)' -- squall run crews.yaml -j2 --time-budget 0s --out p2
 expect 0 '!were not needed' -- squall run crews.yaml -j2 --seed 1..3 --out p2

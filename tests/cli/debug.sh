@@ -20,12 +20,12 @@ expect 0 -- squall shrink -q lossy -j1 -o smaller.yaml
 expect 0 -- cmp small.yaml smaller.yaml
 expect 0 'stopped before the search was complete' ', still violates no-lost-acked-write' -- \
     squall shrink -q lossy --check no-lost-acked-write --max-runs 8
-expect 2 'seed 0x1 breaks no check: there is nothing to shrink' -- squall shrink tiny.yaml --seed 1
-expect 2 'breaks no sqlite.integrity: there is nothing' -- squall shrink lossy --check sqlite.integrity
-expect 2 "which run\\? write --seed SEED, or name results instead of 'lossy.yaml'" -- squall shrink lossy.yaml
+expect 2 'seed 0x1 does not fail any check, so there is nothing to shrink' -- squall shrink tiny.yaml --seed 1
+expect 2 'does not fail sqlite.integrity, so there is nothing' -- squall shrink lossy --check sqlite.integrity
+expect 2 "'lossy.yaml' has several seeds and no results; pass --seed SEED" -- squall shrink lossy.yaml
 expect 0 '^squall: seed 0x[0-9a-f]+$' 'still violates no-lost-acked-write' -- \
     squall shrink -q lossy.yaml --out lossy --max-runs 1
-expect 2 'holds no such run that fails' -- squall shrink lossy --seed 999
+expect 2 'contains no matching run that failed' -- squall shrink lossy --seed 999
 
 # ---------------------------------------------------------------------------------------------- pinpoint
 # The power fails at 6s, whatever chance does: what it leaves of the disk is drawn then.
@@ -40,7 +40,7 @@ sed 's/at: 6s, duration: [0-9a-z]*/every: 2s, between: [2s, 7s], duration: 500ms
 expect 0 'overlap: --continuations 100 tells more' 'fault    blackout: power-loss of n1 begins' -- \
     squall pinpoint likely.yaml --seed 1 -j2
 expect 0 'inevitable from the start' '!decided' -- squall pinpoint echo.yaml --seed 1 -n 5
-expect 2 'seed 0x1 breaks no check: there is nothing to pinpoint' -- squall pinpoint tiny.yaml --seed 1
+expect 2 'seed 0x1 does not fail any check, so there is nothing to pinpoint' -- squall pinpoint tiny.yaml --seed 1
 
 # ---------------------------------------------------------------------------------------------- diff
 expect 1 'they part at event [0-9]+; before it:' '^tiny.yaml, seed 2:$' 'such as the bytes written' -- \
@@ -95,9 +95,9 @@ expect 0 "$told" -- squall trace told --seed 1
 expect 1 'digest is the stored one' "$told" -- squall replay told
 expect 1 '<summary>What led to no-lost-acked-write, seed 0x' '^```mermaid$' 'kill: kill of n1' -- squall gate told --format markdown
 expect 0 "$told" -- squall trace echo.yaml -o told
-expect 2 'a file to write, or a folder with results' -- squall trace told -o .
+expect 2 'an output file or a results directory' -- squall trace told -o .
 squall report told >/dev/null
-expect 0 '<svg class="story"' 'What led to no-lost-acked-write' 'kill: kill of n1' -- cat told/report/index.html
+expect 0 '<svg class="story"' 'Events leading to the failure of no-lost-acked-write' 'kill: kill of n1' -- cat told/report/index.html
 # No audit reads the operations of this run again, and its story has them all the same.
 expect 1 '✗ always +read-your-writes' -- squall run quorum-sessions --set system.options.readQuorum=1 \
     --set 'checks=[{always: {consistency: read-your-writes}}]' --set expect=null --seed 3 --out sessions

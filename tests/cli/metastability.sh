@@ -186,18 +186,18 @@ holds 'report: P(stuck) of runs without a probe' grep -q '1\.00  \[0\.68, 1\.00\
 holds 'arms: what was sent is drawn' grep -q "'data/arms-1-1-doubled.csv' using 1:3" gate4/report/plot/arms-1-1.gp
 holds 'arms: and cut off at the upper end' grep -q 'using 1:(\$4 < \([0-9]*\) ? \$4 : \1) with lines' gate4/report/plot/arms-1-1.gp
 expect 0 index.html -- squall report gate5
-holds 'arms: a control that fails' grep -q 'failed, without any trigger' gate5/report/plot/arms-1-1.gp
+holds 'arms: a control that fails' grep -q 'failed without a trigger' gate5/report/plot/arms-1-1.gp
 expect 1 'verdict|metastable|permanent' -- squall run clock.yaml --set metastability.probe=restart --seed 1 --out restart
 expect 0 index.html -- squall report restart
 holds 'arms: a restart is marked' grep -q 'set arrow from first 40, graph 0' restart/report/plot/arms-1-1.gp
 expect 0 index.html -- squall report gate6
 holds 'report: what is expected, on one line' grep -q 'expects: <code>verdicts: metastable: .all.' gate6/report/index.html
 holds 'report: a failure as the exit status has it' grep -q 'FAIL <small>exit status 1<' gate4/report/index.html
-holds 'report: and a pass' grep -q 'PASS <small>exit status 0<' gate6/report/index.html
+holds 'report: and a pass' grep -Eq 'PASS(: expected failure reproduced)? <small>exit status 0<' gate6/report/index.html
 expect 0 'one/index.html' -- squall report gate6 --single-file --out one
 holds 'report: pictures are inside the one file' grep -q 'src="data:image/svg+xml;base64,' one/index.html
 expect 1 '!img/' -- grep -o 'src="img/[^"]*' one/index.html
-expect 2 'no PDF pictures inside' -- squall report gate6 --single-file --format pdfcairo --out one
+expect 2 'cannot embed PDF charts' -- squall report gate6 --single-file --format pdfcairo --out one
 expect 0 'metastability.gate lets it decide' '!not needed' -- \
     squall run clock.yaml --set load.web.rate=140/s --seed 1..2 --out gate7
 expect 0 '2 triggers .*, 12 seeds each' '!not needed' -- \

@@ -97,8 +97,8 @@ expect 0 '^squall: [0-9]+ operations' '!:type' -- squall history tiny --seed 2 -
 expect 0 ':type :ok' -- squall history thresholds --seed 1
 expect 0 '!sweeps' ':type :ok' -- squall history thresholds --seed 1 --cell rate=60/s
 expect 0 ':type :ok' -- squall history echo --seed 1
-expect 2 'out/tiny/results.sqlite. holds no such run' -- squall history tiny --seed 9
-expect 2 'holds no such run' -- squall history thresholds --seed 1 --cell rate=1/s
+expect 2 'out/tiny/results.sqlite. contains no matching run' -- squall history tiny --seed 9
+expect 2 'contains no matching run' -- squall history thresholds --seed 1 --cell rate=1/s
 expect 2 "no operation has the key 'x'" -- squall history tiny --seed 2 --key x
 expect 2 'the model queue has no words' -- squall history tiny --seed 2 --model queue
 expect 0 '^squall: seed 0x[0-9a-f]+$' ':type :ok' -- squall history tiny

@@ -20,11 +20,11 @@ seeds: 1..3
 END
 expect 0 -- squall run -q formula.yaml
 expect 0 'formula  12 of 20 runs so far' 'report/index.html' -- squall report formula --seed 1..5
-expect 2 'no run has a seed of 8..9: there are 1..3' -- squall report formula --seed 8..9
+expect 2 'no run has a seed in 8..9; the results contain seeds 1..3' -- squall report formula --seed 8..9
 holds 'a formula is text in a CSV file' grep -q ",'=1+1," out/formula/report/data/differences.csv
 holds 'and nowhere else a formula' sh -c '! grep -rqE "(^|,)\"?=" out/formula/report/data'
 cp -r out/formula/report page
-expect 5 "could not write the whole picture '.*fleet-loss.svg'" -- sh -c 'ulimit -f 9; squall report formula --seed 1..3'
+expect 5 "could not write the whole chart '.*fleet-loss.svg'" -- sh -c 'ulimit -f 9; squall report formula --seed 1..3'
 holds 'the whole picture stays' cmp page/img/fleet-loss.svg out/formula/report/img/fleet-loss.svg
 rm -rf page
 (sleep 1 && squall run -q formula.yaml --seed 1..5 >/dev/null) &
@@ -56,7 +56,7 @@ holds 'and may wrap the others' [ "$(grep -o '\[?7l' tty.log | wc -l)" -eq "$(gr
 expect 0 'as it is' 'goodput +[0-9]+/s' '!rate=' -- squall try tiny.yaml
 expect 0 'rate=10/s +rate=90/s' 'checks +pass +pass' -- squall try tiny.yaml --set load.steady.rate=10/s --set load.steady.rate=90/s
 expect 2 "unknown key 'lod'" -- squall try tiny.yaml --set lod.steady.rate=10/s
-expect 2 'runs no code' -- squall try the-talk
+expect 2 'has no runs to debug' -- squall try the-talk
 
 # ---------------------------------------------------------------------------------------------- texts that steer a terminal
 scenario steer.yaml <<'END'

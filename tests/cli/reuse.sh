@@ -62,7 +62,7 @@ expect 0 "digest $digest" -- squall run known.yaml --out anew
 expect 0 '^3$' -- sql 'SELECT count(*) FROM v_cell'
 expect 0 'digest is the stored one' -- squall replay known.yaml --cell rate=60/s --seed 3
 expect 0 'index.html' -- squall report known
-expect 0 'in 3 cells: 30 runs' -- cat out/known/report/index.html
+expect 0 'in 3 configurations: 30 runs' -- cat out/known/report/index.html
 # A limit on what was not stored needs other runs; once they are there, no limit needs others.
 sed -i 's/^thresholds.*/thresholds: {"mcr{window:300ms}": "min > 0%"}/' known.yaml
 expect 0 '!done before' -- squall run known.yaml --seed 1..2

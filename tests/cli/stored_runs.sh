@@ -75,17 +75,17 @@ expect 0 'to run it from the scenario file: squall replay types.yaml' -- cat ear
 echo 'seeds: 1..3' | sweep safe
 sed -i 's/"off"/full/' safe.yaml
 expect 1 -- squall run safe.yaml -j1 -q --set 'system.options.synchronous="off"'
-expect 0 'made with other settings' 'still violates linearizable' -- squall shrink safe -j1 -q --max-runs 20
-expect 0 'made with other settings' 'update key' -- squall trace safe
-expect 0 'made with other settings' 'breaks linearizable' -- squall pinpoint safe -j1 -n 2
-expect 0 'repeat it with: squall replay out/safe/results.sqlite' -- squall replay safe.yaml
-expect 2 'breaks no check' -- squall shrink safe --seed 1 -j1
+expect 0 'has different settings' 'still violates linearizable' -- squall shrink safe -j1 -q --max-runs 20
+expect 0 'has different settings' 'update key' -- squall trace safe
+expect 0 'has different settings' 'breaks linearizable' -- squall pinpoint safe -j1 -n 2
+expect 0 'replay it with: squall replay out/safe/results.sqlite' -- squall replay safe.yaml
+expect 2 'does not fail any check' -- squall shrink safe --seed 1 -j1
 
 # A first run that is cut short says nothing about the seed.
-expect 3 'time budget ran out during the first run' '!breaks no check' -- \
+expect 3 'time budget ran out during the first run' '!does not fail any check' -- \
     squall shrink safe.yaml --seed 1 -j1 --set time.limit=10h --time-budget 100ms
 for command in shrink pinpoint; do
-    expect 130 'interrupted' '!breaks no check' -- \
+    expect 130 'interrupted' '!does not fail any check' -- \
         timeout --preserve-status -s INT 2 squall $command safe.yaml --seed 1 -j1 --set time.limit=10h
 done
 

@@ -144,16 +144,17 @@ TEST(outcome_table, html_escapes_names_and_labels)
     add_row(&fixture, 1, unknown);
     const char *html = as_html(&fixture, section_other_tables);
     CHECK(strstr(html, "<h2 id=\"queues\">By queue</h2>") == html);
-    CHECK(strstr(html, "<tr><th>queue</th><th>cell</th><th class=\"n\">Sent</th>") != NULL);
+    CHECK(strstr(html, "<tr><th>queue</th><th>configuration</th><th class=\"n\">Sent</th>") !=
+          NULL);
     CHECK(strstr(html, "<th>Back</th><th>Worst</th></tr>") != NULL);
     CHECK(strstr(html, "\"queue\">&lt;b&gt;&quot;%s" REPLACEMENT
-                       "</td><td data-head=\"cell\">a&lt;1<") != NULL);
+                       "</td><td data-head=\"configuration\">a&lt;1<") != NULL);
     CHECK(strstr(html, "\"Acked\">75%</td><td class=\"n\" data-head=\"Full\">50%<") != NULL);
     CHECK(strstr(html, "\"Wait\">250 ms</td><td class=\"no long\" data-head=\"Back\">never") !=
           NULL);
     CHECK(strstr(html, ": 25%, seed 0x2a<") != NULL);
     CHECK(strstr(html, "\"Acked\">" DASH "<") != NULL);
-    CHECK(strstr(html, "no fault struck</td><td data-head=\"Worst\">" DASH "<") != NULL);
+    CHECK(strstr(html, "no fault injected</td><td data-head=\"Worst\">" DASH "<") != NULL);
     CHECK(strstr(html, "<b>") == NULL);
     CHECK_TEXT(as_html(&fixture, section_prominent_tables), "");
     fixture_release(&fixture);
@@ -182,12 +183,12 @@ TEST(outcome_table, a_row_without_a_name_begins_with_its_cell)
     add_row(&fixture, 1, unknown);
     CHECK(strstr(as_text(&fixture, false), "\n    a=2                               0 ") != NULL);
     CHECK(strstr(as_html(&fixture, section_other_tables),
-                 "<tr><td class=\"name\" data-head=\"cell\">a=2<") != NULL);
+                 "<tr><td class=\"name\" data-head=\"configuration\">a=2<") != NULL);
     fixture.outcome.cell_count = 1;
     fixture.cells[0].label = "";
     fixture.table.first->cell = 0;
     CHECK(strstr(as_text(&fixture, false), "\n    -                                 0 ") != NULL);
-    CHECK(strstr(as_html(&fixture, section_other_tables), "cell") == NULL);
+    CHECK(strstr(as_html(&fixture, section_other_tables), "configuration") == NULL);
     fixture_release(&fixture);
 }
 
@@ -202,7 +203,7 @@ TEST(outcome_table, html_omits_rows_only_if_a_view_has_them)
     fixture.schema.view = "v_queue";
     const char *html = as_html(&fixture, section_other_tables);
     CHECK(strstr(html, "idle") == NULL);
-    CHECK(strstr(html, "first 400 of 401 lines; all are in the view <code>v_queue<") != NULL);
+    CHECK(strstr(html, "first 400 of 401 rows are shown. The view <code>v_queue<") != NULL);
     fixture_release(&fixture);
 }
 

@@ -128,6 +128,8 @@ static void judge(struct judged *judged, int status)
     }
     judged->outcome = (struct outcome){
         .scenario = "s",
+        .summary = "",
+        .answer = {.text = "The answer.", .cell = OUTCOME_WHOLE, .remark = ""},
         .seeds = "1..20",
         .unanswered = "",
         .conflicts = "",
@@ -175,8 +177,9 @@ TEST(page, says_what_the_exit_status_says)
         CHECK(shows(&stage, rows[i].box));
         CHECK(shows(&stage, rows[i].line));
         CHECK(!shows(&stage, "<b>linearizable"));
-        CHECK_EQUAL(shows(&stage, "in nodes=3 and 1 more cell<"), rows[i].status != EXIT_HELD);
-        CHECK(shows(&stage, "Seeds 1..20 in 2 cells: 40 runs"));
+        CHECK_EQUAL(shows(&stage, "in nodes=3 and 1 more configuration<"),
+                    rows[i].status != EXIT_HELD);
+        CHECK(shows(&stage, "Seeds 1..20 in 2 configurations: 40 runs"));
         stage_close(&stage);
     }
 }
@@ -199,7 +202,7 @@ TEST(page, says_what_is_missing_and_what_was_expected)
                         "234 missing</b>"));
     CHECK(shows(&stage, "\xe2\x9c\x93 <b>recovers</b>: seen so, as the scenario expects"));
     CHECK(shows(&stage, "expects: <code>verdicts: stable: [all]; share: 100%</code>"));
-    CHECK(shows(&stage, "Asked for: 2 checks."));
+    CHECK(shows(&stage, "Evaluated: 2 checks."));
     stage_close(&stage);
 }
 
@@ -214,19 +217,120 @@ TEST(page, shows_texts_of_users_as_texts)
     judged.cells[0].label = HOSTILE;
     judged.claims[2].name = HOSTILE;
     judged.claims[2].observed = HOSTILE;
+    judged.cells[1].name = HOSTILE;
     judged.outcome.seeds = HOSTILE;
+    judged.outcome.summary = HOSTILE;
+    judged.outcome.answer.text = HOSTILE;
+    judged.outcome.answer.remark = HOSTILE;
     judged.outcome.checks = &check;
     judged.outcome.check_count = 1;
     judged.outcome.failures = &failure;
     judged.outcome.failure_count = 1;
     stage.page.outcome = &judged.outcome;
     stage.page.has_runs = true;
+    CHECK(section_question(&stage.page, NULL));
     CHECK(section_outcome(&stage.page, NULL));
     CHECK(section_checks(&stage.page, NULL));
     CHECK(section_cells(&stage.page, NULL));
     CHECK(shows(&stage, "&lt;script&gt;x&lt;/script&gt;&amp;&quot;&#39;"));
     CHECK(!shows(&stage, "<script"));
     CHECK(!shows(&stage, "\x1b"));
+    stage_close(&stage);
+}
+
+TEST(page, shows_the_answer_and_an_expected_failure_outside_the_fold)
+{
+    struct stage stage;
+    struct judged judged;
+    stage_open(&stage);
+    judge(&judged, EXIT_HELD);
+    judged.outcome.answer.remark = "expected failure reproduced";
+    stage.page.outcome = &judged.outcome;
+    CHECK(section_outcome(&stage.page, NULL));
+    CHECK(shows(&stage, "PASS: expected failure reproduced <small>exit status 0"));
+    CHECK(shows(&stage, "<p class=\"answer\">The answer.</p>\n<details>"));
+    stage_close(&stage);
+}
+
+TEST(page, builds_the_question_from_what_was_tested_unless_there_is_a_summary)
+{
+    struct stage stage;
+    struct judged judged;
+    struct outcome_fault faults[] = {{.action = "kill", .strikes = 1},
+                                     {.action = "loss"},
+                                     {.action = "kill", .strikes = 2},
+                                     {.action = "partition", .strikes = 1}};
+    stage_open(&stage);
+    judge(&judged, EXIT_CHECK_FAILED);
+    judged.claims[2].name = "no-lost-acked-write";
+    judged.outcome.answer.claim = &judged.claims[2];
+    judged.outcome.faults = faults;
+    judged.outcome.fault_count = ARRAY_COUNT(faults);
+    stage.page.outcome = &judged.outcome;
+    stage.page.scenario = canonical_read(
+        &stage.data.arena,
+        "system:\n  model: process\n  nodes: 3\n  options:\n    command: [/bin/store, -v]\n");
+    CHECK(section_question(&stage.page, NULL));
+    CHECK(
+        shows(&stage,
+              ">Does store (3 nodes) lose acknowledged writes under kill and partition faults?<"));
+    text_clear(&stage.page.text);
+    judged.outcome.summary = "Is it safe?";
+    CHECK(section_question(&stage.page, NULL));
+    CHECK(shows(&stage, "<p class=\"question\">Is it safe?</p>"));
+    CHECK(!shows(&stage, "Does store"));
+    stage_close(&stage);
+}
+
+TEST(page, counts_failures_exactly_and_names_cells)
+{
+    struct stage stage;
+    struct judged judged;
+    struct outcome_check check = {
+        .topic = "always", .name = "safe", .runs = 20, .violated = 13, .comparisons = 5047};
+    stage_open(&stage);
+    judge(&judged, EXIT_CHECK_FAILED);
+    judged.cells[0] = (struct outcome_cell){.label = "arguments=#1:n1",
+                                            .name = "always",
+                                            .runs = 20,
+                                            .pass = 8,
+                                            .fail = 12,
+                                            .offered = 21945};
+    judged.outcome.checks = &check;
+    judged.outcome.check_count = 1;
+    judged.outcome.explored = "10^388 different runs";
+    stage.page.outcome = &judged.outcome;
+    stage.page.has_runs = true;
+    CHECK(section_checks(&stage.page, NULL));
+    CHECK(section_cells(&stage.page, NULL));
+    CHECK(shows(&stage, ">failed in 13 of 20 runs<"));
+    CHECK(shows(&stage, ">failed in 12 of 20 runs<"));
+    CHECK(shows(&stage, ">5\xe2\x80\xaf"
+                        "047<"));
+    CHECK(shows(&stage, ">21\xe2\x80\xaf"
+                        "945<"));
+    CHECK(shows(&stage, ">always (arguments=#1:n1)<"));
+    CHECK(shows(&stage, "</summary><p>10^388 different runs.</p></details>"));
+    stage_close(&stage);
+}
+
+TEST(page, follows_a_threshold_answer_with_a_bar_for_each_configuration)
+{
+    struct stage stage;
+    struct judged judged;
+    stage_open(&stage);
+    judge(&judged, EXIT_THRESHOLD);
+    judged.claims[2].value = 80;
+    judged.claims[3].value = 20;
+    judged.claims[3].status = EXIT_HELD;
+    judged.outcome.answer.question = OUTCOME_ASKS_THRESHOLD;
+    judged.outcome.answer.claim = &judged.claims[2];
+    stage.page.outcome = &judged.outcome;
+    CHECK(section_lead(&stage.page, NULL));
+    CHECK(
+        shows(&stage, "nodes=3: <b>seen so</b>, failed</p><div class=\"no\" style=\"width:100.0%"));
+    CHECK(
+        shows(&stage, "nodes=5: <b>seen so</b>, passed</p><div class=\"ok\" style=\"width:25.0%"));
     stage_close(&stage);
 }
 
@@ -317,17 +421,17 @@ TEST(page, colours_the_verdicts_of_a_sweep_beside_what_decides_them)
     stage.data.has_arms = true;
     stage.page.outcome = &outcome;
     CHECK(section_metastability(&stage.page, NULL));
-    CHECK(shows(&stage, "<th>preset</th><th>&lt;one&gt;</th><th>two</th><th>what decides it</th>"));
+    CHECK(shows(&stage, "<th>preset</th><th>&lt;one&gt;</th><th>two</th><th>reason</th>"));
     CHECK(shows(&stage, "<td class=\"name\">a</td>"));
     CHECK(shows(&stage, "#a9dec9 0% 100%)\">stable</td><td class=\"long\">rule of a</td>"));
     CHECK(shows(&stage, "#a9dec9 0% 25%,#f0a070 25% 100%)\">stable 1, metastable 3</td>"));
     CHECK(shows(&stage, "<b>&lt;one&gt;</b>: rule of b<br><b>two</b>: it &amp; it</td>"));
-    CHECK(shows(&stage, "comes back by itself after the trigger"));
-    CHECK(!shows(&stage, "collapses without any trigger"));
+    CHECK(shows(&stage, "recovers on its own after the trigger"));
+    CHECK(!shows(&stage, "overloaded even without a trigger"));
     text_clear(&stage.page.text);
     outcome.cell_count = 2; /* a single row is no table */
     CHECK(section_metastability(&stage.page, NULL));
-    CHECK(!shows(&stage, "what decides it"));
+    CHECK(!shows(&stage, "<th>reason"));
     CHECK(shows(&stage, "preset=a store=two"));
     stage_close(&stage);
 }

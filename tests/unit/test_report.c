@@ -435,8 +435,8 @@ TEST(report, a_map_is_drawn_from_the_runs_and_the_stored_curves)
         file_has(lab.report, "data/map.csv", "\n200,2,150,250,1.5,2.5,1,NaN,NaN,4,0,4,0,4,0,0,1,"));
     CHECK(file_has(lab.report, "data/map-rows.csv",
                    "\n200,150,250,1.5,1,2,1.4,NaN,between,vulnerable"));
-    CHECK(file_has(lab.report, "index.html", "An experiment: 24 runs"));
-    CHECK(file_has(lab.report, "index.html", "4 seeds for each tile"));
+    CHECK(file_has(lab.report, "index.html", "This experiment has 24 runs"));
+    CHECK(file_has(lab.report, "index.html", "Each tile has 4 seeds"));
     CHECK(file_has(lab.report, "index.html",
                    " --set faults.x.duration=2s --set load.a.rate=200/s --seed "));
     char again[96];
@@ -539,8 +539,8 @@ TEST(report, the_terms_of_a_decomposition_are_bars)
     CHECK(file_has(lab.report, "data/parts.csv", ",leader-lost,2e-05,0.75,1,0,"));
     CHECK(file_has(lab.report, "data/parts.csv", ",quorum-lost,-1e-06,1,1,0,"));
     CHECK(!file_has(lab.report, "data/parts.csv", "naive"));
-    CHECK(file_has(lab.report, "plot/parts.gp", "41.55 min a year"));
-    CHECK(file_has(lab.report, "index.html", "The largest part of it is no quorum (75 %)."));
+    CHECK(file_has(lab.report, "plot/parts.gp", "41.55 min per year"));
+    CHECK(file_has(lab.report, "index.html", "The largest cause is no quorum (75%)."));
     CHECK(!file_has(lab.report, "index.html", "accelerated faults"));
     CHECK(results_add_model_value(lab.results, cell, "validation", "agrees", 1, NULL));
     CHECK(write_to(&lab, lab.report, &err));
@@ -569,13 +569,13 @@ TEST(report, each_place_has_a_strip_and_each_cell_its_costs)
     CHECK(file_has(lab.report, "plot/places.gp", " ms' at screen"));
     CHECK(file_has(lab.report, "plot/places.gp", "'7'"));
     CHECK(file_has(lab.report, "plot/places.gp", "'12'"));
-    CHECK(!file_has(lab.report, "plot/places.gp", "'oldest'")); /* nobody asked */
+    CHECK(!file_has(lab.report, "plot/places.gp", "'stalest'")); /* nobody asked */
     CHECK(!file_has(lab.report, "plot/gauges-1.gp", "client.answered"));
     CHECK(!file_has(lab.report, "index.html", "conflicts</text>")); /* of a single cell */
     shape.cell_id = add_cell(&lab, "another", 3);
     add_run(&lab, &shape);
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(file_has(lab.report, "index.html", "7 newer writes gone, 12 conflicts</text>"));
+    CHECK(file_has(lab.report, "index.html", "7 lost writes, 12 conflicts</text>"));
     lab_close(&lab);
 }
 
@@ -619,7 +619,7 @@ TEST(report, the_time_to_agree_stands_beside_theory)
     CHECK(has_file(lab.report, "img/agreement.svg"));
     CHECK(file_has(lab.report, "data/agreement-1.csv",
                    "4,0.6,0.4,0.8,1.25,2000\n16,2.4,1.6,3.2,1.25,2000\n"));
-    CHECK(file_has(lab.report, "plot/agreement.gp", "title 'theory'"));
+    CHECK(file_has(lab.report, "plot/agreement.gp", "title 'predicted'"));
     lab_close(&lab);
 }
 
@@ -683,11 +683,11 @@ TEST(report, one_run_has_an_interval_by_its_parts)
     CHECK(write_to(&lab, lab.report, &err));
     /* 3 of 100 s are down; of 20 parts of the windows three are down: .15 +- .171. */
     CHECK(file_has(lab.report, "index.html",
-                   "80% \xe2\x80\x93 100%, 20 parts of one run: too short to be believed"));
+                   "80% \xe2\x80\x93 100%, from 20 batches of one run, which is too short"));
     shape.seed = 2;
     add_run(&lab, &shape);
     CHECK(write_to(&lab, lab.report, &err));
-    CHECK(!file_has(lab.report, "index.html", "parts of one run"));
+    CHECK(!file_has(lab.report, "index.html", "batches of one run"));
     lab_close(&lab);
 }
 
@@ -764,8 +764,8 @@ TEST(report, one_line_of_what_was_asked_stands_only_for_equal_loads)
             add_run(&lab, &shape);
         }
         CHECK(write_to(&lab, lab.report, &err));
-        CHECK_EQUAL(file_has(lab.report, "plot/compare.gp", "title 'asked for'"), more == 0);
-        CHECK_EQUAL(file_has(lab.report, "index.html", "differs from cell to cell"), more > 0);
+        CHECK_EQUAL(file_has(lab.report, "plot/compare.gp", "title 'offered load'"), more == 0);
+        CHECK_EQUAL(file_has(lab.report, "index.html", "differs between configurations"), more > 0);
         lab_close(&lab);
     }
 }
@@ -883,7 +883,7 @@ TEST(report, without_gnuplot_all_but_the_pictures_is_written)
     CHECK(strstr(err.text, "install gnuplot") != NULL);
     CHECK(has_file(lab.report, "plot/compare.gp"));
     CHECK(has_file(lab.report, "data/compare-1.csv"));
-    CHECK(file_has(lab.report, "index.html", "Not drawn: gnuplot was not found"));
+    CHECK(file_has(lab.report, "index.html", "missing because gnuplot was not found"));
     CHECK_EQUAL(count_files(lab.report, "img", ".svg"), 0);
     unsetenv("GNUPLOT");
     CHECK(gnuplot_alone(lab.report, "plot/compare.gp"));
@@ -897,7 +897,7 @@ TEST(report, a_program_that_is_not_gnuplot_is_not_believed)
     struct err err = {0};
     setenv("GNUPLOT", "/bin/echo", 1);
     CHECK(!gnuplot_version(version, sizeof(version), &err));
-    CHECK(strstr(err.text, "does not answer like gnuplot") != NULL);
+    CHECK(strstr(err.text, "printed no gnuplot version") != NULL);
     setenv("GNUPLOT", "", 1); /* as if it were not set */
     CHECK(gnuplot_version(version, sizeof(version), NULL));
     CHECK(strncmp(version, "gnuplot ", 8) == 0);
@@ -984,7 +984,7 @@ TEST(report, a_single_file_has_the_pictures_inside)
     options.format = REPORT_PDF;
     CHECK(!report_write(lab.results, &options, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "use svg or pngcairo") != NULL);
+    CHECK(strstr(err.text, "use --format svg or pngcairo") != NULL);
     lab_close(&lab);
 }
 
@@ -997,7 +997,7 @@ TEST(report, an_empty_results_file_is_refused)
     REQUIRE(lab_open(&lab, "storm"));
     CHECK(!write_to(&lab, lab.report, &err));
     CHECK_EQUAL(err.code, ERR_INPUT);
-    CHECK(strstr(err.text, "no cell") != NULL);
+    CHECK(strstr(err.text, "is empty") != NULL);
     CHECK(access(lab.report, F_OK) != 0);
     lab_close(&lab);
 }
@@ -1035,7 +1035,7 @@ TEST(report, cells_without_runs_or_series_still_make_a_page)
     REQUIRE(lab_open(&lab, "storm"));
     add_cell(&lab, "aws", 3);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(file_has(lab.report, "index.html", "0 passed"));
+    CHECK(file_has(lab.report, "index.html", "failed in 0 of 0 runs"));
     CHECK_EQUAL(count_files(lab.report, "plot", ".gp"), 0);
     lab_close(&lab);
 }
@@ -1062,9 +1062,9 @@ TEST(report, only_the_newest_build_is_shown_and_the_others_are_counted)
     CHECK(report_write(lab.results, &options, &err));
     CHECK(file_has(lab.report, "index.html", "squall 0.2.0"));
     CHECK(file_has(lab.report, "index.html", "commit unknown"));
-    CHECK(file_has(lab.report, "index.html", "1 passed"));
-    CHECK(
-        file_has(lab.report, "index.html", "2 other cells in the same results file are left out"));
+    CHECK(file_has(lab.report, "index.html", "failed in 0 of 1 run<"));
+    CHECK(file_has(lab.report, "index.html",
+                   "omits 2 other configurations in the same results file"));
     CHECK(!file_has(lab.report, "index.html", "preset=naive"));
     lab_close(&lab);
 }
@@ -1309,7 +1309,7 @@ TEST(report, fleets_have_curves_a_map_and_tables)
                    ",\"two means, t\",nodes=5 share=0% estimator=is"));
     CHECK(!file_has(lab.report, "index.html", "<em>auto</em>"));
     /* Nothing against 1 % common cause, the same machines, by importance sampling. */
-    CHECK(file_has(lab.report, "index.html", "Variants on the same seeds"));
+    CHECK(file_has(lab.report, "index.html", "Differences between configurations"));
     CHECK(file_has(lab.report, "data/differences.csv",
                    ",any-copy,nodes=5 share=0% estimator=is,nodes=5 share=1% estimator=is"));
     CHECK(!file_has(lab.report, "data/differences.csv", "estimator=exact"));
@@ -1455,7 +1455,7 @@ TEST(report, how_soon_reads_see_a_write_is_a_curve)
     }
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(has_file(lab.report, "img/visibility.svg"));
-    CHECK(file_has(lab.report, "plot/visibility.gp", "'99.9% of the reads see a write after "));
+    CHECK(file_has(lab.report, "plot/visibility.gp", "'99.9% of reads see a write after "));
     CHECK(file_has(lab.report, "plot/visibility.gp", "title 'nodes=1'")); /* not what both have */
     CHECK(!file_has(lab.report, "plot/visibility.gp", "naive"));
     CHECK(has_file(lab.report, "data/visibility-2.csv"));

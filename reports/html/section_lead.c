@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The chart that follows the answer. The kind of question chooses it: goodput with and without the
+ * trigger for recovery, the measured quantity for a threshold, and otherwise a timeline. Estimates
+ * of availability have their own section, which comes next. */
+#include "reports/html/page.h"
+
+#include "reports/html/run_draw.h"
+#include "sim/base/base.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#define BINS_MAX   60 /* points of a line on a phone */
+#define BARS_SHOWN 12
+
+/* The first figure whose name starts with `prefix`, preferring the answer's configuration. */
+static const struct plot_figure *find_figure(const struct page *page, const char *prefix)
+{
+    const struct plot_figure *first = NULL;
+    for (uint32_t i = 0; i < page->context->figures.count; i++) {
+        const struct plot_figure *figure = vec_at(&page->context->figures, i);
+        if (strncmp(figure->name, prefix, strlen(prefix)) != 0) {
+            continue;
+        }
+        if (page_is_about_answer(page, figure)) {
+            return figure;
+        }
+        first = first == NULL ? figure : first;
+    }
+    return first;
+}
+
+/* Ends the block of the phone's chart of `small`, and adds the full chart for wider screens. */
+static void add_wide(struct page *page, const struct plot_figure *small,
+                     const struct plot_figure *figure)
+{
+    text_add(&page->text, "<p><small>");
+    html_escape(&page->text, small->title);
+    text_add(&page->text,
+             ". Shading marks active faults.</small></p>\n</div><div class=\"wide\">\n");
+    page_figure(page, figure);
+    text_add(&page->text, "</div>\n");
+    page->lead = figure;
+}
+
+/* time, goodput */
+static bool on_point(void *context, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const struct run_point point = {values[0].real,
+                                    values[1].type == RESULTS_NULL ? NAN : values[1].real};
+    vec_append(context, &point);
+    return true;
+}
+
+/* Goodput as plot_arms.c computes it, up to the end of the run with the trigger. */
+static bool load_goodput(struct page *page, const struct report_run *run, const char *arm,
+                         const struct report_series *series, struct vec *points, struct err *err)
+{
+    static const char sql[] =
+        "SELECT (min(t_ns) + max(t_ns + dur_ns)) / 2e9, 1e9 * sum(offered) * sum(good) / "
+        "nullif(sum(judged), 0) / sum(dur_ns) FROM arm_window WHERE run_id = ?1 AND arm = ?2 AND "
+        "t_ns < CAST(?3 AS INTEGER) GROUP BY t_ns * ?4 / CAST(?3 AS INTEGER) ORDER BY 1";
+    const char *const parameters[] = {
+        arena_printf(page->arena, "%" PRId64, run->run_id), arm,
+        arena_printf(page->arena, "%lld", llround(series->end_s * 1e9)),
+        arena_printf(page->arena, "%d", BINS_MAX)};
+    return results_query(page->data->results, sql, parameters, ARRAY_COUNT(parameters), on_point,
+                         points, err);
+}
+
+static bool add_recovery(struct page *page, const struct plot_figure *figure, struct err *err)
+{
+    struct run_line lines[] = {{.title = "goodput without the trigger", .class = "control"},
+                               {.title = "goodput with the trigger", .class = "answered"}};
+    struct report_series series;
+    if (!report_series_load(&series, page->data, figure->run, BINS_MAX, err)) {
+        return false;
+    }
+    vec_init(&lines[0].points, sizeof(struct run_point), REPORT_WINDOWS_MAX);
+    vec_init(&lines[1].points, sizeof(struct run_point), REPORT_WINDOWS_MAX);
+    const bool is_fine =
+        load_goodput(page, figure->run, "control", &series, &lines[0].points, err) &&
+        load_goodput(page, figure->run, "trigger", &series, &lines[1].points, err);
+    text_add(&page->text,
+             "<h2 id=\"lead\">Goodput with and without the trigger</h2>\n<div class=\"narrow\">\n");
+    run_draw_lines(&series, lines, "/s", &page->text);
+    add_wide(page, figure, figure);
+    vec_release(&lines[0].points);
+    vec_release(&lines[1].points);
+    report_series_release(&series);
+    return is_fine;
+}
+
+static bool is_measured(const struct outcome_claim *claim, const struct outcome_claim *threshold)
+{
+    return claim->kind == OUTCOME_THRESHOLD && claim->cell != OUTCOME_WHOLE &&
+           isfinite(claim->value) && claim->value >= 0 && strcmp(claim->name, threshold->name) == 0;
+}
+
+static void add_bar(struct page *page, const struct outcome_claim *claim, double most)
+{
+    const bool is_open = claim->status == EXIT_UNKNOWN || claim->is_open;
+    const bool is_met = !is_open && claim->status == EXIT_HELD && !claim->is_expected;
+    const char *missed = is_open ? "undecided" : "failed";
+    const char *class = is_open ? "open" : "no";
+    text_add(&page->text, "<p>");
+    html_escape(&page->text, page_name(page, &page->outcome->cells[claim->cell]));
+    text_add(&page->text, ": <b>");
+    html_escape(&page->text, claim->observed);
+    text_printf(&page->text, "</b>, %s</p><div class=\"%s\" style=\"width:%.1f%%\"></div>\n",
+                is_met ? "passed" : missed, is_met ? "ok" : class,
+                most > 0 ? 100 * claim->value / most : 0);
+}
+
+/* One bar for each configuration that has the threshold. False: there are fewer than two. */
+static bool add_bars(struct page *page, const struct outcome_claim *threshold)
+{
+    const struct outcome *outcome = page->outcome;
+    uint32_t count = 0;
+    double most = 0;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        if (is_measured(&outcome->claims[i], threshold)) {
+            most = fmax(most, outcome->claims[i].value);
+            count++;
+        }
+    }
+    if (count < 2) {
+        return false;
+    }
+    text_add(&page->text, "<h2 id=\"lead\">Threshold ");
+    html_escape(&page->text, threshold->name);
+    text_add(&page->text, "</h2>\n<div class=\"bars\">\n");
+    for (uint32_t i = 0, shown = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (is_measured(claim, threshold) && (shown++ < BARS_SHOWN || claim == threshold)) {
+            add_bar(page, claim, most);
+        }
+    }
+    text_add(&page->text,
+             count > BARS_SHOWN
+                 ? "<p>The table of thresholds below has the other configurations.</p></div>\n"
+                 : "</div>\n");
+    return true;
+}
+
+static bool add_latency(struct page *page, const struct plot_figure *figure,
+                        const struct plot_figure *timeline, struct err *err)
+{
+    struct report_series series;
+    if (!report_series_load(&series, page->data, timeline->run, BINS_MAX, err)) {
+        return false;
+    }
+    text_add(&page->text, "<h2 id=\"lead\">Latency</h2>\n<div class=\"narrow\">\n");
+    run_draw_latency(&series, &page->text);
+    add_wide(page, timeline, figure);
+    report_series_release(&series);
+    return true;
+}
+
+/* The chart of a threshold's metric; NULL: a timeline shows it best. */
+static const struct plot_figure *find_metric(const struct page *page, const char *metric)
+{
+    static const struct {
+        const char *metric;
+        const char *figure;
+    } rows[] = {
+        {"latency", "latency"},   {"gauge", "gauges-"}, {"counter", "gauges-"},
+        {"user-uptime", "users"}, {"mcr", "users"},     {"harvest", "harvest"},
+        {"yield", "harvest"},     {"gray", "gray"},     {"visibility", "visibility"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        if (strncmp(metric, rows[i].metric, strlen(rows[i].metric)) == 0) {
+            return find_figure(page, rows[i].figure);
+        }
+    }
+    return NULL;
+}
+
+bool section_lead(struct page *page, struct err *err)
+{
+    if (page->outcome == NULL || page->context->fleet.point_count > 0) {
+        return true;
+    }
+    const struct outcome_answer *answer = &page->outcome->answer;
+    const struct plot_figure *figure = NULL;
+    if (answer->question == OUTCOME_ASKS_RECOVERY && find_figure(page, "arms-") != NULL) {
+        return add_recovery(page, find_figure(page, "arms-"), err);
+    }
+    if (answer->question == OUTCOME_ASKS_AVAILABILITY) {
+        figure = find_figure(page, "availability");
+    } else if (answer->question == OUTCOME_ASKS_THRESHOLD && answer->claim != NULL) {
+        if (add_bars(page, answer->claim)) {
+            return true;
+        }
+        figure = find_metric(page, answer->claim->topic);
+    }
+    if (figure == NULL) {
+        return section_clients(page, err);
+    }
+    const struct plot_figure *timeline = find_figure(page, "timeline-");
+    if (strcmp(figure->name, "latency") == 0 && timeline != NULL) {
+        return add_latency(page, figure, timeline, err);
+    }
+    page_figure(page, figure);
+    page->lead = figure;
+    return true;
+}
