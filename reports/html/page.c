@@ -55,6 +55,13 @@ bool page_is_about_answer(const struct page *page, const struct plot_figure *fig
             figure->cell->cell_id == outcome->cells[outcome->answer.cell].id);
 }
 
+bool page_asks_recovery(const struct page *page)
+{
+    const enum outcome_question question = page->outcome->answer.question;
+    return question == OUTCOME_ASKS_RECOVERY ||
+           (question == OUTCOME_ASKS_OTHER && page->data->has_arms);
+}
+
 /* The address of a picture, or the picture itself. */
 static void add_source(struct page *page, const struct plot_figure *figure)
 {

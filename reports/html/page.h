@@ -71,6 +71,8 @@ const char *page_label(const char *label);
 const char *page_name(const struct page *page, const struct outcome_cell *cell);
 /* True if the figure shows only the cell that the answer is about, or the answer names no cell. */
 bool page_is_about_answer(const struct page *page, const struct plot_figure *figure);
+/* True if the answer is about recovery, or a recovery test ran and the answer has no subject. */
+bool page_asks_recovery(const struct page *page);
 void page_figure(struct page *page, const struct plot_figure *figure);
 /* The section that shows a figure: an experiment shows single runs as its own. */
 enum plot_section page_section_of(const struct page *page, const struct plot_figure *figure);

@@ -186,7 +186,7 @@ bool section_lead(struct page *page, struct err *err)
     }
     const struct outcome_answer *answer = &page->outcome->answer;
     const struct plot_figure *figure = NULL;
-    if (answer->question == OUTCOME_ASKS_RECOVERY && find_figure(page, "arms-") != NULL) {
+    if (page_asks_recovery(page) && find_figure(page, "arms-") != NULL) {
         return add_recovery(page, find_figure(page, "arms-"), err);
     }
     if (answer->question == OUTCOME_ASKS_AVAILABILITY) {

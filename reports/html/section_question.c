@@ -130,7 +130,7 @@ static const char *question_text(const struct page *page)
     const char *under = *faults == '\0' ? "" : arena_printf(arena, " under %s faults", faults);
     const struct outcome_claim *claim = outcome->answer.claim;
     system = *system == '\0' ? "the system" : system;
-    switch (outcome->answer.question) {
+    switch (page_asks_recovery(page) ? OUTCOME_ASKS_RECOVERY : outcome->answer.question) {
     case OUTCOME_ASKS_RECOVERY:
         return arena_printf(arena, "Does %s recover on its own after the fault ends?", system);
     case OUTCOME_ASKS_AVAILABILITY:

@@ -56,7 +56,7 @@ holds 'and may wrap the others' [ "$(grep -o '\[?7l' tty.log | wc -l)" -eq "$(gr
 expect 0 'as it is' 'goodput +[0-9]+/s' '!rate=' -- squall try tiny.yaml
 expect 0 'rate=10/s +rate=90/s' 'checks +pass +pass' -- squall try tiny.yaml --set load.steady.rate=10/s --set load.steady.rate=90/s
 expect 2 "unknown key 'lod'" -- squall try tiny.yaml --set lod.steady.rate=10/s
-expect 2 'has no runs to debug' -- squall try the-talk
+expect 2 'runs no code' -- squall try the-talk
 
 # ---------------------------------------------------------------------------------------------- texts that steer a terminal
 scenario steer.yaml <<'END'
