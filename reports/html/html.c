@@ -81,6 +81,8 @@ static const char style[] =
     "figure img{max-width:none;width:52rem}figure>div>a:before{content:\"scroll sideways "
     "\\2192\";display:inline-block;width:52rem;font-size:.8rem;color:#555}\n"
     ".wide a:before{content:none!important}}\n"
+    "@media screen and (max-width:45rem){.wide>#plot-latency,.wide>[id^=plot-arms],"
+    ".wide>[id^=plot-timeline]{display:none}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
 static void add_head(struct page *page, const struct html_options *options)

@@ -236,7 +236,7 @@ static void add_notes(struct figure *figure, const struct arms_figure *of,
                    about_outcome(of, row));
     if (!isnan(row->good)) {
         plot_label_add(figure, NOTE, top + 74, 11, "left textcolor rgb '#444444'",
-                       arena_printf(arena, "%.1f%% succeed in time, %.3g attempts per request",
+                       arena_printf(arena, "%.1f%% succeed in time, %.2f attempts per request",
                                     100 * row->good, row->sends));
     }
 }
