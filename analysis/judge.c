@@ -754,6 +754,9 @@ static void add_row(const struct judge *judge, const struct check *check, struct
 {
     struct result_check *row = result_check_row(result, check->name);
     row->comparisons = check->comparisons;
+    if (check->missed_writes > 0) {
+        result_add_metric(result, FRESHNESS_MISSED_METRIC, (double)check->missed_writes);
+    }
     result_copy_text(row->why, sizeof(row->why), check->why);
     row->is_unknown = check->is_unknown ||
                       (!check->is_violated && evidence_is_missing(&judge->evidence, check->evidence,

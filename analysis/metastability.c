@@ -35,12 +35,12 @@ const char *const metastability_checks[] = {
 const char *metastability_description(const char *name)
 {
     static const char *const texts[] = {
-        "the run does not come back by itself after its trigger, but does once relieved",
-        "the run does not come back after its trigger, nor once relieved",
-        "the run comes back only in part after its trigger",
-        "the load is not served even without the trigger",
-        "the run does not recover, and no probe tells whether it is metastable or permanent",
-        "the run has another verdict than 'expect: {verdicts: ...}' says of its cell",
+        "the system does not recover from the trigger on its own, but does after the mitigation",
+        "the system does not recover from the trigger, even after the mitigation",
+        "the system recovers only partly from the trigger",
+        "the system cannot serve the load even without the trigger",
+        "the system does not recover, and it is unknown whether that is metastable or permanent",
+        "the verdict of the run differs from 'expect: {verdicts: ...}'",
     };
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         if (strcmp(metastability_checks[i], name) == 0) {
@@ -183,6 +183,7 @@ struct sum {
     uint64_t judged;
     uint64_t good;
     uint64_t attempts;
+    uint64_t judged_attempts;
     uint64_t ok;
     uint64_t timeouts;
     uint64_t unwanted;
@@ -196,6 +197,7 @@ static struct sum sum_of(const struct series *series, int64_t from, int64_t unti
         sum.judged += window->judged;
         sum.good += window->good;
         sum.attempts += window->attempts;
+        sum.judged_attempts += window->judged_attempts;
         sum.ok += window->ok;
         sum.timeouts += window->timeouts;
         sum.unwanted += window->unwanted;
@@ -323,7 +325,7 @@ static void count(struct result_arm *arm, const struct series *series, const str
     struct sum other = sum_of_control(control, series, from);
     arm->offered = sum.judged;
     arm->good = sum.good;
-    arm->attempts = sum.attempts;
+    arm->attempts = sum.judged_attempts;
     arm->ok = sum.ok;
     arm->timeouts = sum.timeouts;
     arm->unwanted = sum.unwanted;
@@ -636,20 +638,20 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
     if (result->metastability == METASTABILITY_UNSTABLE) {
         const struct result_arm *control = result_arm_find(result, ARM_CONTROL);
         text_printf(out,
-                    "without the trigger only %.1f%% of the operations are answered in time, %.1f "
-                    "sends each: this load collapses by itself",
+                    "only %.1f%% of the requests succeed in time, with %.1f attempts per request: "
+                    "this load overloads the system even without the trigger",
                     100 * metastability_goodput(control), metastability_amplification(control));
         return;
     }
     const struct result_arm *arm = metastability_outcome(result);
     if (result->metastability == METASTABILITY_STABLE) {
-        text_printf(out, "goodput is back %s after the trigger",
+        text_printf(out, "goodput recovered %s after the trigger",
                     units_format_duration(arm->after_ns, time, sizeof(time)));
         return;
     }
     text_printf(out,
-                "for %s after the trigger goodput is %.1f%% of that without it, with %.1f sends "
-                "for each operation",
+                "for %s after the trigger, goodput is %.1f%% of the control run's, with %.1f "
+                "attempts per request",
                 units_format_duration(arm->looked_ns, time, sizeof(time)),
                 100 * metastability_ratio(arm), metastability_amplification(arm));
     if (result->metastability != METASTABILITY_DEGRADED) {
@@ -666,12 +668,12 @@ static void add_doubt(struct text *out, const struct run_spec *spec,
         text_add(out, "it did not recover, but the expected verdict is not confirmed: ");
         add_probe(out, spec, result);
     } else if (result->is_cut) {
-        text_add(out, "a limit cut the run short");
+        text_add(out, "a CPU or event limit ended the run");
     } else if (outcome_of(result, ARM_CONTROL) == ARM_CUT) {
-        text_add(out, "a limit cut the run without the trigger short");
+        text_add(out, "a CPU or event limit ended the control run");
     } else {
-        text_add(out, "the trigger never struck, or was still there at the end, or a limit cut the "
-                      "run for twice as long short");
+        text_add(out, "the trigger was not injected or was still active at the end, or a CPU or "
+                      "event limit ended the run of double length");
     }
 }
 

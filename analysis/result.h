@@ -112,6 +112,7 @@ struct result_window {
     uint32_t unwanted;
     uint32_t judged;
     uint32_t good;
+    uint32_t judged_attempts; /* all attempts of the judged ones, whenever they were sent */
     /* latency of the OK ones, completion minus intended start; -1 when there was none */
     int64_t p50_ns;
     int64_t p99_ns;

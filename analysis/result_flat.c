@@ -19,7 +19,7 @@
 #include <string.h>
 
 #define MAGIC         0x6c757173u /* "squl" */
-#define VERSION       12
+#define VERSION       13
 #define CHECKSUM_SIZE 8
 #define BYTES_MAX     (UINT32_C(1) << 30)
 
@@ -94,6 +94,7 @@ static void put_window(struct vec *out, const struct result_window *window)
     put_u64(out, window->unwanted);
     put_u64(out, window->judged);
     put_u64(out, window->good);
+    put_u64(out, window->judged_attempts);
     put_u64(out, (uint64_t)window->p50_ns);
     put_u64(out, (uint64_t)window->p99_ns);
     put_u64(out, window->is_up);
@@ -500,6 +501,7 @@ static void get_window(struct reader *reader, struct result_window *window)
     window->unwanted = get_u32(reader);
     window->judged = get_u32(reader);
     window->good = get_u32(reader);
+    window->judged_attempts = get_u32(reader);
     window->p50_ns = get_i64(reader);
     window->p99_ns = get_i64(reader);
     window->is_up = get_bool(reader);

@@ -39,7 +39,7 @@ const struct format *format_find(const char *name, struct err *err)
     if (nearest != NULL) {
         err_set(err, ERR_INPUT, "unknown format '%s'; did you mean '%s'?", name, nearest);
     } else {
-        err_set(err, ERR_INPUT, "unknown format '%s'; there are %s", name, text_of(&all));
+        err_set(err, ERR_INPUT, "unknown format '%s'; the formats are %s", name, text_of(&all));
     }
     text_release(&all);
     return NULL;
@@ -54,6 +54,7 @@ static void explain(struct outcome *outcome, struct arena *arena)
         }
     }
     const bool is_held = outcome->status == EXIT_HELD;
+    const bool has_error = outcome->claim_count == 0; /* then its answer is the error message */
     struct outcome_claim *claims =
         arena_alloc_array(arena, outcome->claim_count + 1, sizeof(*claims));
     claims[0] = (struct outcome_claim){
@@ -61,13 +62,15 @@ static void explain(struct outcome *outcome, struct arena *arena)
         .cell = OUTCOME_WHOLE,
         .topic = "campaign",
         .name = is_held ? "something was judged" : "the campaign came to an end",
-        .observed = is_held ? "nothing was judged"
-                            : arena_printf(arena, "%s (exit %d)", exit_word(outcome->status),
-                                           outcome->status),
+        .observed = is_held ? "nothing was evaluated"
+                            : arena_printf(arena, "%s (exit %d)%s%s", exit_word(outcome->status),
+                                           outcome->status, has_error ? ": " : "",
+                                           has_error ? outcome->answer.text : ""),
         .value = NAN,
         .interval = {NAN, NAN},
         .status = outcome->status,
         .is_open = is_held,
+        .line = outcome->error_line,
         .message = "",
         .replay = "",
     };

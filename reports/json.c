@@ -108,6 +108,7 @@ static void add_cell(struct text *out, const struct outcome_cell *cell)
     text_add(out, "\n{");
     add_string(out, "id", id);
     add_string(out, "label", cell->label);
+    add_string(out, "name", cell->name);
     add_string(out, "because", cell->because == NULL ? "" : cell->because);
     add_status(out, cell->status);
     add_integer(out, "asked", (int64_t)cell->asked);
@@ -255,6 +256,17 @@ static void add_failure(struct text *out, const struct outcome_failure *failure)
     text_add(out, "}");
 }
 
+static void add_answer(struct text *out, const struct outcome_answer *answer)
+{
+    begin(out, "answer");
+    text_add(out, "{");
+    add_string(out, "text", answer->text);
+    add_string(out, "question", outcome_question_name(answer->question));
+    add_optional(out, "cell", answer->cell, OUTCOME_WHOLE);
+    add_string(out, "remark", answer->remark);
+    text_add(out, "}");
+}
+
 static void add_outcome(struct text *out, const struct outcome *outcome)
 {
     begin(out, NULL);
@@ -272,6 +284,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_integer(out, "runs", outcome->runs);
     add_integer(out, "failing", outcome->failing);
     add_bool(out, "estimate", outcome->is_estimate);
+    add_answer(out, &outcome->answer);
     text_add(out, ",\n\"cells\":[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);

@@ -67,7 +67,7 @@ static void add_result(struct text *out, const struct outcome_claim *claim, enum
     struct text message;
     text_init(&message);
     text_add(&message, claim->observed);
-    text_printf(&message, "%s%s", claim->replay[0] == '\0' ? "" : "; repeat: ", claim->replay);
+    text_printf(&message, "%s%s", claim->replay[0] == '\0' ? "" : "; replay: ", claim->replay);
     text_printf(out, "<%s", tags[tag]);
     add_attribute(out, "type", exit_word(claim->status));
     add_attribute(out, "message", text_of(&message));
@@ -119,6 +119,7 @@ static void add_suite(struct text *out, const struct outcome *outcome)
     add_property(out, "digest", outcome->digest);
     add_property(out, "status", status);
     add_property(out, "result", exit_word(outcome->status));
+    add_property(out, "answer", outcome->answer.text);
     text_add(out, "</properties>\n");
     for (uint32_t i = 0; i < outcome->claim_count; i++) {
         add_case(out, outcome, &outcome->claims[i]);

@@ -6,12 +6,14 @@
 #include "reports/formats.h"
 #include "reports/story/write_story.h"
 #include "reports/text/comebacks.h"
+#include "reports/text/text.h"
 
 #include "analysis/story/moments.h"
 #include "sim/base/base.h"
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #define BYTES_MAX      ((size_t)1024 * 1024)
 #define BYTES_RESERVED ((size_t)1024) /* of each share, for what is not a row */
@@ -46,7 +48,7 @@ static void end_row(struct table *table)
 static void end_table(struct table *table)
 {
     if (table->left_out > 0) {
-        text_printf(table->out, "\n%u more are left out.\n", table->left_out);
+        text_printf(table->out, "\n%u more are omitted.\n", table->left_out);
     }
     text_release(&table->row);
 }
@@ -69,7 +71,9 @@ static void add_claims(struct text *out, const struct outcome *outcome, size_t e
         if (format_holds(claim)) {
             continue;
         }
-        text_add(out, is_first ? "\n| | asked | seen | repeat |\n|---|---|---|---|\n" : "");
+        text_add(out, is_first
+                          ? "\n| result | requirement | observed | replay |\n|---|---|---|---|\n"
+                          : "");
         is_first = false;
         struct text name;
         text_init(&name);
@@ -91,7 +95,7 @@ static void add_claims(struct text *out, const struct outcome *outcome, size_t e
 static void add_share(struct text *row, double share)
 {
     if (isfinite(share)) {
-        text_printf(row, " %.6g %% |", 100 * share);
+        text_printf(row, " %.6g%% |", 100 * share);
     } else {
         text_add(row, " |");
     }
@@ -112,13 +116,16 @@ static void add_cells(struct text *out, const struct outcome *outcome, size_t en
     struct table table = {.out = out, .end = end};
     text_printf(out,
                 "\n<details%s><summary>%u %s</summary>\n\n"
-                "| cell | | runs | pass | fail | unknown | error | answered | available | back |\n"
+                "| configuration | result | runs | passed | failed | unknown | errors "
+                "| success rate | availability | recovery time |\n"
                 "|---|---|--:|--:|--:|--:|--:|--:|--:|---|\n",
                 outcome->cell_count > CELLS_OPEN ? "" : " open", outcome->cell_count,
-                outcome->cell_count == 1 ? "cell" : "cells");
+                outcome->cell_count == 1 ? "configuration" : "configurations");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         const struct outcome_cell *cell = &outcome->cells[i];
-        add_tagged(&table.row, "| ", cell->label[0] == '\0' ? "-" : cell->label, " |");
+        add_tagged(&table.row, "| ", text_cell_name(cell), "");
+        add_tagged(&table.row, " (", strcmp(cell->name, cell->label) == 0 ? "" : cell->label, ")");
+        text_add(&table.row, " |");
         text_printf(&table.row, " %s | %lld | %lld | %lld | %lld | %lld |", exit_word(cell->status),
                     (long long)cell->runs, (long long)cell->pass, (long long)cell->fail,
                     (long long)cell->unknown, (long long)cell->error);
@@ -143,7 +150,8 @@ static void add_stories(struct text *out, const struct outcome *outcome, size_t 
         }
         story_init(&story);
         moments_read(failure->moments, &story);
-        add_tagged(&table.row, "\n<details><summary>What led to ", failure->reason, "");
+        add_tagged(&table.row, "\n<details><summary>Events before the failure of ", failure->reason,
+                   "");
         text_printf(&table.row, ", seed 0x%" PRIx64 "</summary>\n\n```mermaid\n", failure->seed);
         story_write_mermaid(&story, &table.row);
         text_add(&table.row, "```\n\n</details>");
@@ -157,16 +165,18 @@ static void add_outcome(struct text *out, const struct outcome *outcome, size_t 
 {
     struct table head = {.out = out, .end = end};
     add_tagged(&head.row, "### ", outcome->scenario, ": ");
-    text_printf(&head.row, "%s\n\n",
-                format_is_skipped(outcome) ? "skipped" : exit_word(outcome->status));
+    text_add(&head.row, format_is_skipped(outcome) ? "skipped" : exit_word(outcome->status));
+    add_tagged(&head.row, " (", outcome->answer.remark, ")");
+    add_tagged(&head.row, "\n\n", outcome->answer.text, "");
+    text_add(&head.row, "\n\n");
     text_printf(&head.row, "%lld %s", (long long)outcome->runs,
                 outcome->runs == 1 ? "run" : "runs");
-    add_tagged(&head.row, " of the seeds ", outcome->seeds, "");
+    add_tagged(&head.row, " with seeds ", outcome->seeds, "");
     if (outcome->missing > 0) {
-        text_printf(&head.row, ", %llu are missing", (unsigned long long)outcome->missing);
+        text_printf(&head.row, ", %llu missing", (unsigned long long)outcome->missing);
     }
     if (outcome->gone[0] != '\0') { /* a check need not fail for it */
-        add_tagged(&head.row, "\n\ngone: ", outcome->gone, "");
+        add_tagged(&head.row, "\n\n", outcome->gone, "");
     }
     end_row(&head);
     end_table(&head);
@@ -184,7 +194,7 @@ void markdown_write(struct text *out, const struct outcome *outcomes, uint32_t c
         const size_t used = out->length - start;
         const size_t share = used < BYTES_MAX ? (BYTES_MAX - used) / (count - i) : 0;
         if (share < 2 * BYTES_RESERVED) {
-            text_printf(out, "\n%u more scenarios are left out.\n", count - i);
+            text_printf(out, "\n%u more scenarios are omitted.\n", count - i);
             return;
         }
         text_add(out, i > 0 ? "\n" : "");

@@ -34,7 +34,7 @@ bool outputs_add(struct outputs *outputs, const char *argument, struct err *err)
                            other->format->name, name, name);
         }
         if (format->write == NULL && other->format == format) {
-            return err_set(err, ERR_INPUT, "%s goes to one place", name);
+            return err_set(err, ERR_INPUT, "%s can be written to only one destination", name);
         }
         if (path != NULL && other->path != NULL && strcmp(path, other->path) == 0) {
             return err_set(err, ERR_INPUT, "%s and %s would both be written to '%s'",
@@ -102,7 +102,7 @@ static void add_summary(const char *path, const struct text *text)
     struct stat status;
     const size_t used = stat(path, &status) == 0 ? (size_t)status.st_size : 0;
     if (used + text->length > SUMMARY_BYTES_MAX) {
-        fprintf(stderr, "squall: the summary of this step is full\n");
+        fprintf(stderr, "squall: the GitHub summary of this step is full\n");
         return;
     }
     FILE *file = fopen(path, "ae");

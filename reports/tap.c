@@ -74,7 +74,7 @@ void tap_write(struct text *out, const struct outcome *outcomes, uint32_t count)
         }
         text_printf(out, "%sok %u - ", outcome->status == EXIT_HELD ? "" : "not ", i + 1);
         text_add_escaped(out, outcome->scenario, escapes);
-        text_add(out, format_is_skipped(outcome) ? " # SKIP nothing was judged" : "");
+        text_add(out, format_is_skipped(outcome) ? " # SKIP nothing was evaluated" : "");
         text_printf(out,
                     "\n  ---\n  result: \"%s\"\n  exit: %d\n  seeds: ", exit_word(outcome->status),
                     outcome->status);

@@ -100,6 +100,7 @@ struct check {
     void *state;
     struct check_listener listener;
     uint64_t comparisons;
+    uint64_t missed_writes; /* no-lost-acked-write: acknowledged writes that a later read missed */
     bool is_violated;
     bool is_unknown;               /* it could not decide */
     char why[RESULT_MESSAGE_SIZE]; /* it could not; "": it does not say */

@@ -28,6 +28,7 @@ struct lost_write {
     /* Hashes of (key, value) that any load wrote through any group: a tier in front of a store
      * returns what other loads wrote to that store. The value 0 marks a key that is added to. */
     struct map written;
+    struct map visited; /* for freshness_count_missed */
     bool is_begun;
     const struct spec_load *unseen; /* a load whose acknowledged updates are not register writes */
 };
@@ -38,6 +39,7 @@ static void release(struct check *check)
     if (state->is_begun) {
         freshness_release(&state->freshness);
         map_release(&state->written);
+        map_release(&state->visited);
     }
 }
 
@@ -47,11 +49,14 @@ static void begin(struct check *check)
     if (!state->is_begun) {
         freshness_init(&state->freshness);
         map_init(&state->written);
+        map_init(&state->visited);
         state->is_begun = true;
     }
     freshness_begin(&state->freshness);
     state->unseen = NULL;
     map_clear(&state->written);
+    map_clear(&state->visited);
+    check->missed_writes = 0;
 }
 
 static void on_invoke(struct check *check, const struct sq_operation *operation)
@@ -95,6 +100,8 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
     if (!verdict.is_judged || (!verdict.is_stale && !is_unwritten(state, operation))) {
         return;
     }
+    check->missed_writes +=
+        freshness_count_missed(&state->freshness, history, operation->id, &state->visited);
     const struct kv_operation *mine = kv_history_at(history, operation->id);
     const struct kv_operation *update = kv_history_at(history, verdict.update);
     const uint32_t ids[] = {(uint32_t)verdict.update, (uint32_t)operation->id};

@@ -114,6 +114,18 @@ struct freshness_verdict freshness_on_complete(struct freshness *freshness,
     return verdict;
 }
 
+/* When the write that a read returned had ended; 0: it returned nothing. */
+static uint64_t written_at(const struct freshness *freshness, const struct kv_history *history,
+                           const struct kv_operation *read)
+{
+    const uint64_t *writer = map_find(&freshness->writer_of, name_of(read->object, read->value));
+    if (read->value == 0 && writer == NULL) {
+        return 0;
+    }
+    return writer == NULL || *writer == NOBODY ? KV_PENDING
+                                               : kv_history_at(history, *writer)->finish;
+}
+
 /* Goes back through the updates in the order of their acknowledgements, until before the write that
  * the read saw had ended. */
 struct freshness_lag freshness_lag_of(const struct freshness *freshness,
@@ -121,13 +133,8 @@ struct freshness_lag freshness_lag_of(const struct freshness *freshness,
 {
     const struct kv_operation *read = kv_history_at(history, id);
     const struct freshness_past *pasts = freshness->operations.items;
-    const uint64_t *writer = map_find(&freshness->writer_of, name_of(read->object, read->value));
+    const uint64_t written = written_at(freshness, history, read);
     struct freshness_lag lag = {0};
-    uint64_t written = 0; /* when what it saw was there */
-    if (read->value != 0 || writer != NULL) {
-        written = writer == NULL || *writer == NOBODY ? KV_PENDING
-                                                      : kv_history_at(history, *writer)->finish;
-    }
     for (uint64_t at = pasts[id].last; at != NOBODY; at = pasts[at].last) {
         const struct kv_operation *update = kv_history_at(history, at);
         if (update->finish <= written) {
@@ -139,6 +146,26 @@ struct freshness_lag freshness_lag_of(const struct freshness *freshness,
         }
     }
     return lag;
+}
+
+/* `visited` has, for each update, the oldest value that a read after it has returned. A read that
+ * is no older stops there, so repeated stale reads cost little. */
+uint64_t freshness_count_missed(const struct freshness *freshness, const struct kv_history *history,
+                                uint64_t id, struct map *visited)
+{
+    const struct freshness_past *pasts = freshness->operations.items;
+    const uint64_t written = written_at(freshness, history, kv_history_at(history, id));
+    uint64_t count = 0;
+    for (uint64_t at = pasts[id].last; at != NOBODY; at = pasts[at].last) {
+        const struct kv_operation *update = kv_history_at(history, at);
+        const uint64_t *before = map_find(visited, at);
+        if (update->finish <= written || (before != NULL && *before <= written)) {
+            break;
+        }
+        count += update->start >= written && (before == NULL || update->start < *before);
+        map_put(visited, at, written);
+    }
+    return count;
 }
 
 /* ------------------------------------------------------------ measure */

@@ -24,6 +24,8 @@
 #define FRESHNESS_VERSIONS "client.versions-behind"
 #define FRESHNESS_AGE      "client.behind-us"
 #define FRESHNESS_LOST     "client.lost-writes"
+/* Metric of a run that fails no-lost-acked-write: acknowledged writes that a later read missed. */
+#define FRESHNESS_MISSED_METRIC "missed_writes"
 
 /* Updates before a moment. */
 struct freshness_past {
@@ -71,5 +73,9 @@ struct freshness_verdict freshness_on_complete(struct freshness *freshness,
 /* Of a read that is OK. Takes as long as there are versions. */
 struct freshness_lag freshness_lag_of(const struct freshness *freshness,
                                       const struct kv_history *history, uint64_t id);
+/* Counts the updates that such a read misses and that no earlier call has counted. `visited` starts
+ * empty and belongs to these calls. */
+uint64_t freshness_count_missed(const struct freshness *freshness, const struct kv_history *history,
+                                uint64_t id, struct map *visited);
 
 #endif

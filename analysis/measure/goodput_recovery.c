@@ -387,11 +387,12 @@ static void add_timeout(const struct run_spec *spec, struct text *text)
     }
 }
 
-/* "before the first fault 29% were answered, the others timed out after 500ms" */
+/* "before the first fault, 29% of the requests succeeded and the others timed out after 500ms" */
 static void explain_illness(const struct metrics_sum *before, const struct run_spec *spec,
                             struct text *text)
 {
-    text_printf(text, "before the first fault %" PRIu32 "%% were answered, the others ",
+    text_printf(text,
+                "before the first fault, %" PRIu32 "%% of the requests succeeded and the others ",
                 per_mille(before->answered, before->asked) / 10);
     text_add(text, before->failed > 0 ? "failed" : "");
     text_add(text, before->failed > 0 && before->info > 0 ? " or " : "");
@@ -405,13 +406,13 @@ static void explain_loss(const struct goodput_recovery *comeback, struct text *t
 {
     char back[32];
     char lost[32];
-    text_printf(text, "goodput was back %s after the end of the last fault, ",
+    text_printf(text, "goodput recovered %s after the last fault ended, ",
                 units_format_duration(comeback->back_after_ns, back, sizeof(back)));
     if (comeback->losses == 0) {
-        text_add(text, "but less than that is answered over all the time since");
+        text_add(text, "but its average since then is too low");
         return;
     }
-    text_printf(text, "and lost again %" PRIu32 " %s%s after %s", comeback->losses,
+    text_printf(text, "and dropped again %" PRIu32 " %s%s after %s", comeback->losses,
                 comeback->losses == 1 ? "time" : "times", comeback->losses == 1 ? "," : ", first",
                 units_format_duration(comeback->lost_after_ns, lost, sizeof(lost)));
 }
@@ -422,9 +423,9 @@ static void explain_absence(const struct goodput_recovery *comeback,
     char within[32];
     const uint32_t before = answered_of(&comeback->before, comeback->before.asked);
     text_printf(text,
-                "before the first fault %" PRIu32 ".%" PRIu32
-                "%% were answered in time, and within "
-                "%s of the end of the last one at best %" PRIu32 ".%" PRIu32 "%%",
+                "%" PRIu32 ".%" PRIu32
+                "%% of the requests succeeded in time before the first fault, but within "
+                "%s after the last fault at most %" PRIu32 ".%" PRIu32 "%%",
                 before / 10, before % 10,
                 units_format_duration(question->within_ns, within, sizeof(within)),
                 comeback->best_per_mille / 10, comeback->best_per_mille % 10);
@@ -445,7 +446,7 @@ void goodput_recovery_explain(const struct goodput_recovery *comeback,
         } else {
             explain_absence(comeback, question, text);
         }
-        text_printf(text, "; it was back for good after %s",
+        text_printf(text, "; goodput recovered permanently after %s",
                     units_format_duration(comeback->after_ns, after, sizeof(after)));
         return;
     case GOODPUT_RECOVERY_LOST:
@@ -459,10 +460,10 @@ void goodput_recovery_explain(const struct goodput_recovery *comeback,
                     units_format_duration(question->within_ns, after, sizeof(after)));
         return;
     case GOODPUT_RECOVERY_FAULTY:
-        text_add(text, "a fault was still there at the end");
+        text_add(text, "a fault was still active at the end");
         return;
     case GOODPUT_RECOVERY_NO_BASELINE:
-        text_add(text, "nothing was asked between the warm-up and the first fault");
+        text_add(text, "no request was sent between the warm-up and the first fault");
         return;
     case GOODPUT_RECOVERY_ILL:
         explain_illness(&comeback->before, spec, text);

@@ -34,6 +34,7 @@ struct series_window {
     uint32_t answered;      /* of those intended in it: OK in the end */
     uint32_t closed;        /* of those intended in it: of closed loads */
     uint32_t cut_off;       /* of those intended in it: open at the end, for less than a time-out */
+    uint32_t judged_attempts; /* of those intended in it and not cut off: all their attempts */
 };
 
 struct availability_window {
@@ -241,6 +242,7 @@ void metrics_on_attempt(struct metrics *metrics, const struct sq_operation *oper
     }
     advance(metrics, now);
     last_window(metrics)->attempts++;
+    window_of_time(metrics, operation->intended)->judged_attempts++;
     metrics->attempts += is_counted(metrics, operation);
 }
 
@@ -411,6 +413,7 @@ static void forget_cut_off(struct metrics *metrics, int64_t sim_ns, struct run_r
         if (sim_ns - closing->invoked < timeout_ns) {
             struct series_window *windows = metrics->windows.items;
             windows[closing->intended / metrics->window_ns].cut_off++;
+            windows[closing->intended / metrics->window_ns].judged_attempts -= closing->attempts;
         }
         if (!cut_off_has(&metrics->cut_off, closing->load, closing->intended)) {
             continue;
@@ -532,6 +535,7 @@ void metrics_windows(struct metrics *metrics, struct vec *windows)
             .unwanted = from->unwanted,
             .judged = from->offered - from->cut_off,
             .good = from->good,
+            .judged_attempts = from->judged_attempts,
             .p50_ns = -1,
             .p99_ns = -1,
             .is_up = availability_at(metrics, availability_index(metrics, start))->is_up,

@@ -144,8 +144,7 @@ static bool parse_operator(const char **at, struct threshold *threshold, struct 
             return true;
         }
     }
-    return err_set(err, ERR_INPUT,
-                   "threshold needs an operator (< <= > >= == !=) where '%s' stands", start);
+    return err_set(err, ERR_INPUT, "threshold needs an operator (< <= > >= == !=) at '%s'", start);
 }
 
 static bool parse_number(const char *text, double *value, struct err *err)
@@ -292,7 +291,7 @@ static bool parse_confidence(const char *text, struct threshold *threshold, stru
     bool is_equality =
         threshold->comparison == THRESHOLD_EQUAL || threshold->comparison == THRESHOLD_NOT_EQUAL;
     if (is_equality || (rules[threshold->metric].intervals >> threshold->aggregation & 1) == 0) {
-        return err_set(err, ERR_INPUT, "there is no interval to judge here: leave '@ %s' out",
+        return err_set(err, ERR_INPUT, "this threshold has no confidence interval: remove '@ %s'",
                        text);
     }
     threshold->confidence = (double)millionths / 1000000;
@@ -362,7 +361,7 @@ static bool check_difference(const struct threshold *threshold, struct err *err)
         ASSERT(length < sizeof(all));
     }
     return err_set(err, ERR_INPUT,
-                   "%s is not compared between cells: 'than:' is for the difference of %s",
+                   "%s cannot be compared between configurations: 'than:' supports only %s",
                    rules[threshold->metric].name, all);
 }
 

@@ -1,19 +1,35 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Chooses the question that a campaign answers, and collects the sentences. */
+ * Chooses the sentences of the answer. Findings come first: failed checks, recovery and
+ * availability. The reason for the exit status follows, unless a finding is that reason. Checks and
+ * thresholds are said to pass only if the campaign has no failed or unknown claim. */
 #include "analysis/outcome/answer.h"
+
+#include "analysis/outcome/baseline.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 void answer_say(struct answering *answering, const char *format, ...)
 {
-    char sentence[1024];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(sentence, sizeof(sentence), format, arguments);
+    const int length = vsnprintf(NULL, 0, format, arguments);
     va_end(arguments);
-    text_printf(&answering->text, "%s%s.", answering->text.length > 0 ? " " : "", sentence);
+    ASSERT(length > 0);
+    char *sentence = arena_alloc(answering->arena, (size_t)length + 1);
+    va_start(arguments, format);
+    vsnprintf(sentence, (size_t)length + 1, format, arguments);
+    va_end(arguments);
+    /* A name such as "nodes=3" keeps its case. */
+    if (sentence[0] >= 'a' && sentence[0] <= 'z' && sentence[strcspn(sentence, " =")] != '=') {
+        sentence[0] = (char)(sentence[0] - 'a' + 'A');
+    }
+    text_printf(&answering->text, "%s%s%s", answering->text.length > 0 ? " " : "",
+                arena_one_line(answering->arena, sentence), sentence[length - 1] == '.' ? "" : ".");
 }
 
 void answer_about(struct answering *answering, enum outcome_question question, uint32_t cell,
@@ -27,18 +43,263 @@ void answer_about(struct answering *answering, enum outcome_question question, u
     }
 }
 
+void answer_cite(struct answering *answering, enum outcome_question question,
+                 const struct outcome_claim *claim)
+{
+    answering->is_status_explained |= claim->status == answering->outcome->status;
+    answer_about(answering, question, claim->cell, claim);
+}
+
+/* ------------------------------------------------------------------------------- the exit status
+ */
+
+/* Did the scenario not run as written? Its results then describe another scenario. */
+static bool is_about_setup(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_UNMET || claim->kind == OUTCOME_FAULT ||
+           claim->kind == OUTCOME_LOAD;
+}
+
+/* A cause ranks above its consequences. */
+static uint32_t rank_of(const struct outcome_claim *claim)
+{
+    if (claim->kind == OUTCOME_SEEDS) {
+        return 5;
+    }
+    if (is_about_setup(claim)) {
+        return claim->kind == OUTCOME_UNMET ? 4 : 3;
+    }
+    if (claim->kind == OUTCOME_RUNS) {
+        const bool is_limit = strstr(claim->message, "limit") != NULL;
+        return claim->status == EXIT_CHECK_FAILED || is_limit ? 2 : 0;
+    }
+    return 1;
+}
+
+/* The claim that best explains the exit status; NULL: the campaign passed. */
+static const struct outcome_claim *decisive_claim(const struct outcome *outcome)
+{
+    const struct outcome_claim *best = NULL;
+    for (uint32_t i = 0; i < outcome->claim_count && outcome->status != EXIT_HELD; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->status == outcome->status && (best == NULL || rank_of(claim) > rank_of(best))) {
+            best = claim;
+        }
+    }
+    return best;
+}
+
+/* Did a failure occur that the scenario's `expect` demands? */
+static bool is_failure_reproduced(const struct judging *judging)
+{
+    const struct outcome *outcome = judging->outcome;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct expectation *expectation = &judging->expectations[i];
+        const uint32_t verdicts = judging->asked->cells[i].spec->verdicts_expected;
+        const int64_t stable = (verdicts & 1u << OUTCOME_STABLE) != 0
+                                   ? outcome->cells[i].arms.verdicts[OUTCOME_STABLE]
+                                   : 0;
+        if (expectation->expected > 0 || expectation->right > stable) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---------------------------------------------------------------------------------- measurements
+ */
+
+/* Returns true if that holds for the whole campaign. */
+static bool say_no_success(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    bool *is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool));
+    int64_t offered = 0;
+    int64_t ok = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        is_member[i] = outcome->cells[i].offered > 0 && outcome->cells[i].ok == 0;
+        offered += is_member[i] ? outcome->cells[i].offered : 0;
+        ok += outcome->cells[i].ok;
+    }
+    if (offered > 0) {
+        answer_say(answering, "%sno request succeeded: all %lld failed",
+                   answer_with_all(answering, is_member), (long long)offered);
+    }
+    return offered > 0 && ok == 0;
+}
+
+static double success_of(const struct outcome_cell *cell)
+{
+    return (double)cell->ok / (double)cell->offered;
+}
+
+static void say_success(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_cell *cells = outcome->cells;
+    uint32_t worst = OUTCOME_WHOLE;
+    uint32_t best = OUTCOME_WHOLE;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        if (cells[i].offered > 0) {
+            const double rate = success_of(&cells[i]);
+            worst = worst == OUTCOME_WHOLE || rate < success_of(&cells[worst]) ? i : worst;
+            best = best == OUTCOME_WHOLE || rate > success_of(&cells[best]) ? i : best;
+        }
+    }
+    if (worst == OUTCOME_WHOLE) {
+        return;
+    }
+    const char *least = answer_percent(answering, success_of(&cells[worst]));
+    const char *most = answer_percent(answering, success_of(&cells[best]));
+    const char *faults = answer_faults(answering);
+    if (strcmp(least, most) == 0) {
+        answer_say(answering, "the success rate was %s in %s%s%s", least,
+                   answer_runs(answering, outcome->runs), *faults != '\0' ? " with " : "", faults);
+    } else {
+        answer_say(answering, "the success rate ranged from %s with %s to %s with %s", least,
+                   answer_name(answering, worst), most, answer_name(answering, best));
+    }
+}
+
+/* Says nothing unless all thresholds were met wherever they were evaluated. */
+static void say_thresholds_met(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *first = NULL;
+    bool are_met = true;
+    uint32_t count = 0;
+    struct map names;
+    map_init(&names);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_THRESHOLD) {
+            are_met = are_met && !claim->is_open && !claim->is_expected;
+            first = first == NULL ? claim : first;
+            map_put(&names, hash_text(claim->name), 0);
+            count++;
+        }
+    }
+    if (first != NULL && are_met) {
+        answer_cite(answering, OUTCOME_ASKS_THRESHOLD, first);
+        if (count == 1) {
+            answer_say(answering, "%sthe threshold '%s' was met (observed: %s)",
+                       answer_with(answering, first->cell), first->name, first->observed);
+        } else if (names.count == 1) {
+            answer_say(answering, "the threshold '%s' was met in %u configurations", first->name,
+                       count);
+        } else {
+            answer_say(answering,
+                       names.count == 2 ? "both thresholds were met" : "all %u thresholds were met",
+                       names.count);
+        }
+    }
+    map_release(&names);
+}
+
+static const struct outcome_claim *find_change(const struct outcome *outcome, const char *topic)
+{
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        if (outcome->claims[i].kind == OUTCOME_BASELINE &&
+            strcmp(outcome->claims[i].topic, topic) == 0) {
+            return &outcome->claims[i];
+        }
+    }
+    return NULL;
+}
+
+/* Of a campaign that passed. */
+static void say_baseline(struct answering *answering)
+{
+    const char *name = answering->judging->asked->baseline->name;
+    const struct outcome_claim *worse = find_change(answering->outcome, "worse");
+    const struct outcome_claim *unclear = find_change(answering->outcome, "unclear");
+    const struct outcome_claim *better = find_change(answering->outcome, "better");
+    if (worse != NULL) {
+        answer_say(answering, "%s%s got worse than in the baseline '%s', within the allowed limit",
+                   answer_with(answering, worse->cell), worse->name, name);
+    } else if (unclear != NULL) {
+        answer_say(answering, "%s%s may differ from the baseline '%s': about %llu seeds would tell",
+                   answer_with(answering, unclear->cell), unclear->name, name,
+                   (unsigned long long)unclear->needed);
+    } else if (better != NULL) {
+        answer_say(answering, "no regression from the baseline '%s' was found, and %s%s improved",
+                   name, answer_with(answering, better->cell), better->name);
+    } else {
+        answer_say(answering, "no regression from the baseline '%s' was found", name);
+    }
+}
+
+/* ------------------------------------------------------------------------------------ the answer
+ */
+
+static void say_results(struct answering *answering, const struct outcome_claim *decisive)
+{
+    const struct outcome *outcome = answering->outcome;
+    const bool has_no_success = say_no_success(answering);
+    bool has_finding = answer_failed_checks(answering);
+    has_finding |= answer_recovery(answering);
+    has_finding |= answer_availability(answering);
+    if (decisive != NULL) {
+        if (!answering->is_status_explained) {
+            answer_claim(answering, decisive);
+        }
+        return;
+    }
+    if (!has_finding) {
+        if (!answer_passed_checks(answering) && !has_no_success) {
+            say_success(answering);
+        }
+        say_thresholds_met(answering);
+    }
+    if (answering->judging->asked->baseline != NULL) {
+        say_baseline(answering);
+    }
+    if (answering->text.length == 0) {
+        answer_say(answering, "%s ended without a failure, but no check or threshold was tested",
+                   answer_runs(answering, outcome->runs));
+    }
+}
+
+static void say_all(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *decisive = decisive_claim(outcome);
+    if (outcome->status == EXIT_NONDETERMINISM) {
+        answer_cite(answering, OUTCOME_ASKS_OTHER, decisive);
+        answer_say(answering, "the system is not deterministic: %s", decisive->observed);
+    } else if (outcome->status == EXIT_INTERRUPTED) {
+        answer_cite(answering, OUTCOME_ASKS_OTHER, decisive);
+        answer_say(answering, "the campaign was interrupted after %lld of %s",
+                   (long long)outcome->runs, answer_runs(answering, (int64_t)outcome->asked));
+        answer_failed_checks(answering);
+    } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
+        answer_claim(answering, decisive);
+        answer_failed_checks(answering);
+    } else {
+        say_results(answering, decisive);
+        if (outcome->missing > 0 && (decisive == NULL || decisive->kind != OUTCOME_SEEDS)) {
+            answer_say(answering, "only %lld of %s were completed", (long long)outcome->runs,
+                       answer_runs(answering, (int64_t)outcome->asked));
+        }
+    }
+}
+
 void judge_answer(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
-    struct answering answering = {.judging = judging,
-                                  .outcome = outcome,
-                                  .arena = &outcome->arena,
-                                  .answer = {.cell = OUTCOME_WHOLE, .remark = ""}};
-    text_init(&answering.text);
-    if (!answer_availability(&answering)) {
-        answer_say(&answering, "%lld of %lld runs did not pass", (long long)outcome->failing,
-                   (long long)outcome->runs);
+    if (!judging->is_fine) {
+        return;
     }
+    const bool is_reproduced = outcome->status == EXIT_HELD && is_failure_reproduced(judging);
+    struct answering answering = {
+        .judging = judging,
+        .outcome = outcome,
+        .arena = &outcome->arena,
+        .answer = {.cell = OUTCOME_WHOLE,
+                   .remark = is_reproduced ? "expected failure reproduced" : ""}};
+    text_init(&answering.text);
+    say_all(&answering);
+    ASSERT(answering.text.length > 0);
     outcome->answer = answering.answer;
     outcome->answer.text = judging_text(judging, text_of(&answering.text));
     text_release(&answering.text);

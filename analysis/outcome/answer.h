@@ -14,11 +14,12 @@ struct answering {
     const struct outcome *outcome;
     struct arena *arena;
     struct text text;
-    bool has_subject; /* `answer` has its question, cell and claim */
+    bool has_subject;         /* `answer` has its question, cell and claim */
+    bool is_status_explained; /* a sentence gives the reason for the exit status */
     struct outcome_answer answer;
 };
 
-/* Appends a sentence, given without its full stop. */
+/* Appends a sentence, given without its full stop. Its first letter is capitalized. */
 void answer_say(struct answering *answering, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Sets the question and its support, unless an earlier sentence has. `cell` may be OUTCOME_WHOLE,
@@ -26,8 +27,43 @@ void answer_say(struct answering *answering, const char *format, ...)
 void answer_about(struct answering *answering, enum outcome_question question, uint32_t cell,
                   const struct outcome_claim *claim);
 
+/* Reports that a sentence states this claim, and makes it the support if there is none yet. */
+void answer_cite(struct answering *answering, enum outcome_question question,
+                 const struct outcome_claim *claim);
+
+/* answer_phrases.c: parts of sentences, in the arena. */
+/* "1 run", "20 runs" */
+const char *answer_runs(struct answering *answering, int64_t runs);
+/* "14%", "99.97%": never rounded to 0% or 100%. */
+const char *answer_percent(struct answering *answering, double fraction);
+/* "a", "a and b", "a, b and c" */
+const char *answer_list(struct answering *answering, const char *const *items, uint32_t count);
+/* "nodes=3", or "'always'" for a name without a key. */
+const char *answer_name(struct answering *answering, uint32_t cell);
+/* "with nodes=3, "; "" for OUTCOME_WHOLE and for a campaign of one cell. */
+const char *answer_with(struct answering *answering, uint32_t cell);
+/* The same for one or more cells, by their common setting if they have one. */
+const char *answer_with_all(struct answering *answering, const bool *is_member);
+/* "power loss" for the action "power-loss". */
+const char *answer_fault_noun(struct answering *answering, const char *action);
+/* "power loss and network partition": the faults that had an effect; "": none are known. */
+const char *answer_faults(struct answering *answering);
+
+/* check_phrases.c: what a check's result means, as a clause: "no acknowledged write was lost". */
+struct check_phrases {
+    const char *passed;
+    const char *failed;
+};
+/* NULL: the check is not built in. */
+const struct check_phrases *check_phrases_find(const char *name);
+
 /* Each of these adds its sentences. False: the campaign does not ask that question, and nothing was
  * added. */
 bool answer_availability(struct answering *answering);
+bool answer_recovery(struct answering *answering);
+bool answer_failed_checks(struct answering *answering);
+bool answer_passed_checks(struct answering *answering);
+/* answer_status.c: states a claim that did not pass. */
+void answer_claim(struct answering *answering, const struct outcome_claim *claim);
 
 #endif

@@ -40,7 +40,7 @@ static void take_load(struct judging *judging, uint32_t cell, const struct resul
                                                   .cell = cell,
                                                   .topic = "load",
                                                   .name = load->name,
-                                                  .observed = "sent nothing",
+                                                  .observed = "sent no request",
                                                   .status = EXIT_UNKNOWN,
                                                   .is_idle = true});
 }
@@ -51,16 +51,16 @@ static void take_group(struct judging *judging, uint32_t cell, const struct resu
     if (row->values[3].integer > 0) {
         judging_take_effect(judging, "group", row->values[1].text);
     } else if (!is_called_by_load && is_about_run(judging, cell)) {
-        judging_claim(judging,
-                      (struct outcome_claim){.kind = OUTCOME_LOAD,
-                                             .cell = cell,
-                                             .topic = "group",
-                                             .name = judging_text(judging, row->values[1].text),
-                                             .observed = arena_printf(&judging->outcome->arena,
-                                                                      "'%s' asked it nothing",
-                                                                      row->values[2].text),
-                                             .status = EXIT_UNKNOWN,
-                                             .is_idle = true});
+        judging_claim(judging, (struct outcome_claim){
+                                   .kind = OUTCOME_LOAD,
+                                   .cell = cell,
+                                   .topic = "group",
+                                   .name = judging_text(judging, row->values[1].text),
+                                   .observed = arena_printf(&judging->outcome->arena,
+                                                            "received no request from '%s'",
+                                                            row->values[2].text),
+                                   .status = EXIT_UNKNOWN,
+                                   .is_idle = true});
     }
 }
 

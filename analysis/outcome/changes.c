@@ -52,11 +52,11 @@ struct changes {
     struct pairs pairs;
     uint64_t more; /* seeds that violate more checks than before, and those that violate fewer */
     uint64_t fewer;
-    double chance_more;           /* of so many or more of them, if the builds are alike */
+    double chance_more; /* of so many or more of them, if the builds are alike */
     struct permutation_test_answer *answers; /* of all that is compared */
     struct permutation_test_answer *named;   /* of the checks: are they violated more often? */
-    double critical;              /* score that is rare enough */
-    struct change *list;          /* of all that is compared */
+    double critical;                         /* score that is rare enough */
+    struct change *list;                     /* of all that is compared */
 };
 
 /* ---------------------------------------------------------------------------------------- tests */
@@ -236,7 +236,7 @@ static const char *write_value(struct arena *arena, const struct compared *compa
                                                 sum / (double)compared->pairs, text, sizeof(text)));
 }
 
-/* ": +5.3 % (2.1 % .. 8 %), by accident 1 in 2000" */
+/* ": +5.3% (95% CI +2.1% to +8%), p = 0.0005" */
 static const char *write_change(struct arena *arena, const struct change *change)
 {
     const char *amount = "";
@@ -245,14 +245,13 @@ static const char *write_change(struct arena *arena, const struct change *change
     }
     if (isfinite(change->value) && isfinite(change->interval.low) &&
         isfinite(change->interval.high)) {
-        amount = arena_printf(arena, " %+.3g %% (%+.3g %% .. %+.3g %%),", 100 * change->value,
+        amount = arena_printf(arena, " %+.3g%% (95%% CI %+.3g%% to %+.3g%%),", 100 * change->value,
                               100 * change->interval.low, 100 * change->interval.high);
     }
     return change->word == WORD_UNCLEAR
-               ? arena_printf(arena, ":%s too few seeds to tell, about %llu would do", amount,
+               ? arena_printf(arena, ":%s not significant, about %llu seeds are needed", amount,
                               (unsigned long long)change->needed)
-               : arena_printf(arena, ":%s by accident 1 in %.0f", amount,
-                              floor(1 / change->chance + 1e-9));
+               : arena_printf(arena, ":%s p = %.2g", amount, change->chance);
 }
 
 /* The command that repeats a run which violates the check now, and did not before. */
@@ -273,9 +272,8 @@ static void claim(const struct changes *changes, uint32_t place)
     bool is_allowed = false;
     const char *observed;
     if (compared->quantity == NULL) {
-        observed =
-            arena_printf(arena, "violated in %.0f of %llu runs, in %.0f before%s", compared->now,
-                         (unsigned long long)compared->pairs, compared->before, amount);
+        observed = arena_printf(arena, "failed in %.0f of %llu runs, %.0f before%s", compared->now,
+                                (unsigned long long)compared->pairs, compared->before, amount);
     } else {
         const int64_t allowed = judging->asked->cells[compared->cell]
                                     .spec->baseline_allows[compared->quantity->allowed];
@@ -323,22 +321,23 @@ static void claim_checks(const struct changes *changes)
         change.needed =
             (uint64_t)ceil((double)seeds * DEFECTS_SEEN / (double)(changes->more - changes->fewer));
     }
-    judging_claim(judging,
-                  (struct outcome_claim){
-                      .kind = OUTCOME_BASELINE,
-                      .cell = OUTCOME_WHOLE,
-                      .topic = words[change.word],
-                      .name = "all checks together",
-                      .observed = arena_printf(
-                          arena, "%llu of %llu seeds violate more checks than before, %llu fewer%s",
-                          (unsigned long long)changes->more, seeds,
-                          (unsigned long long)changes->fewer, write_change(arena, &change)),
-                      .value = NAN,
-                      .interval = {NAN, NAN},
-                      .needed = change.needed,
-                      .status = is_worse ? EXIT_THRESHOLD : EXIT_HELD,
-                      .is_open = !is_worse,
-                  });
+    judging_claim(
+        judging,
+        (struct outcome_claim){
+            .kind = OUTCOME_BASELINE,
+            .cell = OUTCOME_WHOLE,
+            .topic = words[change.word],
+            .name = "all checks together",
+            .observed = arena_printf(
+                arena, "%llu of %llu seeds fail more checks than before, and %llu fail fewer%s",
+                (unsigned long long)changes->more, seeds, (unsigned long long)changes->fewer,
+                write_change(arena, &change)),
+            .value = NAN,
+            .interval = {NAN, NAN},
+            .needed = change.needed,
+            .status = is_worse ? EXIT_THRESHOLD : EXIT_HELD,
+            .is_open = !is_worse,
+        });
 }
 
 /* ------------------------------------------------------------------------- what can be compared */
@@ -360,7 +359,7 @@ static const char *obstacle_of(const struct changes *changes, uint32_t cell)
         return "no seed in common";
     }
     if (asked_is_estimate(asked->cells[cell].spec) && counts->same < counts->pairs) {
-        return "an estimate, which runs no code: another squall makes it otherwise";
+        return "the estimates differ, and they depend on the version of squall, not on your code";
     }
     return is_enough || only_before + counts->only_now == 0
                ? ""
@@ -380,7 +379,7 @@ static const char *list_obstacles(const struct changes *changes)
     uint32_t found = 0;
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const char *obstacle = obstacle_of(changes, i);
-        const char *label = asked->cells[i].label;
+        const char *label = changes->judging->outcome->cells[i].name;
         found += obstacle[0] != '\0' ? 1 : 0;
         if (obstacle[0] != '\0' && found <= OBSTACLES_NAMED) {
             list = arena_printf(arena, "%s; %s%s%s", list, label, label[0] == '\0' ? "" : ": ",
@@ -389,7 +388,7 @@ static const char *list_obstacles(const struct changes *changes)
     }
     return found <= OBSTACLES_NAMED
                ? list
-               : arena_printf(arena, "%s; %u more cells", list, found - OBSTACLES_NAMED);
+               : arena_printf(arena, "%s; %u more configurations", list, found - OBSTACLES_NAMED);
 }
 
 static void claim_pairs(const struct changes *changes)
@@ -400,13 +399,14 @@ static void claim_pairs(const struct changes *changes)
     const char *obstacles = list_obstacles(changes);
     const bool is_few = pairs->seeds.count > 0 && seeds < SEEDS_MIN;
     const char *power =
-        is_few ? arena_printf(arena, "too few seeds to tell anything: %d would do", SEEDS_MIN)
+        is_few ? arena_printf(arena, "a comparison needs at least %d seeds", SEEDS_MIN)
         : pairs->seeds.count == 0
             ? ""
-            : arena_printf(arena,
-                           "a defect in %.2g %% of the seeds is found 19 of 20 times; of equal "
-                           "builds anything is called worse or better %.0f of 100 times at most",
-                           fmin(100, 100 * DEFECTS_SEEN / (double)seeds), 100 * BASELINE_RISK);
+            : arena_printf(
+                  arena,
+                  "A bug that affects %.2g%% of the seeds is detected with 95%% probability. For "
+                  "equivalent builds, the probability of reporting any change is at most %.0f%%.",
+                  fmin(100, 100 * DEFECTS_SEEN / (double)seeds), 100 * BASELINE_RISK);
     judging_claim(
         changes->judging,
         (struct outcome_claim){
@@ -414,9 +414,9 @@ static void claim_pairs(const struct changes *changes)
             .cell = OUTCOME_WHOLE,
             .topic = "runs",
             .name = "both have the same cells and seeds",
-            .observed = arena_printf(arena, "%llu of %llu runs are the same bit for bit%s",
-                                     (unsigned long long)pairs->sum.same,
-                                     (unsigned long long)pairs->sum.pairs, obstacles),
+            .observed = arena_printf(arena, "%llu runs compared, %llu of them identical%s",
+                                     (unsigned long long)pairs->sum.pairs,
+                                     (unsigned long long)pairs->sum.same, obstacles),
             .value = NAN,
             .interval = {NAN, NAN},
             .needed = is_few ? SEEDS_MIN : 0,

@@ -29,7 +29,7 @@ static int compare_rows(const void *left, const void *right)
                               : strcmp(a->name, b->name);
 }
 
-static struct check_row *find_row(const struct judging *judging, uint32_t cell, const char *name)
+struct check_row *judging_find_row(const struct judging *judging, uint32_t cell, const char *name)
 {
     const struct check_row wanted = {.cell = cell, .name = name};
     return judging->rows.count == 0 ? NULL
@@ -73,7 +73,7 @@ static void take_counts(struct judging *judging, uint32_t cell, const struct res
 
 static void take_example(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    struct check_row *found = find_row(judging, cell, row->values[1].text);
+    struct check_row *found = judging_find_row(judging, cell, row->values[1].text);
     if (found != NULL) {
         found->seed = judging_text(judging, row->values[2].text);
         found->message = judging_text(judging, row->values[3].text);
@@ -82,7 +82,7 @@ static void take_example(struct judging *judging, uint32_t cell, const struct re
 
 static void take_late(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    struct check_row *found = find_row(judging, cell, row->values[1].text);
+    struct check_row *found = judging_find_row(judging, cell, row->values[1].text);
     if (found != NULL) {
         found->is_late = true;
     }
@@ -152,8 +152,8 @@ static const struct check_row *pooled_row(const struct judging *judging, uint32_
                               check->checker == NULL && checks_evidence(check->name) == 0;
     const bool is_old = asked_named(judging->asked->cells[cell].spec, pool) == NULL ||
                         judging->outcome->cells[cell].pass > 0;
-    return is_invariant && is_old && find_row(judging, cell, check->name) == NULL
-               ? find_row(judging, cell, pool)
+    return is_invariant && is_old && judging_find_row(judging, cell, check->name) == NULL
+               ? judging_find_row(judging, cell, pool)
                : NULL;
 }
 
@@ -203,15 +203,18 @@ bool judging_is_meant(const struct asked_cell *cell, const char *check)
            (cell->spec->verdicts_expected != 0 && strcmp(check, "verdict") == 0);
 }
 
-static const char *describe(struct judging *judging, const struct check_row *row)
+static const char *describe(struct judging *judging, const struct check_row *row,
+                            const struct spec_check *check)
 {
     struct arena *arena = &judging->outcome->arena;
-    const long long runs = (long long)row->runs;
+    /* A model's own invariant has rows only for the runs that violate it. */
+    const long long runs = check != NULL ? row->runs : judging->outcome->cells[row->cell].runs;
     if (row->violated > 0) {
-        return arena_printf(arena, "violated in %lld of %lld runs", (long long)row->violated, runs);
+        return arena_printf(arena, "failed in %lld of %lld %s", (long long)row->violated, runs,
+                            runs == 1 ? "run" : "runs");
     }
     if (row->runs == 0) {
-        return "judged in no run";
+        return "not evaluated in any run";
     }
     if (row->unknown > 0) {
         return arena_printf(arena, "%s in %lld of %lld runs",
@@ -221,9 +224,9 @@ static const char *describe(struct judging *judging, const struct check_row *row
     if (row->is_idle) {
         return arena_printf(arena, "compared nothing in %lld %s", runs, runs == 1 ? "run" : "runs");
     }
-    return arena_printf(arena, "held in %lld %s, %lld comparisons%s", runs,
+    return arena_printf(arena, "passed in %lld %s, %lld comparisons%s", runs,
                         runs == 1 ? "run" : "runs", (long long)row->comparisons,
-                        row->known > 0 ? ", but for a known defect" : "");
+                        row->known > 0 ? ", except for a known bug" : "");
 }
 
 static void claim_check(struct judging *judging, const struct check_row *row,
@@ -236,25 +239,24 @@ static void claim_check(struct judging *judging, const struct check_row *row,
         row->violated > 0 && (is_consequence || judging_is_meant(cell, row->name));
     const char *missing = missing_evidence(row);
     const bool is_open = row->violated == 0 && (row->unknown > 0 || row->runs == 0);
-    judging_claim(judging,
-                  (struct outcome_claim){
-                      .kind = OUTCOME_CHECK,
-                      .cell = row->cell,
-                      .topic = word_of(check),
-                      .name = row->name,
-                      .observed = describe(judging, row),
-                      .status = row->violated > 0 && !is_expected       ? EXIT_CHECK_FAILED
-                                : row->is_idle || (is_open && is_plain) ? EXIT_UNKNOWN
-                                                                        : EXIT_HELD,
-                      .is_expected = is_expected,
-                      .is_open = is_open || row->is_idle,
-                      .is_idle = row->is_idle,
-                      .line = check != NULL ? check->place.line : 0,
-                      .message = row->is_idle      ? "nothing in any run put the check to the test"
-                                 : missing != NULL ? missing
-                                                   : row->message,
-                      .replay = judging_replay(judging, row->cell, row->seed),
-                  });
+    judging_claim(judging, (struct outcome_claim){
+                               .kind = OUTCOME_CHECK,
+                               .cell = row->cell,
+                               .topic = word_of(check),
+                               .name = row->name,
+                               .observed = describe(judging, row, check),
+                               .status = row->violated > 0 && !is_expected       ? EXIT_CHECK_FAILED
+                                         : row->is_idle || (is_open && is_plain) ? EXIT_UNKNOWN
+                                                                                 : EXIT_HELD,
+                               .is_expected = is_expected,
+                               .is_open = is_open || row->is_idle,
+                               .is_idle = row->is_idle,
+                               .line = check != NULL ? check->place.line : 0,
+                               .message = row->is_idle      ? "no run exercised this check"
+                                          : missing != NULL ? missing
+                                                            : row->message,
+                               .replay = judging_replay(judging, row->cell, row->seed),
+                           });
 }
 
 static void claim_cell(struct judging *judging, uint32_t cell)
@@ -263,7 +265,7 @@ static void claim_cell(struct judging *judging, uint32_t cell)
     for (uint32_t i = 0; i < spec->check_count && !asked_is_estimate(spec); i++) {
         const struct spec_check *check = &spec->checks[i];
         const struct check_row nothing = {.cell = cell, .name = check->name};
-        const struct check_row *row = find_row(judging, cell, check->name);
+        const struct check_row *row = judging_find_row(judging, cell, check->name);
         if (check->word != SPEC_SOMETIMES) {
             claim_check(judging, row != NULL ? row : &nothing, check);
         }

@@ -80,7 +80,7 @@ static void claim_gate(struct judging *judging, uint32_t index)
                       .cell = index,
                       .topic = "gate",
                       .name = "few runs stay stuck",
-                      .observed = arena_printf(arena, "%s: %llu of %llu runs are stuck",
+                      .observed = arena_printf(arena, "%s: %llu of %llu runs did not recover",
                                                cell->arms.gate, (unsigned long long)gate->stuck,
                                                (unsigned long long)gate->taken),
                       .status = unstable > 0 ? EXIT_CHECK_FAILED : statuses[gate->decision],
@@ -175,10 +175,10 @@ static void claim_violation(struct judging *judging, uint32_t index)
                                   : EXIT_HELD,
             .message = expectation->unexpected == 0
                            ? ""
-                           : arena_printf(arena, "%lld %s another check, which nobody expected",
+                           : arena_printf(arena, "%lld %s that the scenario does not expect",
                                           (long long)expectation->unexpected,
-                                          expectation->unexpected == 1 ? "violation is of"
-                                                                       : "violations are of"),
+                                          expectation->unexpected == 1 ? "failure occurred"
+                                                                       : "failures occurred"),
         });
 }
 
@@ -201,7 +201,7 @@ static void claim_runs(struct judging *judging, uint32_t index)
         .topic = "runs",
         .name = "every run is decided",
         .observed = cell->runs == 0
-                        ? "nothing was run"
+                        ? "no run was completed"
                         : arena_printf(arena, "%lld of %lld",
                                        (long long)(cell->runs - cell->error - cell->unknown),
                                        (long long)cell->runs),

@@ -77,9 +77,9 @@ static void add_window(const struct judging *judging, struct text *text)
     }
     if (height > 0) {
         text_printf(text,
-                    "In one second clients send %s%.0f requests with retries, each one of %.0f (a "
-                    "key, and what is done with it). If any may be lost, and they may come in any "
-                    "order, that allows (2 \xc3\x97 %.0f)^%.0f \xc3\x97 %.0f! = ",
+                    "Clients make %s%.0f attempts per second, each one of %.0f combinations of key "
+                    "and operation. If any attempt can be lost and they can arrive in any order, "
+                    "one second allows (2 \xc3\x97 %.0f)^%.0f \xc3\x97 %.0f! = ",
                     judging->asked->cell_count > 1 ? "up to " : "", most.numbers, exp2(most.bits),
                     exp2(most.bits), most.numbers, most.numbers);
         exploration_add_number(text, height);
@@ -104,13 +104,13 @@ void judge_explored(struct judging *judging)
     add_window(judging, &text);
     text_printf(
         &text,
-        "Seen: %lld run%s, %lld different, %lld of them only once; so about %.3g%% of further "
-        "runs would be new. What happens in more than %.2g%% of the runs%s was seen at "
-        "least once, with 95%% confidence; what is rarer may have been missed",
+        "The campaign has %lld run%s: %lld distinct, %lld of them seen only once. About %.3g%% of "
+        "further runs would be new. With 95%% confidence, a behavior that occurs in more than "
+        "%.2g%% of the runs%s was seen at least once. Rarer behavior may have been missed",
         (long long)seen.runs, seen.runs == 1 ? "" : "s", (long long)seen.different,
         (long long)seen.once, 100.0 * (double)seen.once / (double)seen.runs,
         100 * bound_upper(0, (uint64_t)seen.least, .95),
-        judging->asked->cell_count > 1 ? " of a cell" : "");
+        judging->asked->cell_count > 1 ? " of a configuration" : "");
     judging->outcome->explored = judging_text(judging, text_of(&text));
     text_release(&text);
 }

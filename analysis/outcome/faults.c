@@ -178,16 +178,16 @@ static const char *excuse(struct judging *judging, const struct effect *effect)
 {
     const struct spec_fault *fault = effect->fault;
     if (effect->reach == FAULT_WAITED) {
-        return is_drawn(fault) ? "began in no run, as the seeds have it" : NULL;
+        return is_drawn(fault) ? "was not injected in any run, by random choice" : NULL;
     }
     if (effect->reach == FAULT_DREW_NOBODY) {
-        return "its random share of the nodes was none";
+        return "its random selection contained no node";
     }
     if (effect->reach < FAULT_BEGAN) {
         return NULL;
     }
     if (!asks_for_change(fault)) {
-        return "asks for no change";
+        return "is configured to change nothing";
     }
     if (effect->passed == 0 || chance_to_miss(fault, effect->passed) < CHANCE_LEAST) {
         return NULL;
@@ -203,10 +203,11 @@ static const char *missing(struct judging *judging, const struct spec_selector *
 {
     static const char *const roles[] = {"", "a follower", "a candidate", "a leader"};
     if (selector->as != NULL && strcmp(selector->as, SPEC_AS_EVENT) != 0) {
-        return arena_printf(&judging->outcome->arena, "none that '%s' struck was up", selector->as);
+        return arena_printf(&judging->outcome->arena, "no node affected by '%s' was up",
+                            selector->as);
     }
     if (node_set_is_empty(&selector->nodes)) {
-        return "its nodes are not there"; /* they are in other cells of the sweep */
+        return "its nodes do not exist"; /* they are in other cells of the sweep */
     }
     return selector->role == SQ_ROLE_NONE
                ? "none of its nodes was up"
@@ -230,7 +231,7 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
     }
     if (fault->kind == SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_STOP &&
         fault->clock_drift_ppm == 0 && !fault->jumps_monotonic) {
-        return "nobody asked its clocks for the time of day";
+        return "no node read the wall-clock time";
     }
     return wording_of(fault).no_items;
 }
@@ -239,13 +240,13 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
 static const char *powerless(const struct spec_fault *fault)
 {
     if (fault->kind == SPEC_NETWORK_CHAOS && fault->correlation > 0) {
-        return "with a correlation, a share is met less often than it says";
+        return "with a correlation, the actual percentage is lower than the configured one";
     }
     return wording_of(fault).unchanged;
 }
 
-/* In the words of the scenario: "waited in vain for 'fsync: log*, count: 3'" */
-static const char *in_vain(struct judging *judging, const struct spec_event *when)
+/* In the words of the scenario: "the event 'fsync: log*, count: 3' never occurred" */
+static const char *missing_event(struct judging *judging, const struct spec_event *when)
 {
     static const char *const keys[] = {[SPEC_EVENT_PROBE] = "probe",
                                        [SPEC_EVENT_ROLE] = "event",
@@ -256,7 +257,7 @@ static const char *in_vain(struct judging *judging, const struct spec_event *whe
     const char *count = when->count == 1
                             ? ""
                             : arena_printf(arena, ", count: %llu", (unsigned long long)when->count);
-    return arena_printf(arena, "waited in vain for '%s: %s%s'", keys[when->kind], when->name,
+    return arena_printf(arena, "the event '%s: %s%s' never occurred", keys[when->kind], when->name,
                         count);
 }
 
@@ -266,12 +267,12 @@ static const char *reason(struct judging *judging, const struct effect *effect)
     switch (effect->reach) {
     case FAULT_WAITED:
         if (fault->when.kind != SPEC_EVENT_NONE) {
-            return in_vain(judging, &fault->when);
+            return missing_event(judging, &fault->when);
         }
-        return "its time did not come";
+        return "its start time was not reached";
     case FAULT_DREW_NOBODY:
     case FAULT_REACH_COUNT:
-        return "its time did not come";
+        return "its start time was not reached";
     case FAULT_NO_NODE:
         return missing(judging, &fault->selector);
     case FAULT_NO_TARGET:
@@ -356,7 +357,7 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     row->effect = isnan(row->asked) || row->passed == 0
                       ? arena_printf(arena, "%s %s", count_things(judging, fault, row->changed),
                                      wording_of(fault).changed)
-                      : arena_printf(arena, "%.3g%% of %s %s, %s asked for",
+                      : arena_printf(arena, "%.3g%% of %s %s, %s configured",
                                      100 * (double)row->changed / (double)row->passed,
                                      count_things(judging, fault, row->passed),
                                      wording_of(fault).changed, asked_text(arena, row));
@@ -417,7 +418,7 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
                                       runs == 1 ? "run" : "runs");
     } else if (effect->counted < runs) {
         claim.observed = arena_printf(
-            arena, "was looked at in %lld of %lld runs only, and changed nothing there",
+            arena, "was measured in only %lld of %lld runs, and changed nothing in them",
             (long long)effect->counted, (long long)runs);
         claim.is_open = true;
     } else {

@@ -25,6 +25,7 @@ struct check_row {
     const char *seed; /* of the shortest run that violates it, or else could not decide; NULL: none
                        */
     const char *message;
+    int64_t lost_most; /* acknowledged writes that one run lost; 0: not counted */
 };
 
 /* The counts used to evaluate a cell's expectation. */
@@ -49,6 +50,7 @@ struct cell_sums {
     struct share unanswered; /* operations that did not succeed */
     double recovery_ns;      /* of all that recovered */
     int64_t recoveries;
+    double observed_s;  /* the shortest observation of a run that failed the recovery test */
     struct vec digests; /* uint64_t, of runs that ended by themselves */
 };
 
@@ -101,6 +103,8 @@ const char *judging_replay(struct judging *judging, uint32_t cell, const char *s
 
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
+/* The counts of a check in a cell; NULL: no run has it. */
+struct check_row *judging_find_row(const struct judging *judging, uint32_t cell, const char *name);
 /* True if the scenario is meant to show a violation of this check in this cell. */
 bool judging_is_meant(const struct asked_cell *cell, const char *check);
 /* arms.c: four-arm verdicts and their sequential test. */

@@ -222,7 +222,7 @@ static const char *describe_unanswered(struct outcome *outcome)
         }
         if (sums[most] == 0) {
             return all == 0 ? ""
-                            : arena_printf(&outcome->arena, "%lld of %lld operations: %s",
+                            : arena_printf(&outcome->arena, "%lld of %lld requests: %s",
                                            (long long)all, (long long)offered, list);
         }
         list = arena_printf(&outcome->arena, "%s%s%lld %s", list, *list == '\0' ? "" : ", ",
@@ -247,15 +247,15 @@ static const char *describe_conflicts(struct outcome *outcome)
         return "";
     }
     const char *text = arena_printf(
-        &outcome->arena, "%lld when replicas merged, %.3g for 1000 operations",
-        (long long)conflicts, offered == 0 ? 0 : 1000.0 * (double)conflicts / (double)offered);
+        &outcome->arena, "%lld in replica merges, %.3g per 1000 requests", (long long)conflicts,
+        offered == 0 ? 0 : 1000.0 * (double)conflicts / (double)offered);
     if (outcome->cell_count == 1) {
         return text;
     }
     return most->conflicts == conflicts
-               ? arena_printf(&outcome->arena, "%s, all with %s", text, most->label)
+               ? arena_printf(&outcome->arena, "%s, all with %s", text, most->name)
                : arena_printf(&outcome->arena, "%s; %lld of them with %s", text,
-                              (long long)most->conflicts, most->label);
+                              (long long)most->conflicts, most->name);
 }
 
 static const char *describe_gone(struct outcome *outcome)
@@ -264,13 +264,12 @@ static const char *describe_gone(struct outcome *outcome)
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         gone += outcome->cells[i].gone;
     }
-    return gone == 0 ? ""
-                     : arena_printf(&outcome->arena,
-                                    "%lld %s, as one does that cannot boot, and did not start "
-                                    "again (check: members-caught-up)",
-                                    (long long)gone,
-                                    gone == 1 ? "process ended by itself"
-                                              : "processes ended by themselves");
+    return gone == 0
+               ? ""
+               : arena_printf(&outcome->arena,
+                              "%lld %s and did not restart, for example after a failed boot (see "
+                              "the check members-caught-up)",
+                              (long long)gone, gone == 1 ? "process exited" : "processes exited");
 }
 
 static const char *describe_dropped(struct outcome *outcome)
@@ -283,8 +282,8 @@ static const char *describe_dropped(struct outcome *outcome)
     }
     return dropped == 0 ? ""
                         : arena_printf(&outcome->arena,
-                                       "%lld operations never began, as their clients had no room "
-                                       "for them (maxConcurrency), besides the %lld that did",
+                                       "%lld requests were dropped at the client's maxConcurrency "
+                                       "limit and are not among the %lld offered",
                                        (long long)dropped, (long long)offered);
 }
 
@@ -302,8 +301,8 @@ static const char *describe_cut_off(struct outcome *outcome)
     }
     return cut_off == 0 ? ""
                         : arena_printf(&outcome->arena,
-                                       "%lld of %lld operations were under way when their runs "
-                                       "ended, and are in no share: raise time.limit",
+                                       "%lld of %lld requests were in flight when their runs ended "
+                                       "and are not counted: raise time.limit",
                                        (long long)cut_off, (long long)all);
 }
 
@@ -356,6 +355,7 @@ static void load_cells(struct judging *judging)
         cell->availability = rest_of(&sums->down);
         cell->success = rest_of(&sums->unanswered);
     }
+    judge_names(judging);
     load_unanswered(judging);
 }
 
@@ -386,8 +386,8 @@ static void count_seeds(struct judging *judging)
 static void claim_seeds(struct judging *judging)
 {
     static const char *const reasons[] = {[ASKED_WHOLE] = "",
-                                          [ASKED_LATE] = ": the time budget was over",
-                                          [ASKED_FAILED] = ": enough had failed",
+                                          [ASKED_LATE] = ": the time budget ran out",
+                                          [ASKED_FAILED] = ": --fail-fast stopped the campaign",
                                           [ASKED_INTERRUPTED] = ": interrupted"};
     const struct outcome *outcome = judging->outcome;
     const enum asked_end end = judging->asked->end;
@@ -461,10 +461,10 @@ static void claim_determinism(struct judging *judging)
             .topic = "determinism",
             .name = "one seed, one digest",
             .observed =
-                is_bad ? arena_printf(&outcome->arena, "%lld %s another digest when done again",
+                is_bad ? arena_printf(&outcome->arena, "%lld %s a different digest when rerun",
                                       (long long)outcome->nondeterministic,
                                       outcome->nondeterministic == 1 ? "run gave" : "runs gave")
-                       : arena_printf(&outcome->arena, "%lld %s done twice", (long long)repeated,
+                       : arena_printf(&outcome->arena, "%lld %s repeated", (long long)repeated,
                                       repeated == 1 ? "run was" : "runs were"),
             .status = is_bad ? EXIT_NONDETERMINISM : EXIT_HELD,
             .is_open = repeated == 0,
@@ -542,8 +542,8 @@ static void excuse_thing(struct judging *judging, struct outcome_claim *claim)
     if (map_find(&judging->effective, key_of_thing(claim->topic, claim->name)) != NULL) {
         claim->status = EXIT_HELD;
         claim->is_open = true;
-        claim->observed = arena_printf(&judging->outcome->arena, "has no effect in this cell: %s",
-                                       claim->observed);
+        claim->observed = arena_printf(&judging->outcome->arena,
+                                       "has no effect in this configuration: %s", claim->observed);
     }
 }
 
@@ -573,6 +573,24 @@ static void excuse_idle(struct judging *judging)
             excuse_thing(judging, claim);
         } else if (is_spared(judging->outcome, claim)) {
             claim->status = EXIT_HELD;
+        }
+    }
+}
+
+/* A run has not passed if one of its checks was never evaluated in the whole cell. */
+static void discount_passes(struct judging *judging)
+{
+    const struct outcome *outcome = judging->outcome;
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK || claim->status != EXIT_UNKNOWN) {
+            continue;
+        }
+        const struct check_row *row = judging_find_row(judging, claim->cell, claim->name);
+        if (row == NULL || row->is_idle || row->unknown == outcome->cells[claim->cell].runs) {
+            struct outcome_cell *cell = &outcome->cells[claim->cell];
+            cell->unknown += cell->pass;
+            cell->pass = 0;
         }
     }
 }
@@ -662,7 +680,6 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
         .results = results, .asked = asked, .outcome = outcome, .err = err, .is_fine = true};
     begin(&judging);
     load_cells(&judging);
-    judge_names(&judging);
     load_tables(&judging);
     count_seeds(&judging);
     judge_checks(&judging);
@@ -683,6 +700,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     excuse_idle(&judging);
     conclude(&judging);
     judge_answer(&judging);
+    discount_passes(&judging);
     map_release(&judging.effective);
     vec_release(&judging.claims);
     vec_release(&judging.rows);
@@ -741,7 +759,7 @@ void outcome_init_failed(struct outcome *outcome, const char *scenario, const ch
                                 .status = status};
     arena_init(&outcome->arena);
     outcome->tables = outcome_table_list(&outcome->arena, &outcome->table_count);
-    outcome_set_error(outcome, "The campaign could not be run.", 0);
+    outcome_set_error(outcome, "The scenario was not run.", 0);
 }
 
 void outcome_set_error(struct outcome *outcome, const char *message, uint32_t line)

@@ -24,7 +24,7 @@ static void claim_validation(struct judging *judging, const struct outcome_decom
                                .topic = "decomposition",
                                .name = "clients see what the episodes say",
                                .observed = arena_printf(
-                                   &judging->outcome->arena, "%s, in %llu cycles",
+                                   &judging->outcome->arena, "%s (%llu cycles)",
                                    !validation->is_enough ? "not validated: too few failures"
                                    : validation->agrees   ? "validated"
                                                           : "disagrees",

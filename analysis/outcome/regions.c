@@ -71,12 +71,12 @@ static double latency_s(const struct threshold_data *data, const char *expressio
 }
 
 static const struct table_column columns[] = {
-    {COLUMN_NAME, "name", NULL, "clients in", 0},
-    {COLUMN_COUNT, "offered", "operations", "operations", 0},
-    {COLUMN_PART, "ok", "ok", "answered", 4},
-    {COLUMN_SECONDS, "median_s", "median", "median latency", 0},
-    {COLUMN_SECONDS, "p99_s", "99 %", "99% within", 0},
-    {COLUMN_RECOVERY, "recovery_s", "recovery", "back after the last fault", 0},
+    {COLUMN_NAME, "name", NULL, "client region", 0},
+    {COLUMN_COUNT, "offered", "requests", "requests", 0},
+    {COLUMN_PART, "ok", "success rate", "success rate", 4},
+    {COLUMN_SECONDS, "median_s", "median latency", "median latency", 0},
+    {COLUMN_SECONDS, "p99_s", "p99 latency", "p99 latency", 0},
+    {COLUMN_RECOVERY, "recovery_s", "recovery time", "recovery time", 0},
 };
 
 static void add_row(struct judging *judging, uint32_t cell, const char *name,
@@ -125,8 +125,8 @@ static void load(struct judging *judging, uint32_t cell)
 
 const struct table_schema regions_table = {
     .name = "regions",
-    .text_title = "CLIENTS IN",
-    .html_title = "By place of the clients",
+    .text_title = "RESULTS BY CLIENT REGION",
+    .html_title = "Results by client region",
     .is_prominent = true,
     .view = "v_region",
     .columns = columns,

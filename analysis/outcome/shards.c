@@ -11,10 +11,10 @@
 /* The worst shard is listed twice, because JSON has it before the median and the others after. */
 static const struct table_column columns[] = {
     {COLUMN_SHARE, "worst", NULL, NULL, 0},
-    {COLUMN_SHARE, "median", "median ok", "median shard answered", 4},
-    {COLUMN_SHARE, NULL, "worst ok", "worst shard", 4},
-    {COLUMN_SHARE, "whole", "all answered", "shards that answered all", 2},
-    {COLUMN_SHARE, "out", "out at once", "out at once", 2},
+    {COLUMN_SHARE, "median", "median success rate", "success rate, median shard", 4},
+    {COLUMN_SHARE, NULL, "worst success rate", "success rate, worst shard", 4},
+    {COLUMN_SHARE, "whole", "shards without failures", "shards without failures", 2},
+    {COLUMN_SHARE, "out", "down simultaneously", "down simultaneously", 2},
     {COLUMN_WORST, "least", "worst of all runs", "worst of all runs", 4},
 };
 
@@ -74,8 +74,8 @@ static void load(struct judging *judging, uint32_t cell)
 
 const struct table_schema shards_table = {
     .name = "shards",
-    .text_title = "SHARDS",
-    .html_title = "By shard",
+    .text_title = "RESULTS BY SHARD",
+    .html_title = "Results by shard",
     .columns = columns,
     .column_count = ARRAY_COUNT(columns),
     .load = load,

@@ -94,10 +94,12 @@ static void claim_limit(struct judging *judging, const struct limit *limit,
         .is_open = judged->verdict == THRESHOLD_UNDECIDED,
         .is_idle = isnan(judged->observed),
         .line = spec->place.line,
-        .message = judged->reason != NULL ? judged->reason
-                   : spec->than == NULL   ? ""
-                                          : arena_printf(arena, "%s less %s", cell->label,
-                                                         cells[spec->than_cell].label),
+        .message =
+            judged->reason != NULL ? judged->reason
+            : spec->than == NULL
+                ? ""
+                : arena_printf(arena, "%s minus %s", judging->outcome->cells[limit->cell].name,
+                               judging->outcome->cells[spec->than_cell].name),
     };
     judging_claim(judging, claim);
     const struct results_threshold row = {cell->id, claim.name, judged->observed,
@@ -162,7 +164,7 @@ void judge_limits(struct judging *judging)
                                        .topic = spec->text,
                                        .name = arena_printf(&judging->outcome->arena, "%s: %s",
                                                             spec->text, spec->expression),
-                                       .observed = "no cell is like that",
+                                       .observed = "applies to no configuration",
                                        .value = NAN,
                                        .status = EXIT_UNKNOWN,
                                        .line = spec->place.line,

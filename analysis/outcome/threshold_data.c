@@ -197,10 +197,9 @@ bool threshold_data_load_failed(struct threshold_data *data, struct results *res
         return false;
     }
     if (has_table == 0) {
-        return err_set(
-            err, ERR_INPUT,
-            "the results are those of an older squall, which did not keep why operations "
-            "failed: run the scenario again");
+        return err_set(err, ERR_INPUT,
+                       "an older squall wrote these results and did not store why requests failed: "
+                       "rerun the scenario");
     }
     return results_query_runs(
         results,
@@ -664,7 +663,7 @@ struct threshold_outcome threshold_judge(const struct threshold *threshold,
     ASSERT(data != NULL);
     struct threshold_outcome outcome = observe(threshold, data);
     if (is_cut_short(threshold, data)) {
-        outcome.reason = "most operations were under way when their runs ended: raise time.limit";
+        outcome.reason = "most requests were in flight when their runs ended: raise time.limit";
     } else if (isnan(outcome.observed) && !threshold->is_difference) {
         outcome.reason = threshold_rule(threshold)->why_absent;
     }

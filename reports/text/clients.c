@@ -5,13 +5,14 @@
 #include "reports/text/clients.h"
 
 #include "analysis/outcome/threshold_data.h"
+#include "reports/text/layout.h"
+#include "reports/text/text.h"
 #include "sim/base/base.h"
 #include "sim/spec/model.h"
 
 #include <string.h>
 
-#define LABEL_WIDTH 28
-#define VALUES_MAX  8
+#define VALUES_MAX 8
 
 struct values {
     double values[VALUES_MAX];
@@ -40,9 +41,17 @@ static bool ask(struct results *results, const char *sql, int64_t cell_id, struc
     return results_query(results, sql, parameters, 1, take_values, values, err);
 }
 
-static void print_share(double value, int width, FILE *out)
+static void add_share(struct layout *layout, double value)
 {
-    fprintf(out, " %*.4f%%", width - 1, 100 * value);
+    layout_value(layout, "%.4f%%", 100 * value);
+}
+
+static void begin_table(struct layout *layout, const char *heading, const char *const *titles)
+{
+    layout_init(layout, heading);
+    for (; *titles != NULL; titles++) {
+        layout_column(layout, LAYOUT_NUMBER, *titles);
+    }
 }
 
 static bool is_asked(const struct run_spec *spec)
@@ -75,13 +84,8 @@ static bool may_be_partial(const struct run_spec *spec)
     return false;
 }
 
-static void print_label(const struct asked_cell *cell, FILE *out)
-{
-    fprintf(out, "    %-*s", LABEL_WIDTH, cell->label[0] == '\0' ? "-" : cell->label);
-}
-
-static bool print_users(struct results *results, const struct asked *asked, FILE *out,
-                        struct err *err)
+static bool print_users(struct results *results, const struct asked *asked,
+                        const struct outcome *outcome, FILE *out, struct err *err)
 {
     static const char sql[] = "SELECT avg(CASE m.name WHEN 'user_uptime' THEN m.value END),"
                               " avg(CASE m.name WHEN 'mcr_1s' THEN m.value END),"
@@ -92,40 +96,35 @@ static bool print_users(struct results *results, const struct asked *asked, FILE
                               " FROM run r JOIN metric m ON m.run_id=r.run_id AND m.name IN"
                               "('user_uptime','mcr_1s','mcr_10s','mcr_1m','yield','harvest')"
                               " WHERE r.cell_id=CAST(?1 AS INTEGER)";
-    bool is_headed = false;
-    for (uint32_t i = 0; i < asked->cell_count; i++) {
+    static const char *const titles[] = {"user-uptime", "MCR(1s)", "MCR(10s)", "MCR(1m)",
+                                         "yield",       "harvest", NULL};
+    struct layout layout;
+    bool is_fine = true;
+    begin_table(&layout, "CLIENT AVAILABILITY", titles);
+    for (uint32_t i = 0; i < asked->cell_count && is_fine; i++) {
         struct values values;
         if (!is_asked(asked->cells[i].spec) && !may_be_partial(asked->cells[i].spec)) {
             continue;
         }
-        if (!ask(results, sql, asked->cells[i].id, &values, err)) {
-            return false;
-        }
+        is_fine = ask(results, sql, asked->cells[i].id, &values, err);
         if (!is_asked(asked->cells[i].spec) && !values.has[5]) {
             continue;
         }
-        if (!is_headed) {
-            fprintf(out, "\n  %-*s %12s %10s %10s %10s %10s %10s\n", LABEL_WIDTH + 2,
-                    "AS CLIENTS SAW IT", "user-uptime", "MCR(1s)", "MCR(10s)", "MCR(1m)", "yield",
-                    "harvest");
-            is_headed = true;
-        }
-        print_label(&asked->cells[i], out);
-        for (uint32_t value = 0; value < 6; value++) {
-            const int width = value == 0 ? 12 : 10;
+        layout_row(&layout, text_cell_name(&outcome->cells[i]));
+        for (uint32_t value = 0; titles[value] != NULL; value++) {
             if (values.has[value]) {
-                print_share(values.values[value], width, out);
+                add_share(&layout, values.values[value]);
             } else {
-                fprintf(out, " %*s", width, "-");
+                layout_value(&layout, "-");
             }
         }
-        fputc('\n', out);
     }
-    return true;
+    layout_finish(&layout, out);
+    return is_fine;
 }
 
-static bool print_detector(struct results *results, const struct asked *asked, FILE *out,
-                           struct err *err)
+static bool print_detector(struct results *results, const struct asked *asked,
+                           const struct outcome *outcome, FILE *out, struct err *err)
 {
     static const char sql[] =
         "SELECT sum(CASE m.name WHEN 'gray_up_up_s' THEN m.value END),"
@@ -134,31 +133,32 @@ static bool print_detector(struct results *results, const struct asked *asked, F
         " sum(CASE m.name WHEN 'gray_down_down_s' THEN m.value END)"
         " FROM run r JOIN metric m ON m.run_id=r.run_id AND m.name BETWEEN 'gray_down_down_s' AND"
         " 'gray_up_up_s' WHERE r.cell_id=CAST(?1 AS INTEGER)";
-    bool is_headed = false;
-    for (uint32_t i = 0; i < asked->cell_count; i++) {
+    static const char *const titles[] = {"both up", "gray failure", "false alarm", "both down",
+                                         NULL};
+    struct layout layout;
+    bool is_fine = true;
+    begin_table(&layout, "FAILURE DETECTOR AND CLIENTS", titles);
+    for (uint32_t i = 0; i < asked->cell_count && is_fine; i++) {
         struct values values;
         if (!asked->cells[i].spec->availability.detector.is_asked) {
             continue;
         }
-        if (!ask(results, sql, asked->cells[i].id, &values, err)) {
-            return false;
+        is_fine = ask(results, sql, asked->cells[i].id, &values, err);
+        const double *times = values.values;
+        const double sum = times[0] + times[1] + times[2] + times[3];
+        layout_row(&layout, text_cell_name(&outcome->cells[i]));
+        for (uint32_t state = 0; titles[state] != NULL; state++) {
+            add_share(&layout, sum > 0 ? times[state] / sum : 0);
         }
-        if (!is_headed) {
-            fprintf(out, "\n  %-*s %12s %12s %12s %12s\n  %-*s %12s %12s %12s %12s\n",
-                    LABEL_WIDTH + 2, "DETECTOR AGAINST CLIENTS", "both up", "GRAY", "false alarm",
-                    "both down", LABEL_WIDTH + 2, "  share of time", "", "clients down",
-                    "clients up", "");
-            is_headed = true;
-        }
-        const double *cells = values.values;
-        const double sum = cells[0] + cells[1] + cells[2] + cells[3];
-        print_label(&asked->cells[i], out);
-        for (uint32_t cell = 0; cell < 4; cell++) {
-            print_share(sum > 0 ? cells[cell] / sum : 0, 12, out);
-        }
-        fputc('\n', out);
     }
-    return true;
+    const bool has_rows = layout.notes.count > 0;
+    layout_finish(&layout, out);
+    if (has_rows) {
+        fputs("    Percentages of time. In a gray failure, clients see an outage and the detector "
+              "does not.\n",
+              out);
+    }
+    return is_fine;
 }
 
 /* By how much reads came too early: a quantile of all reads of a cell. */
@@ -170,47 +170,47 @@ static struct threshold_outcome visible(const struct threshold_data *data, const
     return threshold_judge(&threshold, data);
 }
 
-static void print_time(double ns, int width, FILE *out)
+static const char *time_text(struct layout *layout, double ns)
 {
     struct threshold threshold;
     char text[64];
     const bool is_sound = threshold_parse("visibility", "p(99) >= 0s", &threshold, NULL);
     ASSERT(is_sound);
-    fprintf(out, " %*s", width, threshold_format(&threshold, ns, text, sizeof(text)));
+    return arena_strdup(&layout->arena, threshold_format(&threshold, ns, text, sizeof(text)));
 }
 
-static bool print_visibility(struct results *results, const struct asked *asked, FILE *out,
+static bool print_visibility(struct results *results, const struct outcome *outcome, FILE *out,
                              struct err *err)
 {
-    uint32_t lines = 0;
+    static const char *const titles[] = {"reads", "immediately",     "p99",
+                                         "p99.9", "95% CI of p99.9", NULL};
+    struct layout layout;
     bool is_fine = true;
-    for (uint32_t i = 0; i < asked->cell_count && is_fine; i++) {
+    begin_table(&layout, "TIME UNTIL WRITES ARE VISIBLE", titles);
+    for (uint32_t i = 0; i < outcome->cell_count && is_fine; i++) {
         struct threshold_data data;
         threshold_data_init(&data);
-        is_fine = threshold_data_load_times(&data, results, asked->cells[i].id, err);
+        is_fine = threshold_data_load_times(&data, results, outcome->cells[i].id, err);
         if (is_fine && data.visibility.count > 0) {
             const struct threshold_outcome late = visible(&data, "p(99.9) >= 0s @ 97.5%");
-            if (lines++ == 0) {
-                fprintf(out, "\n  WHEN READS SEE A WRITE%*s %10s %10s %10s %10s  95 %% interval\n",
-                        LABEL_WIDTH - 18, "", "reads", "at once", "99 %", "99.9 %");
-            }
-            print_label(&asked->cells[i], out);
-            fprintf(out, " %10llu", (unsigned long long)data.visibility.count);
-            print_share((double)data.visibility.bins[0] / (double)data.visibility.count, 10, out);
-            print_time(visible(&data, "p(99) >= 0s").observed, 10, out);
-            print_time(late.observed, 10, out);
-            print_time(late.interval.low, 8, out);
-            fputs(" ..", out);
-            print_time(late.interval.high, 0, out);
-            fputc('\n', out);
+            layout_row(&layout, text_cell_name(&outcome->cells[i]));
+            layout_value(&layout, "%llu", (unsigned long long)data.visibility.count);
+            add_share(&layout, (double)data.visibility.bins[0] / (double)data.visibility.count);
+            layout_value(&layout, "%s", time_text(&layout, visible(&data, "p(99) >= 0s").observed));
+            layout_value(&layout, "%s", time_text(&layout, late.observed));
+            layout_value(&layout, "%s to %s", time_text(&layout, late.interval.low),
+                         time_text(&layout, late.interval.high));
         }
         threshold_data_release(&data);
     }
+    layout_finish(&layout, out);
     return is_fine;
 }
 
-bool text_clients(struct results *results, const struct asked *asked, FILE *out, struct err *err)
+bool text_clients(struct results *results, const struct asked *asked, const struct outcome *outcome,
+                  FILE *out, struct err *err)
 {
-    return print_users(results, asked, out, err) && print_detector(results, asked, out, err) &&
-           print_visibility(results, asked, out, err);
+    return print_users(results, asked, outcome, out, err) &&
+           print_detector(results, asked, outcome, out, err) &&
+           print_visibility(results, outcome, out, err);
 }

@@ -4,7 +4,7 @@
 #ifndef SQUALL_REPORTS_TEXT_CLIENTS_H
 #define SQUALL_REPORTS_TEXT_CLIENTS_H
 
-#include "analysis/outcome/asked.h"
+#include "analysis/outcome/outcome.h"
 #include "analysis/results/results.h"
 
 #include <stdio.h>
@@ -12,6 +12,7 @@
 /* Prints user-uptime, MCR, harvest and yield of all cells when a threshold asks for one of them or
  * a model showed a harvest, the table of a detector's view against the clients' when there is a
  * detector, and how soon reads see a write where nodes told; else nothing. */
-bool text_clients(struct results *results, const struct asked *asked, FILE *out, struct err *err);
+bool text_clients(struct results *results, const struct asked *asked, const struct outcome *outcome,
+                  FILE *out, struct err *err);
 
 #endif

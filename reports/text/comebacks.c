@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Formats recovery summaries. "not known" follows the known results, or stands alone without
+ * Formats recovery summaries. "unknown" follows the known results, or stands alone without
  * any. */
 #include "reports/text/comebacks.h"
 
@@ -25,8 +25,9 @@ void comebacks_add(struct text *out, const struct comebacks *comebacks)
     const int64_t known = comebacks->back + comebacks->never;
     const char *comma = "";
     if (comebacks->never > 0) {
-        text_printf(out, "never, %lld of %lld%s%s", (long long)comebacks->never, (long long)known,
-                    comebacks->looked != NULL ? " in " : "",
+        text_printf(out, "none in %lld of %lld %s%s%s", (long long)comebacks->never,
+                    (long long)known, known == 1 ? "run" : "runs",
+                    comebacks->looked != NULL ? " within " : "",
                     comebacks->looked != NULL ? comebacks->looked : "");
         comma = ", ";
     }
@@ -35,8 +36,8 @@ void comebacks_add(struct text *out, const struct comebacks *comebacks)
         comma = ", ";
     }
     if (comebacks->unclear > 0 && known > 0) {
-        text_printf(out, "%s%lld not known", comma, (long long)comebacks->unclear);
+        text_printf(out, "%sunknown in %lld", comma, (long long)comebacks->unclear);
     } else if (known == 0) {
-        text_add(out, comebacks->unclear > 0 ? "not known" : "-");
+        text_add(out, comebacks->unclear > 0 ? "unknown" : "-");
     }
 }

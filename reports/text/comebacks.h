@@ -21,8 +21,8 @@ struct comebacks {
 struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean);
 /* The same for a row of a table. */
 struct comebacks comebacks_of_row(const struct table_recovery *runs, const char *mean);
-/* Appends "2.10s", "never, 3 of 3 in 95s", "never, 1 of 3, else 2.10s" or "not known", or "-" if
- * there is no run. A mean is never shown without the runs that it excludes. */
+/* Appends "2.10s", "none in 3 of 3 runs within 95s", "none in 1 of 3 runs, else 2.10s" or
+ * "unknown", or "-" if there is no run. A mean is never shown without the runs that it excludes. */
 void comebacks_add(struct text *out, const struct comebacks *comebacks);
 
 #endif

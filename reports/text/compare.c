@@ -15,6 +15,7 @@
 
 struct printing {
     const struct asked *asked;
+    const struct outcome *outcome;
     FILE *out;
     uint32_t lines;
     uint32_t left; /* of the pair that has its heading */
@@ -30,7 +31,8 @@ static void print_fleet(const struct compare_pair *pair, double half, FILE *out)
     downtime_format(mean_s < 0 ? -mean_s : mean_s, mean, sizeof(mean));
     downtime_format(downtime_s_per_year(half), width, sizeof(width));
     fprintf(out,
-            "    %-14.14s %s%s a year +- %s, unavailability %.4g +- %.2g (paired t, %llu seeds",
+            "    %-14s %s%s +- %s downtime per year, unavailability %.4g +- %.2g (95%% CI, %llu "
+            "paired seeds",
             pair->service, mean_s < 0 ? "-" : "", mean, width, paired->difference.mean, half,
             (unsigned long long)paired->difference.count);
 }
@@ -38,15 +40,18 @@ static void print_fleet(const struct compare_pair *pair, double half, FILE *out)
 /* Of placements: there is no year in it. */
 static void print_loss(const struct compare_pair *pair, double half, FILE *out)
 {
-    fprintf(out, "    %-14.14s %.4g points of loss +- %.2g (paired t, %llu seeds", pair->service,
-            100 * pair->paired.difference.mean, 100 * half,
-            (unsigned long long)pair->paired.difference.count);
+    fprintf(
+        out,
+        "    %-14s probability of loss %.4g +- %.2g percentage points (95%% CI, %llu paired seeds",
+        pair->service, 100 * pair->paired.difference.mean, 100 * half,
+        (unsigned long long)pair->paired.difference.count);
 }
 
 static void print_clients(const struct compare_pair *pair, double half, FILE *out)
 {
-    fprintf(out, "    %-14s %.4g %% of the time down +- %.2g %% (paired t, %llu seeds", "clients",
-            100 * pair->paired.difference.mean, 100 * half,
+    fprintf(out,
+            "    %-14s unavailability %.4g +- %.2g percentage points (95%% CI, %llu paired seeds",
+            "clients", 100 * pair->paired.difference.mean, 100 * half,
             (unsigned long long)pair->paired.difference.count);
 }
 
@@ -61,9 +66,9 @@ static void print_pair(void *context, const struct compare_pair *pair)
         return;
     }
     if (printing->lines == 1 || printing->left != pair->left || printing->right != pair->right) {
-        fprintf(printing->out, "%s  DIFFERENCE  %s less %s\n", printing->lines == 1 ? "\n" : "",
-                printing->asked->cells[pair->left].label,
-                printing->asked->cells[pair->right].label);
+        fprintf(printing->out, "%s  DIFFERENCE  %s minus %s\n", printing->lines == 1 ? "\n" : "",
+                printing->outcome->cells[pair->left].name,
+                printing->outcome->cells[pair->right].name);
         printing->left = pair->left;
         printing->right = pair->right;
     }
@@ -75,16 +80,15 @@ static void print_pair(void *context, const struct compare_pair *pair)
         print_fleet(pair, half, printing->out);
     }
     if (pair->paired.gain > GAIN_SHOWN) {
-        fprintf(printing->out, "; common chances are worth %.3g times the seeds",
-                pair->paired.gain);
+        fprintf(printing->out, ", as precise as %.3g times as many unpaired", pair->paired.gain);
     }
     fprintf(printing->out, ")\n");
 }
 
-bool text_differences(struct results *results, const struct asked *asked, FILE *out,
-                      struct err *err)
+bool text_differences(struct results *results, const struct asked *asked,
+                      const struct outcome *outcome, FILE *out, struct err *err)
 {
-    struct printing printing = {.asked = asked, .out = out};
+    struct printing printing = {.asked = asked, .outcome = outcome, .out = out};
     int64_t *ids = calloc(asked->cell_count, sizeof(*ids));
     ASSERT(ids != NULL);
     for (uint32_t i = 0; i < asked->cell_count; i++) {
@@ -96,7 +100,7 @@ bool text_differences(struct results *results, const struct asked *asked, FILE *
         return false;
     }
     if (printing.lines > LINES_SHOWN) {
-        fprintf(out, "    and %u more, which the report has\n", printing.lines - LINES_SHOWN);
+        fprintf(out, "    and %u more in the report\n", printing.lines - LINES_SHOWN);
     }
     return true;
 }

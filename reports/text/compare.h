@@ -5,13 +5,13 @@
 #define SQUALL_REPORTS_TEXT_COMPARE_H
 
 #include "analysis/results/results.h"
-#include "analysis/outcome/asked.h"
+#include "analysis/outcome/outcome.h"
 
 #include <stdio.h>
 
 /* Prints nothing when no cells are variants of each other, and nothing of those whose seeds all
  * came out alike. */
-bool text_differences(struct results *results, const struct asked *asked, FILE *out,
-                      struct err *err);
+bool text_differences(struct results *results, const struct asked *asked,
+                      const struct outcome *outcome, FILE *out, struct err *err);
 
 #endif

@@ -21,7 +21,7 @@
 enum measure { GOODPUT, SENDS, WAITING, LATENCY, MEASURES };
 
 static const char *const names[MEASURES] = {
-    [GOODPUT] = "goodput", [SENDS] = "sends", [WAITING] = "waiting", [LATENCY] = "latency"};
+    [GOODPUT] = "goodput", [SENDS] = "attempts", [WAITING] = "in flight", [LATENCY] = "latency"};
 static const char *const blocks[LEVELS + 1] = {" ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
 static const char *const letters[LEVELS + 1] = {" ", ".", ".", ":", ":", "+", "+", "#", "#"};
 
@@ -179,25 +179,28 @@ static void print_texts(const struct picture *picture, uint32_t count,
 static void print_summary(const struct picture *picture, const struct course *courses,
                           uint32_t count)
 {
-    char answered[COURSES_MAX][WIDTH_MOST];
+    char successes[COURSES_MAX][WIDTH_MOST];
+    char attempts[COURSES_MAX][WIDTH_MOST];
+    char recoveries[COURSES_MAX][WIDTH_MOST];
     char verdicts[COURSES_MAX][WIDTH_MOST];
     for (uint32_t course = 0; course < count; course++) {
         const struct run_result *result = courses[course].result;
         const double offered = result->offered > 0 ? (double)result->offered : 1;
-        char recovery[48] = "";
-        char time[32];
+        snprintf(recoveries[course], WIDTH_MOST, "%s",
+                 result->recovery_ns == RESULT_RECOVERY_NEVER ? "no recovery" : "-");
         if (result->recovery_ns >= 0) {
-            units_format_duration(result->recovery_ns / NS_PER_MS * NS_PER_MS, time, sizeof(time));
-            snprintf(recovery, sizeof(recovery), ", back after %s", time);
-        } else if (result->recovery_ns == RESULT_RECOVERY_NEVER) {
-            snprintf(recovery, sizeof(recovery), ", never back");
+            units_format_duration(result->recovery_ns / NS_PER_MS * NS_PER_MS, recoveries[course],
+                                  WIDTH_MOST);
         }
-        snprintf(answered[course], WIDTH_MOST, "%.2f%% ok, %.2f sends%s",
-                 100 * (double)result->ok / offered, (double)result->attempts / offered, recovery);
+        snprintf(successes[course], WIDTH_MOST, "%.2f%%", 100 * (double)result->ok / offered);
+        snprintf(attempts[course], WIDTH_MOST, "%.2f per request",
+                 (double)result->attempts / offered);
         snprintf(verdicts[course], WIDTH_MOST, "%s%s%s", verdict_name(result->verdict),
                  result->reason[0] == '\0' ? "" : ": ", result->reason);
     }
-    print_texts(picture, count, answered, "");
+    print_texts(picture, count, successes, "success rate");
+    print_texts(picture, count, attempts, "attempts");
+    print_texts(picture, count, recoveries, "recovery time");
     print_texts(picture, count, verdicts, "checks");
 }
 

@@ -35,15 +35,16 @@ void crashes_tell(const struct crashes *crashes, struct text *text)
     const struct {
         const char *word;
         int64_t count;
-    } parts[] = {{"loses", crashes->lost}, {"detects", crashes->detected}, {"dies", crashes->died}};
+    } parts[] = {
+        {"lost", crashes->lost}, {"detected", crashes->detected}, {"crashed", crashes->died}};
     for (uint32_t i = 0; i < ARRAY_COUNT(parts); i++) {
         if (parts[i].count > 0) {
             text_printf(text, "%s%s %lld", text->length > 0 ? ", " : "", parts[i].word,
                         (long long)parts[i].count);
         }
     }
-    text_printf(text, text->length > 0 ? " of %lld%s" : "survives all %lld%s",
-                (long long)crashes->images, crashes->is_all ? " there are" : "");
+    text_printf(text, text->length > 0 ? " of %lld%s" : "survived all %lld%s",
+                (long long)crashes->images, crashes->is_all ? " (exhaustive)" : "");
 }
 
 bool crashes_read(struct results *results, const struct outcome *outcome, struct crashes *crashes,

@@ -1,28 +1,18 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Derives the grid from the cell labels, which show the sweep as users see it and are in sweep
- * order. A label is a list of parts, "preset=none rate=9/s". A value may contain spaces: the text
- * after a space starts a new part only if it has a name. */
+ * order. */
 #include "reports/text/grid.h"
 
+#include "analysis/outcome/label.h"
 #include "sim/base/base.h"
 
 #include <string.h>
 
-/* The next part of a label; its end when there is none. */
-static const char *next_part(const char *part)
-{
-    const char *at = part + strcspn(part, " ");
-    while (*at == ' ' && at[1 + strcspn(at + 1, " =")] != '=') {
-        at += 1 + strcspn(at + 1, " ");
-    }
-    return *at == ' ' ? at + 1 : at;
-}
-
 const char *grid_column(const struct grid *grid, const char *label)
 {
     for (uint32_t i = 0; i < grid->down; i++) {
-        label = next_part(label);
+        label = label_next(label);
     }
     return label;
 }
@@ -53,7 +43,7 @@ bool grid_find(const struct outcome_cell *cells, uint32_t count, struct grid *gr
 {
     ASSERT(grid != NULL);
     *grid = (struct grid){0};
-    for (const char *at = count > 0 ? cells[0].label : ""; *at != '\0'; at = next_part(at)) {
+    for (const char *at = count > 0 ? cells[0].label : ""; *at != '\0'; at = label_next(at)) {
         grid->down++;
     }
     while (grid->down > 1) {
@@ -74,7 +64,7 @@ bool grid_find(const struct outcome_cell *cells, uint32_t count, struct grid *gr
 
 void grid_add_names(struct text *text, const char *label, const char *end)
 {
-    for (const char *at = label; at < end; at = next_part(at)) {
+    for (const char *at = label; at < end; at = label_next(at)) {
         text_add(text, at == label ? "" : ", ");
         text_add_bytes(text, at, strcspn(at, "="));
     }
@@ -82,9 +72,9 @@ void grid_add_names(struct text *text, const char *label, const char *end)
 
 void grid_add_values(struct text *text, const char *label, const char *end)
 {
-    for (const char *at = label; at < end; at = next_part(at)) {
+    for (const char *at = label; at < end; at = label_next(at)) {
         const char *value = at + strcspn(at, "=") + 1;
-        const char *next = next_part(at);
+        const char *next = label_next(at);
         text_add(text, at == label ? "" : ", ");
         text_add_bytes(text, value, (size_t)(next - value) - (*next == '\0' ? 0 : 1));
     }

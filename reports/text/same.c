@@ -125,7 +125,8 @@ static bool find_same(struct results *results, const struct asked *asked, uint32
     return true;
 }
 
-bool text_same(struct results *results, const struct asked *asked, FILE *out, struct err *err)
+bool text_same(struct results *results, const struct asked *asked, const struct outcome *outcome,
+               FILE *out, struct err *err)
 {
     uint32_t lines = 0;
     const uint32_t count = asked->cell_count > CELLS_LOOKED_AT ? 0 : asked->cell_count;
@@ -137,8 +138,8 @@ bool text_same(struct results *results, const struct asked *asked, FILE *out, st
         is_fine = find_witness(results, asked->cells[i].id, &witnesses[i], err) &&
                   find_same(results, asked, i, witnesses, &same, err);
         if (same != i && lines++ < LINES_SHOWN) {
-            fprintf(out, "%s  no difference: %s ran as %s did, event for event\n",
-                    lines == 1 ? "\n" : "", asked->cells[i].label, asked->cells[same].label);
+            fprintf(out, "%s  no difference: %s and %s gave identical runs\n",
+                    lines == 1 ? "\n" : "", outcome->cells[same].name, outcome->cells[i].name);
         }
     }
     free(witnesses);

@@ -5,12 +5,13 @@
 #define SQUALL_REPORTS_TEXT_SAME_H
 
 #include "analysis/results/results.h"
-#include "analysis/outcome/asked.h"
+#include "analysis/outcome/outcome.h"
 
 #include <stdio.h>
 
 /* Names cells that differ in one key only and gave the same digest for every seed that both have,
  * for keys that are part of what is simulated. Prints nothing without any. */
-bool text_same(struct results *results, const struct asked *asked, FILE *out, struct err *err);
+bool text_same(struct results *results, const struct asked *asked, const struct outcome *outcome,
+               FILE *out, struct err *err);
 
 #endif

@@ -1,19 +1,14 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A line begins with the row's name and ends with its cell's label. A row without a name begins
- * with the label. Numbers are right-aligned below their titles, and phrases are not padded. */
+ * A row has its own name, followed by that of its cell, or only the cell's name. */
 #include "reports/text/tables.h"
 
 #include "reports/text/comebacks.h"
+#include "reports/text/layout.h"
+#include "reports/text/text.h"
 
 #include <inttypes.h>
 #include <math.h>
-#include <string.h>
-
-#define NAME_WIDTH   24
-#define NUMBER_WIDTH 9 /* "100.0000%" */
-
-static const struct text_escape no_escapes[] = {{0, NULL}}; /* control characters are replaced */
 
 static void add_share(struct text *out, const struct table_column *column, double share)
 {
@@ -64,68 +59,43 @@ static void add_value(struct text *out, const struct table_column *column,
     }
 }
 
-/* Adds the values of a row, or the titles if `row` is NULL. The first number may use one of the two
- * spaces before it. */
-static void add_fields(struct text *line, const struct table_schema *schema,
-                       const struct table_row *row)
+static void print_table(const struct outcome *outcome, const struct outcome_table *table, FILE *out)
 {
-    int extra = 1;
+    const struct table_schema *schema = table->schema;
+    struct layout layout;
     struct text field;
     text_init(&field);
+    layout_init(&layout, schema->text_title);
     for (uint32_t i = 0; i < schema->column_count; i++) {
-        const struct table_column *column = &schema->columns[i];
-        if (column->text_title == NULL) {
-            continue;
-        }
-        text_clear(&field);
-        if (row == NULL) {
-            text_add(&field, column->text_title);
-        } else {
-            add_value(&field, column, &row->values[i]);
-        }
-        if (column->type != COLUMN_RECOVERY && column->type != COLUMN_WORST) {
-            const int title = (int)strlen(column->text_title);
-            const int width = title > NUMBER_WIDTH + extra ? title : NUMBER_WIDTH + extra;
-            text_printf(line, "%*s%*s", 2 - extra, "", width, text_of(&field));
-            extra = 0;
-        } else if (field.length > 0) {
-            text_printf(line, "  %s", text_of(&field));
+        const enum column_type type = schema->columns[i].type;
+        const bool is_phrase = type == COLUMN_RECOVERY || type == COLUMN_WORST;
+        if (schema->columns[i].text_title != NULL) {
+            layout_column(&layout, is_phrase ? LAYOUT_PHRASE : LAYOUT_NUMBER,
+                          schema->columns[i].text_title);
         }
     }
-    text_release(&field);
-}
-
-static void add_table(struct text *out, const struct outcome *outcome,
-                      const struct outcome_table *table)
-{
-    const bool has_names = table->schema->columns[0].type == COLUMN_NAME;
-    text_printf(out, "\n  %-*s", NAME_WIDTH + 2, table->schema->text_title);
-    add_fields(out, table->schema, NULL);
     for (const struct table_row *row = table->first; row != NULL; row = row->next) {
-        const char *label = outcome->cells[row->cell].label;
-        const char *first = has_names ? row->values[0].text : label;
-        text_printf(out, "\n    %-*s", NAME_WIDTH, *first == '\0' ? "-" : first);
-        add_fields(out, table->schema, row);
-        if (has_names && *label != '\0') {
-            text_printf(out, "   %s", label);
+        const struct outcome_cell *cell = &outcome->cells[row->cell];
+        const char *name = schema->columns[0].type == COLUMN_NAME ? row->values[0].text : "";
+        layout_row(&layout, *name == '\0' ? text_cell_name(cell)
+                            : *cell->name == '\0'
+                                ? name
+                                : arena_printf(&layout.arena, "%s (%s)", name, cell->name));
+        for (uint32_t i = 0; i < schema->column_count; i++) {
+            if (schema->columns[i].text_title != NULL) {
+                text_clear(&field);
+                add_value(&field, &schema->columns[i], &row->values[i]);
+                layout_value(&layout, "%s", text_of(&field));
+            }
         }
     }
-    text_add(out, "\n");
+    layout_finish(&layout, out);
+    text_release(&field);
 }
 
 void text_tables(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
-    struct text raw;
-    struct text escaped;
-    text_init(&raw);
-    text_init(&escaped);
     for (uint32_t i = 0; i < outcome->table_count && !is_quiet; i++) {
-        if (outcome->tables[i].row_count > 0) {
-            add_table(&raw, outcome, &outcome->tables[i]);
-        }
+        print_table(outcome, &outcome->tables[i], out);
     }
-    text_add_escaped(&escaped, text_of(&raw), no_escapes);
-    fputs(text_of(&escaped), out);
-    text_release(&escaped);
-    text_release(&raw);
 }

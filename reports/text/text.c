@@ -4,7 +4,6 @@
 #include "reports/text/text.h"
 
 #include "analysis/outcome/baseline.h"
-#include "analysis/outcome/gate.h"
 #include "reports/text/clients.h"
 #include "reports/text/comebacks.h"
 #include "reports/text/compare.h"
@@ -12,20 +11,19 @@
 #include "reports/text/decompose.h"
 #include "reports/text/estimate.h"
 #include "reports/text/grid.h"
+#include "reports/text/layout.h"
+#include "reports/text/recovery.h"
 #include "reports/text/same.h"
 #include "reports/text/tables.h"
 #include "reports/text/unmet.h"
+#include "reports/text/wrap.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
-#include "sim/base/units.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define LINE_WIDTH    60
-#define LABEL_MIN     28
-#define LABEL_MAX     64
+#define LEADER_END    42
 #define FAILING_SHOWN 5
 
 struct page {
@@ -54,17 +52,21 @@ static void heading(const struct page *page, const char *text)
 
 static void dotted(const struct page *page, const char *word, const char *name)
 {
-    int used = fprintf(page->out, "%-10s %s ", word, name);
-    for (; used < LINE_WIDTH; used++) {
+    int used = fprintf(page->out, "%-10s %s ..", word, name);
+    for (; used < LEADER_END; used++) {
         fputc('.', page->out);
     }
     fputc(' ', page->out);
 }
 
-/* "-" for the only cell of a scenario without a sweep. */
-static const char *label_of(const struct outcome_cell *cell)
+const char *text_cell_name(const struct outcome_cell *cell)
 {
-    return cell->label[0] == '\0' ? "-" : cell->label;
+    return cell->name[0] == '\0' ? "all runs" : cell->name;
+}
+
+static const char *runs_word(int64_t count)
+{
+    return count == 1 ? "run" : "runs";
 }
 
 /* --------------------------------------------------------------------------------------- checks */
@@ -84,6 +86,46 @@ static void print_probe(const struct page *page, const struct outcome_check *che
     }
 }
 
+/* Does the scenario expect every failure of this check? */
+static bool is_expected(const struct outcome *outcome, const struct outcome_check *check)
+{
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && claim->status == EXIT_CHECK_FAILED &&
+            strcmp(claim->name, check->name) == 0) {
+            return false;
+        }
+    }
+    return strcmp(check->name, "verdict") != 0; /* its failures are compared with a share */
+}
+
+static void print_counts(const struct page *page, const struct outcome_check *check)
+{
+    /* A model's own invariant has counts only for the runs that violate it. */
+    const long long runs = check->is_asked ? check->runs : page->outcome->runs;
+    if (check->violated > 0) {
+        fprintf(page->out, "failed in %lld of %lld %s%s", (long long)check->violated, runs,
+                runs_word(runs), is_expected(page->outcome, check) ? ", as expected" : "");
+    } else {
+        fprintf(page->out, "passed in %lld of %lld %s",
+                (long long)(runs - check->known - check->unknown), runs, runs_word(runs));
+    }
+    if (check->known > 0) {
+        fprintf(page->out, ", known bug in %lld", (long long)check->known);
+    }
+    if (check->unknown > 0) {
+        fprintf(page->out, ", unknown in %lld", (long long)check->unknown);
+    }
+    if (check->is_asked && check->violated == 0 && strcmp(check->topic, "always") == 0) {
+        fprintf(page->out, ", %lld comparisons", (long long)check->comparisons);
+    }
+    if (check->idle > 0) {
+        fprintf(page->out, ", not exercised in %lld of %u configurations", (long long)check->idle,
+                page->outcome->cell_count);
+    }
+    fputc('\n', page->out);
+}
+
 static void print_check(const struct page *page, const struct outcome_check *check)
 {
     const bool is_bad = check->violated > 0;
@@ -95,46 +137,27 @@ static void print_check(const struct page *page, const struct outcome_check *che
     dotted(page, check->topic, check->name);
     if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld %s\n      %s\n",
-                (long long)check->unknown, (long long)check->runs,
-                check->runs == 1 ? "run" : "runs", check->missing);
-        return;
-    }
-    if (check->idle > 0 && check->comparisons == 0) {
+                (long long)check->unknown, (long long)check->runs, runs_word(check->runs),
+                check->missing);
+    } else if (check->runs == 0 && !is_bad) {
+        fputs("not evaluated in any run\n", page->out);
+    } else if (check->idle > 0 && check->comparisons == 0 && !is_bad) {
         fprintf(page->out, "compared nothing in %lld %s\n", (long long)check->runs,
-                check->runs == 1 ? "run" : "runs");
-        return;
+                runs_word(check->runs));
+    } else {
+        print_counts(page, check);
     }
-    if (!check->is_asked) {
-        fprintf(page->out, "violated in %lld\n", (long long)check->violated);
-        return;
-    }
-    fprintf(page->out, "%lld of %lld",
-            (long long)(check->runs - check->violated - check->known - check->unknown),
-            (long long)check->runs);
-    if (check->known > 0) {
-        fprintf(page->out, "   %lld known defect", (long long)check->known);
-    }
-    if (check->unknown > 0) {
-        fprintf(page->out, "   %lld unknown", (long long)check->unknown);
-    }
-    if (strcmp(check->topic, "always") == 0) {
-        fprintf(page->out, "   %lld comparisons", (long long)check->comparisons);
-    }
-    if (check->idle > 0) {
-        fprintf(page->out, ", none in %lld of %u cells", (long long)check->idle,
-                page->outcome->cell_count);
-    }
-    fputc('\n', page->out);
 }
 
 static void print_checks(const struct page *page)
 {
     heading(page, "CHECKS");
     if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
-        fputs(page->asked->cells[0].spec->metastability.is_asked
-                  ? "    the scenario asks whether it comes back, and for no other\n"
-                  : "    the scenario asks for none; `squall list checks` names them\n",
-              page->out);
+        fputs(
+            page->asked->cells[0].spec->metastability.is_asked
+                ? "    Only recovery is tested. No other checks are configured.\n"
+                : "    No checks are configured. `squall list checks` shows the available ones.\n",
+            page->out);
     }
     for (uint32_t i = 0; i < page->outcome->check_count; i++) {
         const struct outcome_check *check = &page->outcome->checks[i];
@@ -148,23 +171,7 @@ static void print_checks(const struct page *page)
 
 /* ---------------------------------------------------------------------------------------- cells */
 
-/* Of the column of labels in tables of cells. */
-static int label_width(const struct page *page)
-{
-    size_t width = LABEL_MIN;
-    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
-        size_t length = strlen(page->outcome->cells[i].label);
-        width = length > width ? length : width;
-    }
-    return width < LABEL_MAX ? (int)width : LABEL_MAX;
-}
-
-static double ratio(int64_t part, int64_t whole)
-{
-    return whole == 0 ? 0 : (double)part / (double)whole;
-}
-
-static void print_recovery(const struct page *page, const struct outcome_cell *cell)
+static void add_recovery(struct layout *layout, const struct outcome_cell *cell)
 {
     char mean[32];
     struct text text;
@@ -172,187 +179,82 @@ static void print_recovery(const struct page *page, const struct outcome_cell *c
     snprintf(mean, sizeof(mean), "%.2fs", cell->recovery_s);
     const struct comebacks recovery = comebacks_of(cell, mean);
     comebacks_add(&text, &recovery);
-    fprintf(page->out, "  %8s\n", text_of(&text));
+    layout_value(layout, "%s", text_of(&text));
     text_release(&text);
+}
+
+/* The columns that are shown only if some cell has such runs. */
+struct optional {
+    bool has_unknown;
+    bool has_errors;
+};
+
+static void add_cell(struct layout *layout, const struct outcome_cell *cell, struct optional shown)
+{
+    layout_row(layout, strcmp(cell->name, cell->label) == 0
+                           ? text_cell_name(cell)
+                           : arena_printf(&layout->arena, "%s (%s)", cell->name, cell->label));
+    layout_value(layout, "%lld", (long long)cell->runs);
+    layout_value(layout, "%lld", (long long)cell->fail);
+    if (shown.has_unknown) {
+        layout_value(layout, "%lld", (long long)cell->unknown);
+    }
+    if (shown.has_errors) {
+        layout_value(layout, "%lld", (long long)cell->error);
+    }
+    if (cell->offered == 0) {
+        layout_value(layout, "-");
+        layout_value(layout, "-");
+    } else {
+        layout_value(layout, "%.4f%%", 100 * (double)cell->ok / (double)cell->offered);
+        layout_value(layout, "%.2f", (double)cell->attempts / (double)cell->offered);
+    }
+    add_recovery(layout, cell);
 }
 
 static void print_cells(const struct page *page)
 {
-    const int width = label_width(page);
+    const struct outcome *outcome = page->outcome;
+    const char *const notes[][2] = {{"failed: ", outcome->unanswered},
+                                    {"conflicts: ", outcome->conflicts},
+                                    {"", outcome->gone},
+                                    {"", outcome->dropped},
+                                    {"", outcome->cut_off}};
+    struct optional shown = {false, false};
+    struct layout layout;
     if (page->is_quiet) {
         return;
     }
-    fprintf(page->out, "\n  %-*s %6s %6s %6s %6s %6s  %9s  %8s  %8s\n", width + 2, "CELLS", "runs",
-            "pass", "fail", "unknwn", "error", "ok", "attempts", "recovery");
-    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
-        const struct outcome_cell *cell = &page->outcome->cells[i];
-        fprintf(page->out, "    %-*s %6lld %6lld %6lld %6lld %6lld", width, label_of(cell),
-                (long long)cell->runs, (long long)cell->pass, (long long)cell->fail,
-                (long long)cell->unknown, (long long)cell->error);
-        if (cell->offered == 0) {
-            fprintf(page->out, "  %9s  %8s", "-", "-");
-        } else {
-            fprintf(page->out, "  %8.4f%%  %8.2f", 100 * ratio(cell->ok, cell->offered),
-                    ratio(cell->attempts, cell->offered));
-        }
-        print_recovery(page, cell);
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        shown.has_unknown |= outcome->cells[i].unknown > 0;
+        shown.has_errors |= outcome->cells[i].error > 0;
     }
-    if (page->outcome->unanswered[0] != '\0') {
-        fprintf(page->out, "    not answered: %s\n", page->outcome->unanswered);
+    layout_init(&layout, "RESULTS BY CONFIGURATION");
+    layout_column(&layout, LAYOUT_NUMBER, "runs");
+    layout_column(&layout, LAYOUT_NUMBER, "failed");
+    if (shown.has_unknown) {
+        layout_column(&layout, LAYOUT_NUMBER, "unknown");
     }
-    if (page->outcome->conflicts[0] != '\0') {
-        fprintf(page->out, "    conflicts: %s\n", page->outcome->conflicts);
+    if (shown.has_errors) {
+        layout_column(&layout, LAYOUT_NUMBER, "errors");
     }
-    if (page->outcome->gone[0] != '\0') {
-        fprintf(page->out, "    gone: %s\n", page->outcome->gone);
+    layout_column(&layout, LAYOUT_NUMBER, "success rate");
+    layout_column(&layout, LAYOUT_NUMBER, "attempts per request");
+    layout_column(&layout, LAYOUT_PHRASE, "recovery time");
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        add_cell(&layout, &outcome->cells[i], shown);
     }
-    if (page->outcome->dropped[0] != '\0') {
-        fprintf(page->out, "    %s\n", page->outcome->dropped);
-    }
-    if (page->outcome->cut_off[0] != '\0') {
-        fprintf(page->out, "    %s\n", page->outcome->cut_off);
-    }
-}
-
-/* ------------------------------------------------------------------------------------------------
- * four arms */
-
-/* Is every cell judged by the same test? A sweep may be over gates. */
-static bool is_one_gate(const struct asked *asked)
-{
-    const struct sprt first = gate_test(asked->cells[0].spec);
-    for (uint32_t i = 1; i < asked->cell_count; i++) {
-        const struct sprt test = gate_test(asked->cells[i].spec);
-        if (test.p0 != first.p0 || test.p1 != first.p1 || test.alpha != first.alpha ||
-            asked->cells[i].spec->metastability.has_gate !=
-                asked->cells[0].spec->metastability.has_gate) {
-            return false;
+    layout_finish(&layout, page->out);
+    for (uint32_t i = 0; i < ARRAY_COUNT(notes); i++) {
+        if (notes[i][1][0] != '\0') {
+            fprintf(page->out, "    %s%s\n", notes[i][0], notes[i][1]);
         }
     }
-    return true;
 }
 
-/* "gate 1%/10%", and below the table what that is. */
-static void name_gate(const struct page *page, char *name, size_t size)
-{
-    const struct sprt test = gate_test(page->asked->cells[0].spec);
-    if (is_one_gate(page->asked)) {
-        snprintf(name, size, "gate %.4g%%/%.4g%%", 100 * test.p0, 100 * test.p1);
-    } else {
-        snprintf(name, size, "gate, as each cell has it");
-    }
-}
+/* --------------------------------------------------------------------------- verdicts as a grid */
 
-static void explain_gate(const struct page *page)
-{
-    const struct run_spec *spec = page->asked->cells[0].spec;
-    const struct sprt test = gate_test(spec);
-    if (is_one_gate(page->asked)) {
-        fprintf(page->out,
-                "  gate: sequential test (SPRT) of P(stuck) <= %.4g%% against >= %.4g%%, wrong "
-                "with a chance of %.4g%%%s",
-                100 * test.p0, 100 * test.p1, 100 * test.alpha,
-                spec->metastability.has_gate ? "; it decides on cells that must be stable"
-                                             : "; metastability.gate lets it decide");
-    } else {
-        fputs("  gate: sequential test (SPRT) of P(stuck), with the shares and the chance of an "
-              "error of each cell's own metastability.gate",
-              page->out);
-    }
-    fputc('\n', page->out);
-}
-
-static void print_extended_probes(const struct page *page)
-{
-    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
-        const struct outcome_cell *cell = &page->outcome->cells[i];
-        char from[32];
-        char to[32];
-        if (cell->arms.extended == 0) {
-            continue;
-        }
-        units_format_duration(page->asked->cells[i].spec->metastability.probe_ns, from,
-                              sizeof(from));
-        fprintf(page->out, "  probe: extended from %s to at most %s in %lld of %lld runs%s%s\n",
-                from, units_format_duration(cell->arms.probe_ns, to, sizeof(to)),
-                (long long)cell->arms.extended, (long long)cell->runs,
-                cell->label[0] != '\0' ? " of " : "", cell->label);
-    }
-}
-
-/* After the trigger. */
-static void print_return(const struct page *page, const struct outcome_arms *arms)
-{
-    char mean[32];
-    char looked[32];
-    struct text text;
-    text_init(&text);
-    snprintf(mean, sizeof(mean), "%.2fs", arms->recovery_s);
-    snprintf(looked, sizeof(looked), "%.0fs", arms->censored_s);
-    const struct comebacks recovery = {.back = arms->verdicts[OUTCOME_STABLE],
-                                       .never = arms->stuck,
-                                       .mean = mean,
-                                       .looked = looked};
-    comebacks_add(&text, &recovery);
-    fprintf(page->out, "%s\n", text_of(&text));
-    text_release(&text);
-}
-
-static void print_verdicts(const struct page *page, const struct outcome_cell *cell, int width)
-{
-    const struct outcome_arms *arms = &cell->arms;
-    fprintf(page->out, "    %-*s", width, label_of(cell));
-    for (uint32_t i = 0; i < OUTCOME_VERDICT_COUNT; i++) {
-        fprintf(page->out, " %6lld", (long long)arms->verdicts[i]);
-    }
-    if (isnan(cell->stuck.value)) {
-        fprintf(page->out, "  %-18s", "-");
-    } else {
-        fprintf(page->out, "  %.3f [%.2f, %.2f]", cell->stuck.value, cell->stuck.low,
-                cell->stuck.high);
-    }
-    if (isnan(arms->goodput)) {
-        fprintf(page->out, " %7s ", "-");
-    } else {
-        fprintf(page->out, " %6.1f%% ", 100 * arms->goodput);
-    }
-    if (isnan(arms->attempts)) {
-        fprintf(page->out, "%8s ", "-");
-    } else {
-        fprintf(page->out, "%8.2f ", arms->attempts);
-    }
-    if (isnan(arms->useless)) {
-        fputs("       -", page->out);
-    } else {
-        fprintf(page->out, "%6.1f%% ", 100 * arms->useless);
-    }
-    fprintf(page->out, "  %-19s  ", isnan(cell->stuck.value) ? "-" : arms->gate);
-    print_return(page, arms);
-}
-
-/* Goodput, sends and useless answers are after the trigger. */
-static void print_metastability(const struct page *page)
-{
-    const int width = label_width(page);
-    char gate[64];
-    if (page->is_quiet || !page->asked->cells[0].spec->metastability.is_asked) {
-        return;
-    }
-    name_gate(page, gate, sizeof(gate));
-    fprintf(page->out, "\n  %-*s %6s %6s %6s %6s %6s %6s  %-18s %7s %8s %8s  %-19s  %s\n",
-            width + 2, "FOUR ARMS", "stable", "metast", "unstab", "perman", "degrad", "undec",
-            "P(stuck)", "goodput", "attempts", "useless", gate, "recovery");
-    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
-        print_verdicts(page, &page->outcome->cells[i], width);
-    }
-    print_extended_probes(page);
-    explain_gate(page);
-}
-
-/* ------------------------------------------------------------------------------------------------
- * verdicts as a table */
-
-/* "stable 5", or "stable 3 metastable 2": the most frequent first, then by name. */
+/* "stable 5", or "stable 3, metastable 2": the most frequent first, then by name. */
 static void list_verdicts(const struct outcome_arms *arms, struct text *text)
 {
     static const uint32_t by_name[] = {OUTCOME_DEGRADED, OUTCOME_METASTABLE, OUTCOME_PERMANENT,
@@ -371,34 +273,24 @@ static void list_verdicts(const struct outcome_arms *arms, struct text *text)
             return;
         }
         is_said[most] = true;
-        text_printf(text, "%s%s %lld", text->length > 0 ? " " : "",
+        text_printf(text, "%s%s %lld", text->length > 0 ? ", " : "",
                     outcome_verdict_name(by_name[most]), (long long)arms->verdicts[by_name[most]]);
     }
 }
 
 #define TABLE_COLUMNS_MAX 12
 
-/* The widths of the row's name and of each column grow to what cell `index` needs. */
-static void widen(const struct grid *grid, const char *label, const struct text *text, int *row,
-                  int *column)
-{
-    const char *own = grid_column(grid, label);
-    const int needed[] = {(int)(own - label) - 1, (int)strlen(own), (int)text->length};
-    *row = needed[0] > *row ? needed[0] : *row;
-    *column = needed[1] > *column ? needed[1] : *column;
-    *column = needed[2] > *column ? needed[2] : *column;
-}
-
-/* What decides the verdicts of the row, if anybody says so. */
-static void print_because(const struct page *page, const struct grid *grid, uint32_t row)
+/* The scenario's explanations of a row's verdicts, if it has any. */
+static void add_because(const struct page *page, const struct grid *grid, uint32_t row,
+                        struct layout *layout)
 {
     struct text columns;
     text_init(&columns);
     const char *because = NULL;
     for (uint32_t i = 0;
          (because = grid_because(grid, page->outcome->cells, row, i, &columns)) != NULL; i++) {
-        fprintf(page->out, "\n        %s%s%s", text_of(&columns), columns.length > 0 ? ": " : "",
-                because);
+        layout_note(layout, arena_printf(&layout->arena, "%s%s%s", text_of(&columns),
+                                         columns.length > 0 ? ": " : "", because));
     }
     text_release(&columns);
 }
@@ -407,27 +299,23 @@ static void print_table(const struct page *page, const char *title, const struct
                         const struct grid *grid)
 {
     const struct outcome_cell *cells = page->outcome->cells;
-    int widths[TABLE_COLUMNS_MAX] = {0};
-    int width = 0;
-    for (uint32_t i = 0; i < page->outcome->cell_count; i++) {
-        widen(grid, cells[i].label, &texts[i], &width, &widths[i % grid->columns]);
-    }
-    fprintf(page->out, "\n  %s\n    %-*s", title, width, "");
+    struct layout layout;
+    layout_init(&layout, title);
     for (uint32_t i = 0; i < grid->columns; i++) {
-        fprintf(page->out, "  %-*s", widths[i], grid_column(grid, cells[i].label));
+        layout_column(&layout, LAYOUT_WORD, grid_column(grid, cells[i].label));
     }
     for (uint32_t row = 0; row < grid->rows; row++) {
         const uint32_t first = row * grid->columns;
         const char *label = cells[first].label;
-        fprintf(page->out, "\n    %-*.*s", width, (int)(grid_column(grid, label) - label) - 1,
-                label);
+        layout_row(&layout, arena_printf(&layout.arena, "%.*s",
+                                         (int)(grid_column(grid, label) - label) - 1, label));
         for (uint32_t i = 0; i < grid->columns; i++) {
             const struct text *text = &texts[first + i];
-            fprintf(page->out, "  %-*s", widths[i], text->length > 0 ? text_of(text) : "-");
+            layout_value(&layout, "%s", text->length > 0 ? text_of(text) : "-");
         }
-        print_because(page, grid, row);
+        add_because(page, grid, row, &layout);
     }
-    fputc('\n', page->out);
+    layout_finish(&layout, page->out);
 }
 
 static void print_verdict_table(const struct page *page)
@@ -443,7 +331,7 @@ static void print_verdict_table(const struct page *page)
     for (uint32_t i = 0; i < count; i++) {
         list_verdicts(&page->outcome->cells[i].arms, &texts[i]);
     }
-    print_table(page, "VERDICTS, runs of each", texts, &grid);
+    print_table(page, "RUNS BY VERDICT", texts, &grid);
     for (uint32_t i = 0; i < count; i++) {
         text_release(&texts[i]);
     }
@@ -453,7 +341,7 @@ static void print_verdict_table(const struct page *page)
 /* How recovery went after each I/O, where the scenario asks for that. */
 static bool print_crashes(const struct page *page, struct results *results, struct err *err)
 {
-    static const char title[] = "CRASHES AFTER EVERY I/O, images of the disk";
+    static const char title[] = "CRASH AFTER EVERY I/O";
     const struct outcome_cell *cells = page->outcome->cells;
     const uint32_t count = page->outcome->cell_count;
     struct grid grid;
@@ -472,15 +360,19 @@ static bool print_crashes(const struct page *page, struct results *results, stru
     if (is_read && grid_find(cells, count, &grid) && grid.columns <= TABLE_COLUMNS_MAX) {
         print_table(page, title, texts, &grid);
     } else if (is_read) {
-        fprintf(page->out, "\n  %s\n", title);
+        struct layout layout;
+        layout_init(&layout, title);
+        layout_column(&layout, LAYOUT_WORD, "disk images");
         for (uint32_t i = 0; i < count; i++) {
-            fprintf(page->out, "    %-32s %s\n", cells[i].label[0] != '\0' ? cells[i].label : "-",
-                    text_of(&texts[i]));
+            layout_row(&layout, text_cell_name(&cells[i]));
+            layout_value(&layout, "%s", text_of(&texts[i]));
         }
+        layout_finish(&layout, page->out);
     }
     if (is_read) {
-        fputs("    loses: what was acknowledged is missing, and nobody says so; detects: the store "
-              "says that it is damaged\n",
+        fputs("    Counts are disk images. lost: acknowledged data is missing, and the store "
+              "reports no error.\n    detected: the store reports corruption. crashed: the process "
+              "dies during recovery.\n",
               page->out);
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -506,14 +398,14 @@ static void print_threshold(const struct page *page, const struct outcome_claim 
     dotted(page, claim->topic, claim->name + strlen(claim->topic) + strlen(": "));
     fputs(claim->observed, page->out);
     if (claim->needed > 0) {
-        fprintf(page->out, "   %llu runs would settle it", (unsigned long long)claim->needed);
+        fprintf(page->out, "   needs %llu runs", (unsigned long long)claim->needed);
     }
     if (claim->message[0] != '\0') {
         fprintf(page->out, "   %s", claim->message);
     }
     /* The message of a comparison between two cells begins with the label. */
-    if (cell != NULL && strncmp(claim->message, cell->label, strlen(cell->label)) != 0) {
-        fprintf(page->out, "   %s", cell->label);
+    if (cell != NULL && strncmp(claim->message, cell->name, strlen(cell->name)) != 0) {
+        fprintf(page->out, "   %s", cell->name);
     }
     fputc('\n', page->out);
 }
@@ -552,10 +444,10 @@ static void print_effects(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "FAULTS");
+            heading(page, "INJECTED FAULTS");
             is_headed = true;
         }
-        fputs("    ", page->out);
+        fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
         dotted(page, fault->action, fault->name);
         fprintf(page->out, "%lld %s", (long long)fault->strikes,
                 fault->strikes == 1 ? "time" : "times");
@@ -577,12 +469,12 @@ static void print_faults(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "WITHOUT EFFECT");
+            heading(page, "NO EFFECT");
             is_headed = true;
         }
         fprintf(page->out, "    %s ", mark(page, MARK_OPEN));
         dotted(page, claim->topic, claim->name);
-        const char *label = page->outcome->cells[claim->cell].label;
+        const char *label = page->outcome->cells[claim->cell].name;
         fputs(claim->observed, page->out);
         if (claim->line > 0) {
             fprintf(page->out, "   line %u", claim->line);
@@ -595,17 +487,17 @@ static void print_faults(const struct page *page)
 
 static void print_change(const struct page *page, const struct outcome_claim *claim)
 {
-    const char *label = claim->cell == OUTCOME_WHOLE ? "" : page->outcome->cells[claim->cell].label;
+    const char *label = claim->cell == OUTCOME_WHOLE ? "" : page->outcome->cells[claim->cell].name;
     fprintf(page->out, "    %s ",
             mark(page, claim->is_open               ? MARK_OPEN
                        : claim->status == EXIT_HELD ? MARK_GOOD
                                                     : MARK_BAD));
     dotted(page, claim->topic, claim->name);
     fprintf(page->out, "%s%s%s%s\n", claim->observed,
-            claim->is_expected ? "; `baseline` allows that" : "", label[0] == '\0' ? "" : "   ",
+            claim->is_expected ? "; allowed by `baseline`" : "", label[0] == '\0' ? "" : "   ",
             label);
     if (claim->replay[0] != '\0') {
-        fprintf(page->out, "      new: %s\n", claim->replay);
+        fprintf(page->out, "      new failure: %s\n", claim->replay);
     }
 }
 
@@ -622,9 +514,10 @@ static void print_baseline(const struct page *page)
         }
         is_worse |= strcmp(claim->topic, "worse") == 0;
         if (runs == NULL && is_told) {
-            fprintf(page->out, "%s  SINCE %s\n    %s %s\n", page->is_quiet ? "" : "\n",
-                    page->asked->baseline->name,
-                    mark(page, claim->status == EXIT_HELD ? MARK_GOOD : MARK_OPEN),
+            fprintf(page->out, "%s  COMPARED WITH BASELINE %s\n    %s %s\n",
+                    page->is_quiet ? "" : "\n", page->asked->baseline->name,
+                    claim->status == EXIT_HELD ? (page->is_utf8 ? "-" : "-   ")
+                                               : mark(page, MARK_OPEN),
                     claim->observed);
         } else if (runs != NULL && is_told && strcmp(claim->topic, "same") != 0) {
             print_change(page, claim);
@@ -632,7 +525,7 @@ static void print_baseline(const struct page *page)
         runs = runs == NULL ? claim : runs;
     }
     if (runs != NULL && !page->is_quiet && runs->status == EXIT_HELD && !is_worse) {
-        fprintf(page->out, "    %s no worse\n", mark(page, MARK_GOOD));
+        fprintf(page->out, "    %s no regression\n", mark(page, MARK_GOOD));
     }
     if (runs != NULL && !page->is_quiet && runs->message[0] != '\0') {
         fprintf(page->out, "    %s\n", runs->message);
@@ -647,15 +540,15 @@ static void print_failures(const struct page *page)
     if (outcome->failing == 0) {
         return;
     }
-    fprintf(page->out, "%s  %lld %s not pass%s:\n", page->is_quiet ? "" : "\n",
-            (long long)outcome->failing, outcome->failing == 1 ? "run does" : "runs do",
-            outcome->failing > FAILING_SHOWN ? "; the shortest" : "");
+    fprintf(page->out, "%s  %lld of %lld %s did not pass%s:\n", page->is_quiet ? "" : "\n",
+            (long long)outcome->failing, (long long)outcome->runs, runs_word(outcome->runs),
+            outcome->failing > FAILING_SHOWN ? ". The shortest ones" : "");
     for (uint32_t i = 0; i < outcome->failure_count && i < FAILING_SHOWN; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];
         fprintf(page->out, "    %s%s%s\n      %s\n", failure->reason,
                 failure->message[0] != '\0' ? ": " : "", failure->message, failure->replay);
         if (failure->struck[0] != '\0') {
-            fprintf(page->out, "      struck by %s\n", failure->struck);
+            fprintf(page->out, "      injected: %s\n", failure->struck);
         }
     }
 }
@@ -665,7 +558,7 @@ static void print_failures(const struct page *page)
 /* What was expected of a cell, where that has to be said. */
 static void print_expectation(const struct page *page, const struct outcome_claim *claim)
 {
-    const char *label = page->outcome->cells[claim->cell].label;
+    const char *label = page->outcome->cells[claim->cell].name;
     const char *colon = label[0] == '\0' ? "" : ": ";
     const bool is_violation = strcmp(claim->topic, "violation") == 0;
     const bool is_verdict = strcmp(claim->topic, "verdict") == 0;
@@ -677,7 +570,7 @@ static void print_expectation(const struct page *page, const struct outcome_clai
         return;
     }
     if (is_violation) {
-        fprintf(page->out, "  expected violation%s%s: %s\n", label[0] != '\0' ? " in " : "", label,
+        fprintf(page->out, "  expected failure%s%s: %s\n", label[0] != '\0' ? " with " : "", label,
                 claim->observed);
     } else {
         fprintf(page->out, "  %s%sgate %s\n", label, colon, claim->observed);
@@ -703,7 +596,7 @@ static void print_expectations(const struct page *page)
     }
     if (cells > 0 && !page->is_quiet) {
         fprintf(page->out, "  expected verdicts in %u of %u %s\n", met, cells,
-                cells == 1 ? "cell" : "cells");
+                cells == 1 ? "configuration" : "configurations");
     }
 }
 
@@ -711,13 +604,13 @@ static void print_determinism(const struct page *page)
 {
     const struct outcome *outcome = page->outcome;
     if (outcome->nondeterministic > 0) {
-        fprintf(page->out,
-                "  NONDETERMINISM: %lld %s another digest when done again, seed %s the shortest; "
-                "`squall doctor`\n"
-                "  with that seed names the first event that differs\n",
-                (long long)outcome->nondeterministic,
-                outcome->nondeterministic == 1 ? "run gave" : "runs gave",
-                outcome->nondeterministic_seed);
+        fprintf(
+            page->out,
+            "  NONDETERMINISM: %lld %s a different digest when rerun. The shortest has seed %s.\n"
+            "  Run `squall doctor` with that seed to find the first event that differs.\n",
+            (long long)outcome->nondeterministic,
+            outcome->nondeterministic == 1 ? "run gave" : "runs gave",
+            outcome->nondeterministic_seed);
     }
 }
 
@@ -736,38 +629,70 @@ bool text_has_symbols(void)
 /* What explains the numbers, and decides nothing. */
 static bool print_tables(const struct page *page, struct results *results, struct err *err)
 {
-    return page->is_quiet || (text_estimates(results, page->asked, page->out, err) &&
-                              text_clients(results, page->asked, page->out, err) &&
-                              (crashes_are_asked(page->asked) ||
-                               text_differences(results, page->asked, page->out, err)) &&
-                              text_same(results, page->asked, page->out, err));
+    return page->is_quiet ||
+           (text_estimates(results, page->asked, page->out, err) &&
+            text_clients(results, page->asked, page->outcome, page->out, err) &&
+            (crashes_are_asked(page->asked) ||
+             text_differences(results, page->asked, page->outcome, page->out, err)) &&
+            text_same(results, page->asked, page->outcome, page->out, err));
+}
+
+static bool print_sections(const struct page *page, struct results *results, struct err *err)
+{
+    const struct asked *asked = page->asked;
+    const struct outcome *outcome = page->outcome;
+    const bool is_quiet = page->is_quiet;
+    FILE *out = page->out;
+    if (!outcome->is_estimate) {
+        print_checks(page);
+        print_cells(page);
+        text_tables(outcome, is_quiet, out);
+    }
+    if (!is_quiet && !text_recovery(results, asked, outcome, out, err)) {
+        return false;
+    }
+    print_verdict_table(page);
+    if (!print_crashes(page, results, err) || !print_tables(page, results, err)) {
+        return false;
+    }
+    text_decompositions(asked, outcome, is_quiet, out);
+    print_thresholds(page);
+    print_effects(page);
+    print_faults(page);
+    text_unmet(outcome, is_quiet, out);
+    print_baseline(page);
+    print_failures(page);
+    if (!is_quiet) {
+        fputc('\n', out);
+    }
+    print_expectations(page);
+    print_determinism(page);
+    return true;
 }
 
 bool text_write(struct results *results, const struct asked *asked, const struct outcome *outcome,
                 bool is_quiet, FILE *out, struct err *err)
 {
-    const struct page page = {asked, outcome, out, is_quiet, text_has_symbols()};
-    if (!outcome->is_estimate) {
-        print_checks(&page);
-        print_cells(&page);
-        text_tables(outcome, is_quiet, out);
+    char *sections = NULL;
+    size_t size = 0;
+    FILE *memory = open_memstream(&sections, &size);
+    ASSERT(memory != NULL);
+    const struct page page = {asked, outcome, memory, is_quiet, text_has_symbols()};
+    const bool is_fine = print_sections(&page, results, err);
+    const int closed = fclose(memory);
+    ASSERT(closed == 0);
+    if (!is_quiet || outcome->status != EXIT_HELD || outcome->answer.remark[0] != '\0') {
+        fputs(is_quiet ? "" : "\n", out);
+        wrap_paragraph(out, 2, outcome->answer.text);
     }
-    print_metastability(&page);
-    print_verdict_table(&page);
-    if (!print_crashes(&page, results, err) || !print_tables(&page, results, err)) {
-        return false;
-    }
-    text_decompositions(asked, outcome, is_quiet, out);
-    print_thresholds(&page);
-    print_effects(&page);
-    print_faults(&page);
-    text_unmet(outcome, is_quiet, out);
-    print_baseline(&page);
-    print_failures(&page);
-    if (!is_quiet) {
-        fputc('\n', out);
-    }
-    print_expectations(&page);
-    print_determinism(&page);
-    return true;
+    wrap_print(out, sections);
+    free(sections);
+    return is_fine;
+}
+
+void text_verdict(const struct outcome *outcome, FILE *out)
+{
+    const char *remark = outcome->status == EXIT_HELD ? outcome->answer.remark : "";
+    fprintf(out, "%s (exit %d)%s%s\n", exit_word(outcome->status), outcome->status,
+            remark[0] != '\0' ? ": " : "", remark);
 }

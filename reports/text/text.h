@@ -9,9 +9,15 @@
 
 #include <stdio.h>
 
-/* With `is_quiet`, prints only claims that did not pass. Fails if the results cannot be read. */
+/* Prints the answer, and then the tables, wrapped as wrap.h describes. With `is_quiet`, prints only
+ * claims that did not pass, and the answer only if something failed. Fails if the results cannot be
+ * read. */
 bool text_write(struct results *results, const struct asked *asked, const struct outcome *outcome,
                 bool is_quiet, FILE *out, struct err *err);
+/* Prints "PASS (exit 0)", followed by the answer's remark if it has one, and ends the line. */
+void text_verdict(const struct outcome *outcome, FILE *out);
+/* The name of a cell in a table: "all runs" for a scenario without a sweep. */
+const char *text_cell_name(const struct outcome_cell *cell);
 /* True if the locale indicates that the terminal can show more than ASCII. */
 bool text_has_symbols(void);
 

@@ -18,7 +18,7 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
                         uint64_t cell_count, FILE *out)
 {
     static const struct text_escape escapes[] = {{'\n', "\\n"}, {'\t', " "}, {0, NULL}};
-    const char *label = outcome->cells[claim->cell].label;
+    const char *label = outcome->cells[claim->cell].name;
     struct text text;
     text_init(&text);
     const bool is_listed_only = claim->status == EXIT_HELD && !claim->is_open;
@@ -33,7 +33,7 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     }
     if (cell_count > 1) {
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
-                    cell_count == 2 ? "cell" : "cells");
+                    cell_count == 2 ? "configuration" : "configurations");
     }
     const char *const lines[] = {claim->observed, claim->status == EXIT_HELD ? "" : claim->message,
                                  claim->replay};

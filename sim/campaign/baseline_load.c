@@ -37,8 +37,8 @@ static void match_cell(struct matching *matching, uint32_t place, uint32_t found
         const char *name = matching->stored->asked.scenario;
         baseline->obstacles[place] =
             strcmp(name, matching->plan->name) == 0
-                ? arena_printf(arena, "'%s' is another one than in the baseline", text_of(&key))
-                : arena_printf(arena, "the baseline is of another scenario, '%s'", name);
+                ? arena_printf(arena, "'%s' differs from the baseline", text_of(&key))
+                : arena_printf(arena, "the baseline is from another scenario, '%s'", name);
     } else {
         matching->ids[place] = asked->id;
         baseline->is_sequential[place] = asked->spared > 0;
@@ -58,7 +58,7 @@ static void match_cells(struct matching *matching)
     text_init(&alone);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         map_put(&labels, hash_text(plan->cells[i].label), i);
-        baseline->obstacles[i] = "the baseline has no such cell";
+        baseline->obstacles[i] = "the baseline has no such configuration";
     }
     for (uint32_t i = 0; i < asked->cell_count; i++) {
         const uint64_t *place = map_find(&labels, hash_text(asked->cells[i].label));
@@ -70,7 +70,7 @@ static void match_cells(struct matching *matching)
         }
     }
     if (alone_count > ALONE_NAMED) {
-        text_printf(&alone, " and %u more cells", alone_count - ALONE_NAMED);
+        text_printf(&alone, " and %u more configurations", alone_count - ALONE_NAMED);
     }
     baseline->alone = arena_strdup(&matching->plan->arena, text_of(&alone));
     text_release(&alone);
@@ -116,7 +116,7 @@ bool baseline_load_open(struct baseline *baseline, const struct baseline_load_op
     };
     if (options->path == NULL) {
         for (uint32_t i = 0; i < plan->cell_count; i++) {
-            baseline->obstacles[i] = "the baseline has no results of this scenario";
+            baseline->obstacles[i] = "the baseline has no results for this scenario";
         }
         baseline_runs_init(&baseline->runs, plan->cell_count);
         return true;

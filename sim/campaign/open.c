@@ -264,6 +264,30 @@ static void keep_new_warnings(struct diag *diag)
     diag->warnings_kept = kept;
 }
 
+static void keep_error(struct opened *opened, const struct diag *diag)
+{
+    const struct diag_entry *first = diag->entries;
+    char more[48] = "";
+    opened->error_line = 0;
+    if (diag->kept == 0) {
+        err_set(&opened->error, ERR_INPUT, "the scenario is invalid");
+        return;
+    }
+    if (diag->count > 1) {
+        (void)snprintf(more, sizeof(more), " (first of %u errors)", diag->count);
+    }
+    const struct spec_place place = first->place;
+    err_set(&opened->error, ERR_INPUT, "%s%s", first->text, more);
+    if (place.file != NULL && place.line > 0) {
+        err_wrap(&opened->error, "%s:%u:%u", place.file, place.line, place.column);
+        const bool is_own =
+            diag->source_count > 0 && strcmp(place.file, diag->sources[0].file) == 0;
+        opened->error_line = is_own ? place.line : 0;
+    } else if (place.file != NULL) {
+        err_wrap(&opened->error, "%s", place.file);
+    }
+}
+
 /* Of a scenario that has been read; NULL: it could not be. Tells what is in `diag`, and releases
  * it. */
 static int open_scenario(struct opened *opened, const struct plan_options *options,
@@ -280,6 +304,9 @@ static int open_scenario(struct opened *opened, const struct plan_options *optio
             }
             scenario_free(opened->scenario);
         }
+    }
+    if (status != EXIT_HELD) {
+        keep_error(opened, diag);
     }
     keep_new_warnings(diag);
     diag_print(diag, stderr);

@@ -11,6 +11,10 @@
 struct opened {
     struct scenario *scenario;
     struct plan plan;
+    /* If it could not be opened: its first error, "FILE:LINE:COLUMN: TEXT", and that line if it is
+     * in the scenario's own file, else 0. */
+    struct err error;
+    uint32_t error_line;
 };
 /* Resolves `name` to a scenario file: the name itself, `name`.yaml, or a file in scenarios/, the
  * installed scenarios or their subdirectories, with or without ".yaml". Returns NULL if there is

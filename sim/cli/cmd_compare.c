@@ -6,12 +6,13 @@
 #include "sim/cli/gate.h"
 
 static const char doc[] =
-    "Says what got worse or better from one build to the next, run against run on the same "
-    "seeds.\v"
-    "OLD and NEW are results as `squall gate` takes them; the same as `squall gate NEW --baseline "
-    "OLD`, so NEW is judged by itself, too.\n\n" BASELINE_PROMISE "\n\n"
-    "Exit status: as that of `squall run`; 99 where something got worse by more than `baseline` in "
-    "the scenario allows (`squall explain baseline`), 3 where there is too little to compare.";
+    "Reports regressions and improvements between two builds, by comparing runs with the same "
+    "seed.\v"
+    "OLD and NEW are results, as for `squall gate`. This command equals `squall gate NEW "
+    "--baseline OLD`, so the checks and thresholds of NEW are evaluated too.\n\n" BASELINE_PROMISE
+    "\n\n"
+    "Exit status: the same as for `squall run`. It is 99 if a regression exceeds the scenario's "
+    "`baseline` limits (`squall explain baseline`), and 3 if there is too little data to compare.";
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
@@ -22,13 +23,13 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (state->arg_num > 1) {
-            argp_error(state, "two results are compared, OLD and NEW, and no more");
+            argp_error(state, "too many arguments: give two results, OLD and NEW");
         }
         *(state->arg_num == 0 ? &arguments->baseline : &arguments->results) = argument;
         return 0;
     case ARGP_KEY_END:
         if (state->arg_num < 2) {
-            argp_error(state, "two results are compared, OLD and NEW");
+            argp_error(state, "give two results, OLD and NEW");
         }
         return 0;
     default:

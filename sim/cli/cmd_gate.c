@@ -8,6 +8,7 @@
 #include "analysis/outcome/outcome.h"
 #include "analysis/results/freeze.h"
 #include "reports/text/text.h"
+#include "reports/text/wrap.h"
 #include "sim/campaign/freshness.h"
 #include "sim/campaign/open.h"
 #include "sim/campaign/shard_merge.h"
@@ -17,13 +18,14 @@
 #include <string.h>
 
 static const char doc[] =
-    "Judges the results of a campaign without running anything.\v"
-    "RESULTS is a results.sqlite, a folder that holds one, or the name of a scenario that was run "
-    "(then out/NAME/results.sqlite). Seeds that were asked for and are not there count as missing: "
-    "the outcome is then unknown, unless each cell has --min-runs N. Results that are older than "
+    "Evaluates the stored results of a campaign without running anything.\v"
+    "RESULTS is a results.sqlite, a directory that contains one, or the name of a scenario that "
+    "was run "
+    "(then out/NAME/results.sqlite). If requested seeds are missing, the outcome is unknown, "
+    "unless each configuration has the runs that --min-runs requires. Results that are older than "
     "the "
     "shards in their directory are unknown too: run `squall merge` first.\n\n"
-    "Exit status: as that of `squall run`.\n\n"
+    "Exit status: the same as for `squall run`.\n\n"
     "With --baseline: " BASELINE_PROMISE;
 
 enum { KEY_FORMAT = 256, KEY_MIN_RUNS, KEY_BASELINE };
@@ -34,14 +36,14 @@ static const struct argp_option options[] = {
 };
 
 static const struct argp_option shared_options[] = {
-    {"seed", 's', "SEEDS", 0, "judge these seeds instead of those that were asked for", 0},
+    {"seed", 's', "SEEDS", 0, "evaluate these seeds instead of the campaign's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"min-runs", KEY_MIN_RUNS, "N", 0, "so many runs of each cell are enough", 0},
+    {"min-runs", KEY_MIN_RUNS, "N", 0, "accept N runs per configuration", 0},
     {"format", KEY_FORMAT, "NAME[=FILE]", 0,
-     "print the outcome in this format (`squall list formats`), or write it to FILE; several at "
-     "once",
+     "print the outcome in this format (`squall list formats`), or write it to FILE; may be "
+     "repeated",
      0},
-    {"quiet", 'q', NULL, 0, "only what did not hold", 0},
+    {"quiet", 'q', NULL, 0, "print only failures and the verdict", 0},
     {0},
 };
 
@@ -80,12 +82,12 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case ARGP_KEY_ARG:
         if (arguments->results != NULL) {
-            argp_error(state, "more than one results file; a gate is about one");
+            argp_error(state, "more than one results file given; gate evaluates only one");
         }
         arguments->results = argument;
         return 0;
     case ARGP_KEY_NO_ARGS:
-        argp_error(state, "no results file, folder or scenario given");
+        argp_error(state, "no results file, directory or scenario given");
         return 0;
     default:
         return ARGP_ERR_UNKNOWN;
@@ -116,15 +118,14 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
         return false;
     }
     if (!arguments->is_quiet) {
-        fprintf(out, "%s  seeds %s judged, of %s in the results\n", asked->scenario,
-                asked->seeds_text, stored->there);
+        wrap_printf(out, "%s  seeds %s evaluated (the results contain %s)\n", asked->scenario,
+                    asked->seeds_text, stored->there);
     }
     if (stored->vague > 0) {
-        fprintf(
-            out,
-            "  %llu runs are of squall 0.1.0: their latencies and probes are known for all seeds "
-            "together only\n",
-            (unsigned long long)stored->vague);
+        wrap_printf(out,
+                    "  %llu runs are from squall 0.1.0, which stored latencies and coverage probes "
+                    "only as totals over all seeds\n",
+                    (unsigned long long)stored->vague);
     }
     if (!text_write(results, asked, outcome, arguments->is_quiet, out, err) ||
         !stored_complete(results, has_documents, outcome, err) ||
@@ -137,10 +138,12 @@ static bool judge(struct results *results, struct stored *stored, struct gate_ar
         return false;
     }
     if (asked->stale != NULL) {
-        fprintf(out, "  %s\n", asked->stale);
+        wrap_printf(out, "  %s\n", asked->stale);
     }
-    fprintf(out, "%s%s%s (exit %d)\n", arguments->is_quiet ? asked->scenario : "",
-            arguments->is_quiet ? ": " : "", exit_word(outcome->status), outcome->status);
+    if (arguments->is_quiet) {
+        fprintf(out, "%s: ", asked->scenario);
+    }
+    text_verdict(outcome, out);
     return true;
 }
 

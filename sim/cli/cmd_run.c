@@ -6,6 +6,7 @@
 
 #include "reports/outputs.h"
 #include "reports/text/text.h"
+#include "reports/text/wrap.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/campaign/campaign.h"
@@ -21,18 +22,19 @@
 #include <string.h>
 
 static const char doc[] =
-    "Runs the seeds of scenarios, judges every run, and writes out/NAME/results.sqlite.\v"
-    "What the results file holds already is not run again: an interrupted campaign goes on where "
-    "it stopped.\n\n"
-    "Seeds of " CORPUS_FILE " beside the scenario (`squall corpus`) come first, unless --seed is "
+    "Runs scenarios for each seed, checks every run, and writes out/NAME/results.sqlite.\v"
+    "Runs that are already in the results file are reused, so an interrupted campaign resumes "
+    "where it stopped.\n\n"
+    "Seeds of " CORPUS_FILE " next to the scenario (`squall corpus`) run first, unless --seed is "
     "given.\n\n"
     "SEEDS: 42, 0x2a, 1..1000, 1000@1 (count@first), and lists of these.\n"
-    "Exit status: 0 held, 1 a check failed, 2 usage or scenario error, 3 unknown, 4 "
-    "nondeterminism, 5 squall's own "
-    "failure, 99 only thresholds crossed, 130 interrupted (everything so far is kept).\n\n"
-    "Many machines: each runs the same command with its own --shard I/N and --record-only, "
-    "`squall merge` joins what they have recorded, and `squall gate` judges it. --shard auto takes "
-    "the part that Slurm, Kubernetes, GitLab, CircleCI, Buildkite or MPI gives to a process. "
+    "Exit status: 0 passed, 1 a check failed, 2 usage or scenario error, 3 unknown, 4 "
+    "nondeterminism, 5 internal or host error, 99 only thresholds crossed, 130 interrupted "
+    "(completed runs are kept).\n\n"
+    "To use many machines, run the same command on each with its own --shard I/N and "
+    "--record-only. `squall merge` combines their results, and `squall gate` evaluates them. "
+    "--shard auto reads the shard number from Slurm, Kubernetes, GitLab, CircleCI, Buildkite or "
+    "MPI. "
     "`squall plan --export` writes such jobs.\n\n"
     "With --baseline: " BASELINE_PROMISE;
 
@@ -58,36 +60,36 @@ enum {
 static const struct argp_option options[] = {
     {"seed", 's', "SEEDS", 0, "seeds to run instead of the scenario's", 0},
     {"seeds", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
-    {"jobs", 'j', "N", 0, "worker processes (default: one a processor)", 0},
+    {"jobs", 'j', "N", 0, "worker processes (default: one per CPU)", 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 0},
-    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this real time", 0},
+    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this wall-clock time", 0},
     {"min-runs", KEY_MIN_RUNS, "N", 0,
-     "so many runs of each cell are enough when the time budget ends the campaign", 0},
+     "accept N runs per configuration if the time budget ends the campaign", 0},
     {"fail-fast", KEY_FAIL_FAST, "N", OPTION_ARG_OPTIONAL, "stop after N failing runs (default 1)",
      0},
-    {"restart", KEY_RESTART, NULL, 0, "throw the old results away", 0},
-    {"resume", KEY_RESUME, NULL, 0, "keep old results and run what is missing (the default)", 0},
+    {"restart", KEY_RESTART, NULL, 0, "discard earlier results", 0},
+    {"resume", KEY_RESUME, NULL, 0, "keep earlier results and run the missing seeds (the default)",
+     0},
     {"recheck", KEY_RECHECK, "PERCENT", 0,
-     "run so many of the seeds twice and compare (default 5%)", 0},
+     "run this percentage of the seeds twice to check determinism (default 5%)", 0},
     {"keep-series", KEY_SERIES, "failing|all|none", 0,
-     "whose time series to keep (default failing, and the first seeds)", 0},
-    {"out", 'o', "DIR", 0, "folder for results.sqlite (default out/NAME)", 0},
-    {"quick", KEY_QUICK, NULL, 0, "only the first ten seeds", 0},
-    {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "leave out the seeds of " CORPUS_FILE, 0},
+     "runs whose time series are kept (default failing, and the first seeds)", 0},
+    {"out", 'o', "DIR", 0, "directory for results.sqlite (default out/NAME)", 0},
+    {"quick", KEY_QUICK, NULL, 0, "run only the first ten seeds", 0},
+    {"no-regressions", KEY_NO_REGRESSIONS, NULL, 0, "skip the seeds of " CORPUS_FILE, 0},
     {"baseline", KEY_BASELINE, "OLD", 0,
      BASELINE_HELP "; OLD is read before anything is written to it", 0},
-    {"label", KEY_LABEL, "KEY=VALUE", 0, "only scenarios with this label", 0},
+    {"label", KEY_LABEL, "KEY=VALUE", 0, "run only scenarios with this label", 0},
     {"shard", KEY_SHARD, "I/N|auto", 0,
-     "run the Ith of N parts of the campaign, into a folder of its own below that of the campaign",
-     0},
+     "run the Ith of N parts of the campaign, into a subdirectory of the campaign's directory", 0},
     {"record-only", KEY_RECORD_ONLY, NULL, 0,
-     "judge nothing: exit 0 once the results are safely written", 0},
+     "do not evaluate: exit 0 once the results are written", 0},
     {"until-precise", KEY_UNTIL_PRECISE, NULL, 0,
-     "of a shard: only the next round of seeds that the merged results still need", 0},
-    {"quiet", 'q', NULL, 0, "no progress, only the verdict", 0},
+     "with --shard: run only the next round of seeds that the merged results need", 0},
+    {"quiet", 'q', NULL, 0, "print only failures and the verdict", 0},
     {"format", KEY_FORMAT, "NAME[=FILE]", 0,
-     "print the outcome in this format (`squall list formats`), or write it to FILE; several at "
-     "once",
+     "print the outcome in this format (`squall list formats`), or write it to FILE; may be "
+     "repeated",
      0},
     {0},
 };
@@ -166,13 +168,14 @@ static error_t parse_part(int key, const char *argument, struct argp_state *stat
 static void check_arguments(struct argp_state *state, const struct arguments *arguments)
 {
     if (arguments->is_until_precise && arguments->shard.of == 0) {
-        argp_error(state, "--until-precise is for shards: a whole campaign stops by itself as soon "
-                          "as it is precise enough");
+        argp_error(state, "--until-precise needs --shard: a campaign without shards already stops "
+                          "when it is precise enough");
     }
     if (arguments->is_record_only &&
         (arguments->outputs.count > 0 || arguments->baseline != NULL || arguments->runs_min > 0)) {
-        argp_error(state, "--record-only judges nothing: give --format, --baseline and --min-runs "
-                          "to `squall gate`");
+        argp_error(state,
+                   "--record-only evaluates nothing: give --format, --baseline and --min-runs "
+                   "to `squall gate`");
     }
 }
 
@@ -257,7 +260,7 @@ static bool is_skipped(const struct plan *plan, FILE *out)
             return false;
         }
     }
-    fprintf(out, "%s: skipped: its expectation is about %s, this build has %s\n", plan->name,
+    fprintf(out, "%s: skipped: its expectation applies to %s, and this build has %s\n", plan->name,
             spec->expect_library, spec->groups[0].model->version);
     return true;
 }
@@ -290,17 +293,21 @@ static void print_head(const struct entry *entry, const struct shard *shard, FIL
 {
     const struct plan *plan = &entry->opened.plan;
     const struct spec_group *group = &plan->cells[0].spec.groups[0];
-    fprintf(out, "%s  %s (%s)  %u %s × %llu %s", plan->name, group->model_name,
-            group->model->version, plan->cell_count, plan->cell_count == 1 ? "cell" : "cells",
-            (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
+    struct text head;
+    text_init(&head);
+    text_printf(&head, "%s  %s (%s)  %u %s × %llu %s", plan->name, group->model_name,
+                group->model->version, plan->cell_count,
+                plan->cell_count == 1 ? "configuration" : "configurations",
+                (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
     if (entry->regressions > 0) {
-        fprintf(out, ": %u %s, then %s", entry->regressions,
-                entry->regressions == 1 ? "regression" : "regressions", entry->usual_seeds);
+        text_printf(&head, ": %u %s, then %s", entry->regressions,
+                    entry->regressions == 1 ? "regression" : "regressions", entry->usual_seeds);
     }
     if (shard->of > 0) {
-        fprintf(out, ", shard %u/%u", shard->index, shard->of);
+        text_printf(&head, ", shard %u/%u", shard->index, shard->of);
     }
-    fputc('\n', out);
+    wrap_printf(out, "%s\n", text_of(&head));
+    text_release(&head);
     fflush(out);
 }
 
@@ -308,7 +315,7 @@ static const char *why_spared(const struct plan *plan)
 {
     return plan->cells[0].spec.metastability.has_gate
                ? "metastability.gate has decided"
-               : "estimates are as precise as availability.precision asks";
+               : "estimates have reached availability.precision";
 }
 
 /* What there is to say of runs that were not made now. `lacking`: those that the file lacks. */
@@ -318,16 +325,16 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
     const bool is_shard = arguments->shard.of > 1;
     const unsigned long long missing = is_shard ? outcome->missing : lacking;
     if (is_shard && lacking > missing && !arguments->is_record_only) {
-        fprintf(out, "  %llu runs are those of other shards: `squall merge` joins them\n",
+        fprintf(out, "  %llu runs belong to other shards: combine them with `squall merge`\n",
                 lacking - missing);
     }
     if (outcome->is_interrupted) {
-        fprintf(out, "  interrupted: %llu %s missing; the same command goes on with them\n",
-                missing, missing == 1 ? "run is" : "runs are");
+        fprintf(out, "  interrupted: %llu %s missing; rerun the same command to resume\n", missing,
+                missing == 1 ? "run is" : "runs are");
         return;
     }
     if (missing > 0) {
-        fprintf(out, "  %llu %s not done (%s); the same command goes on with them\n", missing,
+        fprintf(out, "  %llu %s not done (%s); rerun the same command to resume\n", missing,
                 missing == 1 ? "run was" : "runs were",
                 outcome->is_late ? "time budget" : "fail-fast");
     }
@@ -336,7 +343,7 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
                 why_spared(plan));
     }
     if (outcome->skipped > 0 && !arguments->is_quiet) {
-        fprintf(out, "  %llu of the runs were done before; --restart throws them away\n",
+        fprintf(out, "  %llu of the runs were done before; use --restart to discard them\n",
                 (unsigned long long)outcome->skipped);
     }
 }
@@ -444,12 +451,12 @@ static void print_end(const struct ended *ended, const struct outcome *outcome)
                 ended->arguments->is_quiet ? "" : "  ", ended->plan->name, (long long)outcome->runs,
                 outcome->runs == 1 ? "run" : "runs", ended->path, outcome->status);
     } else if (ended->arguments->is_quiet) {
-        fprintf(out, "%s: %s (exit %d)\n", ended->plan->name, exit_word(outcome->status),
-                outcome->status);
+        fprintf(out, "%s: ", ended->plan->name);
+        text_verdict(outcome, out);
     } else {
-        fprintf(out, "  results  %s  digest %s   report: squall report %s\n%s (exit %d)\n",
-                ended->path, outcome->digest, ended->out != NULL ? ended->out : ended->plan->name,
-                exit_word(outcome->status), outcome->status);
+        fprintf(out, "  results  %s  digest %s   report: squall report %s\n", ended->path,
+                outcome->digest, ended->out != NULL ? ended->out : ended->plan->name);
+        text_verdict(outcome, out);
     }
 }
 
@@ -514,6 +521,7 @@ static int run_one(struct entry *entry, const struct arguments *arguments)
     const bool is_open = folder_open(&folder, &place, &err);
     if (!is_open || !run_plan(&folder, entry, arguments, &err)) {
         outcome_init_failed(outcome, plan->name, plan->cells[0].spec.file, fail(&err));
+        outcome_set_error(outcome, err.text, 0);
     }
     if (is_open && !folder_close(&folder, &err)) {
         outcome->status = exit_worse(outcome->status, fail(&err));
@@ -530,7 +538,11 @@ static int add_regressions(struct entry *entry, bool is_part)
     struct plan *plan = &entry->opened.plan;
     struct err err = {0};
     entry->usual_seeds = question_seeds(plan);
-    return corpus_apply(plan, is_part, &entry->regressions, &err) ? EXIT_HELD : fail(&err);
+    if (corpus_apply(plan, is_part, &entry->regressions, &err)) {
+        return EXIT_HELD;
+    }
+    entry->opened.error = err;
+    return fail(&err);
 }
 
 static void open_one(struct entry *entry, const char *file, const struct arguments *arguments)
@@ -549,6 +561,9 @@ static void open_one(struct entry *entry, const char *file, const struct argumen
     outcome_init_failed(&entry->outcome,
                         entry->status == EXIT_HELD ? entry->opened.plan.name : file, file,
                         entry->status);
+    if (entry->status != EXIT_HELD) {
+        outcome_set_error(&entry->outcome, entry->opened.error.text, entry->opened.error_line);
+    }
     entry->is_wanted = entry->status != EXIT_HELD || arguments->label == NULL ||
                        has_label(&entry->opened, arguments->label);
 }
@@ -591,10 +606,10 @@ static int open_baselines(const struct vec *entries, const struct arguments *arg
 {
     const char *name = arguments->baseline;
     const bool is_chosen = arguments->seeds != NULL || arguments->is_quick;
+    struct err err = {0};
     int status = EXIT_HELD;
     for (uint32_t i = 0; i < entries->count && name != NULL && status == EXIT_HELD; i++) {
         struct entry *entry = vec_at(entries, i);
-        struct err err = {0};
         if (entry->is_wanted && entry->status == EXIT_HELD) {
             entry->has_baseline =
                 open_baseline(&entry->baseline, name, is_chosen, &entry->opened.plan, &err);
@@ -602,7 +617,11 @@ static int open_baselines(const struct vec *entries, const struct arguments *arg
         }
     }
     for (uint32_t i = 0; i < entries->count && status != EXIT_HELD; i++) {
-        ((struct entry *)vec_at(entries, i))->outcome.status = status;
+        struct entry *entry = vec_at(entries, i);
+        entry->outcome.status = status;
+        if (entry->status == EXIT_HELD) {
+            outcome_set_error(&entry->outcome, err.text, 0);
+        }
     }
     return status;
 }
@@ -688,11 +707,11 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
     if (total > 1 && arguments->out != NULL) {
         fprintf(stderr,
                 "squall: '%s' keeps the outcome of the last scenario only, for `squall gate` and "
-                "`squall report`; without --out each has a folder of its own\n",
+                "`squall report`; without --out each scenario gets its own directory\n",
                 arguments->out);
     }
     if (entries->count > 1) {
-        fprintf(out, "%u of %u scenarios held: %s (exit %d)\n", held, total, exit_word(status),
+        fprintf(out, "%u of %u scenarios passed: %s (exit %d)\n", held, total, exit_word(status),
                 status);
     }
     return status;

@@ -134,7 +134,14 @@ bool open_baseline(struct baseline *baseline, const char *name, bool is_chosen, 
     text_init(&path);
     text_printf(&path, "%s/results.sqlite", name);
     if (is_file(text_of(&path)) || !holds_results(name)) {
-        is_found = find_results(name, &path, err);
+        is_found =
+            find_results(name, &path, NULL) ||
+            err_set(
+                err, ERR_INPUT,
+                "the baseline '%.300s' has no results: it is not a results file, a directory with "
+                "a results.sqlite, or the name of a scenario in out/. If this is the first run, "
+                "omit --baseline and keep the output directory as the baseline for later runs",
+                name);
         asked.path = text_of(&path);
     } else {
         text_clear(&path);

@@ -71,7 +71,7 @@ has_found()
 {
     for one in $check; do
         [ "$one" = model.always ] ||
-            grep -Eq "^ +[^ ]+ +(always|eventually) +$one [. ]*0 of 1( |\$)" "$work/text" || return 1
+            grep -Eq "^ +[^ ]+ +(always|eventually) +$one [. ]*failed in 1 of 1 run" "$work/text" || return 1
     done
 }
 
@@ -97,7 +97,7 @@ find_bug()
                 return
             fi
             has_found && is_found=1
-        elif ! grep -q 'expected violation.*seen in 0 of 1 runs' "$work/text"; then
+        elif ! grep -q 'expected failure.*seen in 0 of 1 runs' "$work/text"; then
             finish 'something else went wrong' "> $seed"
             return
         fi

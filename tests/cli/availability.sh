@@ -17,7 +17,7 @@ availability:
   estimator: is
 seeds: 1..40
 EOF
-expect 0 'any-copy +1e-06 +exact +31.56 s +exact +0.0263 +40$' 'writes +0.0003269 +exact +2.865 h +exact' '!CELLS' '!CHECKS' '^PASS' -- \
+expect 0 'any-copy +1e-06 +exact +31.56 s +exact +0.0263 +40$' 'writes +0.0003269 +exact +2.865 h +exact' '!RESULTS BY' '!CHECKS' '^PASS' -- \
     squall run fleet.yaml --set availability.estimator=exact --out f-exact
 expect 0 'writes +0.00032[67][0-9]* +0.000326[0-9]* .. 0.0003[0-9]+ +2.8[0-9]+ h +is .* 40  [0-9]+ hits' '!longest outage' '!wider' -- \
     squall run fleet.yaml --out f-is
@@ -107,15 +107,15 @@ expect 0 'mine: fraction of failures that lose data 0.9' -- squall replay placem
 expect 0 -- squall report placement
 holds 'the page speaks of loss' grep -q 'difference in loss probability' out/placement/report/index.html
 expect 0 'crews=1 +writes .* (6|8|12|18|26|39|58|87|130)  [0-9]+ hits' 'for that it is 14 % wider' '[0-9]+ runs were not needed' \
-    'DIFFERENCE +crews=1 less crews=2' 'writes +[0-9.]+ (h|min|s) a year \+- .*paired t' '!interrupted' -- \
+    'DIFFERENCE +crews=1 minus crews=2' 'writes +[0-9.]+ (h|min|s) \+- .* downtime per year.*paired seeds' '!interrupted' -- \
     squall run crews.yaml -j1 --out p1
 precise_digest=$(digest_of "$log")
 expect 0 -- squall report p1
 holds 'the report has the difference' grep -q 'writes,crews=1,crews=2' p1/report/data/differences.csv
 # Clients of the real code are compared as well, and sweeps over more than one thing along each of them.
-expect 0 'DIFFERENCE +electionTimeout=300ms route=random less electionTimeout=1s route=random' \
-    '  clients +-?[0-9.e-]+ % of the time down \+- [0-9.e-]+ % \(paired t, 3 seeds' \
-    'DIFFERENCE +electionTimeout=300ms route=random less electionTimeout=300ms route=leader' '!electionTimeout=300ms route=random less electionTimeout=1s route=leader' -- \
+expect 0 'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=1s route=random' \
+    '  clients +unavailability -?[0-9.e-]+ \+- [0-9.e+-]+ percentage points \(95% CI, 3 paired seeds' \
+    'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=300ms route=leader' '!electionTimeout=300ms route=random minus electionTimeout=1s route=leader' -- \
     squall run pairs.yaml --out pairs
 # Placements lose data at once: their differences have no year in them.
 cat >placed.yaml <<'EOF'
@@ -127,7 +127,7 @@ availability: {placement: {policy: copysets, nodes: 30, lost: 20%, trials: 100}}
 sweep: {availability.placement.scatter: [10, 4]}
 seeds: 1..3
 EOF
-expect 0 'DIFFERENCE +scatter=10 less scatter=4' '  copysets +-?[0-9.]+ points of loss \+- ' '!a year' -- \
+expect 0 'DIFFERENCE +scatter=10 minus scatter=4' '  copysets +probability of loss -?[0-9.]+ \+- ' '!(a|per) year' -- \
     squall run placed.yaml --out placed
 expect 0 -- squall report placed
 holds 'differences of placements are of a chance' grep -q 'difference in loss probability' placed/report/index.html
@@ -168,7 +168,7 @@ for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
     expect 0 'digest is the stored one' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
         squall replay parts.yaml --out parts1 --seed 2 --episode $episode
 done
-expect 1 'always +metastable-candidate .* violated in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
+expect 1 'always +metastable-candidate .* failed in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \
     squall run parts.yaml --seed 1 --set availability.episodes.window=1ms --out parts-stuck
 line=$(sed -n 's/^ *\(squall replay .* --episode .*\)/\1/p' "$log" | head -n 1)

@@ -34,16 +34,16 @@ expect 2 'do not match the current .lossy.yaml.' -- sh -c 'squall run -q lossy.y
     squall corpus add off'
 seeds=$(grep -c '^lossy' regressions.txt)
 expect 1 "seeds: $seeds regressions?, then 1\.\.2$" -- squall run lossy.yaml --recheck 0
-expect 1 'seeds [0-9]+[0-9,]*;[0-9,.]* judged' -- squall gate lossy
+expect 1 'seeds [0-9]+[0-9,]*;[0-9,.]* evaluated' -- squall gate lossy
 # those that are newer than the baseline are not missed there
 squall run -q lossy.yaml --no-regressions --out before >/dev/null
-expect 1 '✓ 4 of 4 runs are the same bit for bit' '!only in' -- squall run lossy.yaml --baseline before
-expect 1 '✓ 4 of 4 runs are the same bit for bit' '!only in' -- \
+expect 1 '- 4 runs compared, 4 of them identical' '!only in' -- squall run lossy.yaml --baseline before
+expect 1 '- 4 runs compared, 4 of them identical' '!only in' -- \
     squall run lossy.yaml --no-regressions --out after --baseline lossy
-expect 1 '!regression' '2 cells × 2 seeds$' -- squall run lossy.yaml --seed 1..2
-expect 1 '!regression' '2 cells × 2 seeds$' -- squall run lossy.yaml --no-regressions
+expect 1 '!regression' '2 configurations × 2 seeds$' -- squall run lossy.yaml --seed 1..2
+expect 1 '!regression' '2 configurations × 2 seeds$' -- squall run lossy.yaml --no-regressions
 expect 1 'regressions?, then' -- squall run lossy.yaml --set time.limit=10s --out longer
-expect 0 '1 cell × 2 seeds$' -- squall run lossy.yaml --set system.options.synchronous=full --out full
+expect 0 '1 configuration × 2 seeds$' -- squall run lossy.yaml --set system.options.synchronous=full --out full
 # what nobody can judge any longer is no pass
 sed 's/\[normal, full\]/[full, extra]/' lossy.yaml >other.yaml
 sed 's/^lossy/other/' regressions.txt >mine

@@ -107,7 +107,7 @@ load: {web: {startRate: 20/s, stages: [{target: 20/s, duration: 2s}, {target: 50
 sweep: {system.nodes: [1, 2]}
 seeds: 1
 END
-expect 3 'nodes=1 \(also in 1 other cell\)$' -- squall run late.yaml --out out/late
+expect 3 'nodes=1 \(also in 1 other configuration\)$' -- squall run late.yaml --out out/late
 
 # ---------------------------------------------------------------------------------------------- nodes and checks without work
 scenario spare.yaml <<'END'

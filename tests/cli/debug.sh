@@ -93,7 +93,7 @@ holds 'a trace for Perfetto is JSON' python3 -c 'import json; json.load(open("ti
 expect 1 'no-lost-acked-write' -- squall run echo.yaml --out told
 expect 0 "$told" -- squall trace told --seed 1
 expect 1 'digest is the stored one' "$told" -- squall replay told
-expect 1 '<summary>What led to no-lost-acked-write, seed 0x' '^```mermaid$' 'kill: kill of n1' -- squall gate told --format markdown
+expect 1 '<summary>Events before the failure of no-lost-acked-write, seed 0x' '^```mermaid$' 'kill: kill of n1' -- squall gate told --format markdown
 expect 0 "$told" -- squall trace echo.yaml -o told
 expect 2 'an output file or a results directory' -- squall trace told -o .
 squall report told >/dev/null

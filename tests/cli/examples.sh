@@ -6,12 +6,12 @@
 # ---------------------------------------------------------------------------------------------- crashes
 plugin -o applied-index.so "$root/models/example/applied-index.c"
 cp "$root/models/example/applied-index.yaml" .
-expect 0 ' atomic=false +25 +2[0-4] ' ' atomic=true +25 +25 ' -- squall run applied-index.yaml --seed 1..25
+expect 0 ' atomic=false +25 +[1-5] ' ' atomic=true +25 +0 ' -- squall run applied-index.yaml --seed 1..25
 # A type of values that merge in their own way.
 plugin -O0 -fvisibility=hidden -o highest.so "$root/models/example/highest.c" "$root"/models/merging/merge/*.c "$root"/models/merging/branch/*.c \
     "$root"/models/merging/objects/*.c "$root/models/merging/cells.c" -lz -lmd
 cp "$root/models/example/highest.yaml" .
-expect 0 'branch.conflicts.* 0 +type=highest' '^    conflicts: [0-9]+ when replicas merged, .*, all with type=register$' '^PASS' -- \
+expect 0 'branch.conflicts.* 0 +type=highest' '^    conflicts: [0-9]+ in replica merges, .*, all with type=register$' '^PASS' -- \
     squall run highest.yaml --seed 1
 # Each side of a partition is causally consistent by itself, and so is what comes of them.
 scenario islands.yaml <<'END'
@@ -29,10 +29,10 @@ checks:
   - always: {consistency: causal}
 seeds: 1..5
 END
-expect 0 'causal \.+ 5 of 5 ' -- squall run islands.yaml
+expect 0 'causal \.+ passed in 5 of 5 ' -- squall run islands.yaml
 plugin -o transactions.so "$root/models/example/transactions.c"
 cp "$root/models/example/transactions.yaml" .
-expect 0 'strict-serializable: G1a: .* aborted$' ' dirtyReads=false +10 +10 +0 ' ' dirtyReads=true +10 +0 +10 ' -- \
+expect 0 'strict-serializable: G1a: .* aborted$' ' dirtyReads=false +10 +0 +[0-9.]+%' ' dirtyReads=true +10 +10 +[0-9.]+%' -- \
     squall run transactions.yaml
 expect 2 "does not support the steps of this workload, 'take'" -- squall check transactions.yaml --set load.transactions.workload.type=queue
 scenario crashes.yaml <<'END'
@@ -46,8 +46,8 @@ checks:
   - always: {invariant: no-lost-acked-write}
 seeds: 1..12
 END
-expect 0 'CRASHES AFTER EVERY I/O' '^    - +survives all 12$' -- squall run crashes.yaml
-expect 1 'loses [0-9]+ of 12$' -- \
+expect 0 'CRASH AFTER EVERY I/O' '^    all runs +survived all 12$' -- squall run crashes.yaml
+expect 1 'lost [0-9]+ of 12$' -- \
     squall run crashes.yaml --restart --set system.options.journal=wal --set system.options.synchronous=off
 sed 's/crashAt: every-io/crashAt: every-io, at: 300ms/' crashes.yaml >twice.yaml
 expect 2 "write 'at' or 'crashAt', not both" -- squall check twice.yaml

@@ -169,7 +169,7 @@ kill -INT $pid
 wait $pid
 status=$?
 holds 'Ctrl-C: status 130' [ $status -eq 130 ]
-holds 'Ctrl-C: it says so' grep -Eq 'interrupted: [0-9]+ runs are missing; the same command goes on' interrupted.log
+holds 'Ctrl-C: it says so' grep -Eq 'interrupted: [0-9]+ runs are missing; rerun the same command' interrupted.log
 done_before=$(rows halves/results.sqlite 'SELECT count(*) FROM run')
 holds 'Ctrl-C: results are kept' [ "$done_before" -gt 0 ]
 holds 'Ctrl-C: it was in the middle' [ "$done_before" -lt 1500 ]
@@ -190,7 +190,7 @@ wait $pid
 status=$?
 holds 'SIGTERM: status 130' [ $status -eq 130 ]
 holds 'SIGTERM: the second scenario does not start' sh -c "! grep -q '^second' terminated.log"
-holds 'SIGTERM: it says so' grep -q '^0 of 2 scenarios held: INTERRUPTED (exit 130)' terminated.log
+holds 'SIGTERM: it says so' grep -q '^0 of 2 scenarios passed: INTERRUPTED (exit 130)' terminated.log
 
 # kill -9 at any moment, and the same command again
 for enough in 1 400 900; do

@@ -44,7 +44,7 @@ expect 0 '!REQUESTED' '!warning' -- squall run log.yaml --out replayed --set tim
 expect 0 '!REQUESTED' '!warning' -- squall run log.yaml --out replayed --set load.web.duration=2s
 cp log.yaml sweep.yaml
 echo 'sweep: {time.limit: [2s, 92s]}' >>sweep.yaml
-expect 0 'has no effect in this cell: 2 of 4' '!warning' -- squall run sweep.yaml --out sweep
+expect 0 'has no effect in this configuration: 2 of 4' '!warning' -- squall run sweep.yaml --out sweep
 expect 0 '!warning' '!REQUESTED' -- squall run ramp.yaml
 expect 3 'stage 2 reaches its target at 2s' -- squall run ramp.yaml --set time.limit=1500ms
 expect 3 'stage 2 begins at 1s' -- squall run ramp.yaml --set time.limit=1s

@@ -52,7 +52,7 @@ checked()
 {
     expect "$1" "$2" -- squall run sql.yaml --set "checks=[{always: {plugin: $3}}]" --out checked
 }
-checked 0 '✓ always +late \.+ 2 of 2 +1[0-9]+ comparisons' './late.so, options: 250'
+checked 0 '✓ always +late \.+ passed in 2 of 2 runs?, 1[0-9]+ comparisons' './late.so, options: 250'
 checked 0 '2 of the runs were done before' './late.so, options: 250'
 checked 1 'late: the response for key [0-9]+ took [0-9]+ ms' './late.so, options: 1'
 checked 2 'late.so.: specify the maximum latency in milliseconds' './late.so'

@@ -29,9 +29,9 @@ expect: {verdicts: {metastable: rate=60/s maxAttempts=2, unstable: rate=120/s, s
 sweep: {load.steady.rate: [60/s, 120/s], client.retry.maxAttempts: [1, 2]}
 EOF
 sed 's/verdicts: {metastable: rate=60/verdicts: {metastable: rate=6/' table.yaml >table-wrong.yaml
-expect 0 'maxAttempts=1 +5 +0 +0 +0 +0 +0 +0.000 \[0.00, 0.43\] .*open, 44 more seeds' \
-    'maxAttempts=2 +0 +5 +0 +0 +0 +0 +1.000 \[0.57, 1.00\] .* +rejected +never, 5 of 5 in 101s' 'always +metastable .* violated in 5' \
-    'expected violation in maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
+expect 0 'maxAttempts=1 +stable +5 of 5 ' 'maxAttempts=1 +0.0% +0.0% to 43.4% +open, 44 more seeds' \
+    'maxAttempts=2 +metastable +5 of 5 .* none in 101s' 'maxAttempts=2 +100.0% +56.6% to 100.0% +rejected' 'always +metastable .* failed in 5' \
+    'expected failure with maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
 storm_digest=$(digest_of "$log")
 expect 0 "$storm_digest" -- squall run storm.yaml --seed 1..5 -j3 --out storm3
 expect 1 'arm control +held +100.0%' 'arm probe +recovered' '^  verdict metastable' 'digest is the stored one' -- \
@@ -40,17 +40,17 @@ for arm in trigger control doubled probe; do
     expect 0 "arm $arm: pass" 'digest is the stored one' -- \
         squall replay storm.yaml --out storm1 --cell maxAttempts=2 --seed 4 --arm $arm
 done
-expect 1 'always +metastable .* violated in 2' '^FAIL' -- squall run storm.yaml --seed 1..2 --set expect=pass --out storm-pass
-expect 1 'always +unstable .* violated in 2' 'collapses by itself' -- \
+expect 1 'always +metastable .* failed in 2' '^FAIL' -- squall run storm.yaml --seed 1..2 --set expect=pass --out storm-pass
+expect 1 'always +unstable .* failed in 2' 'overloads the system even without the trigger' -- \
     squall run storm.yaml --seed 1..2 --set load.steady.rate=120/s --set client.retry.maxAttempts=2 --out storm-unstable
-expect 0 'expected violation in maxAttempts=2: seen in 2 of 2' -- squall run storm.yaml --seed 1..2 --set load.steady.rate=120/s \
+expect 0 'expected failure with maxAttempts=2: seen in 2 of 2' -- squall run storm.yaml --seed 1..2 --set load.steady.rate=120/s \
     --set client.retry.maxAttempts=2 --set 'expect={violated: [unstable]}' --out storm-meant
-expect 0 'expected verdicts in 2 of 2 cells' -- squall run storm.yaml --seed 1..2 --out storm-verdicts \
+expect 0 'expected verdicts in 2 of 2 configurations' -- squall run storm.yaml --seed 1..2 --out storm-verdicts \
     --set 'expect={verdicts: {metastable: maxAttempts=2, stable: all}}'
-expect 1 'always +verdict .* violated in 4' 'maxAttempts=1: expected verdict metastable or unstable: 0 of 2 runs' \
-    'stable, and metastable or unstable was expected: goodput is back' -- squall run storm.yaml --seed 1..2 \
+expect 1 'always +verdict .* failed in 4' 'maxAttempts=1: expected verdict metastable or unstable: 0 of 2 runs' \
+    'stable, and metastable or unstable was expected: goodput recovered' -- squall run storm.yaml --seed 1..2 \
     --out storm-wrong --set 'expect={verdicts: {metastable: maxAttempts=1, unstable: maxAttempts=1, stable: all}}'
-expect 0 'expected verdicts in 4 of 4 cells' '^    rate=60/s +stable 1 +metastable 1 *$' '^    rate=120/s +unstable 1 +unstable 1' -- \
+expect 0 'expected verdicts in 4 of 4 configurations' '^    rate=60/s +stable 1 +metastable 1 *$' '^    rate=120/s +unstable 1 +unstable 1' -- \
     squall run table.yaml --seed 1 --out storm-table
 expect 2 "no cell of the sweep has 'rate=6/s" -- squall check table-wrong.yaml
 expect 2 "did you mean 'spike'" -- squall check storm.yaml --set 'metastability.trigger=spik'
@@ -162,24 +162,24 @@ expect 3 'does not stick at the largest' -- squall tip clock.yaml --trigger 0.5s
 expect 3 'fails without the trigger' -- squall tip clock.yaml --trigger 0.5s..2s --set load.web.rate=320/s --seeds 1 --out tip3
 
 # A gate asks for seeds until the share of stuck runs is known to be small, or large.
-expect 0 'gate accepted: 0 of 49 runs are stuck' '151 runs were not needed: metastability.gate has decided' \
-    'P.stuck. <= 1% against >= 10%, wrong with a chance of 1%; it decides' -- \
+expect 0 'gate accepted: 0 of 49 runs did not recover' '151 runs were not needed: metastability.gate has decided' \
+    'at most 1% against at least 10%, error rate 1%' 'It decides the verdict' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..200 --out gate1
 gate_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\) .*/\1/p' "$log")
-expect 3 'gate open, 29 more seeds: 0 of 20 runs are stuck' '!not needed' -- \
+expect 3 'gate open, 29 more seeds: 0 of 20 runs did not recover' '!not needed' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..20 --out gate2
 expect 0 "digest $gate_digest" '20 of the runs were done before' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..200 --out gate2 -j1
 { cat clock.yaml; echo 'sweep: {metastability.gate.accept: [1%, 2%]}'; } | sed 's/^name: .*/name: gates/' >gates.yaml
-expect 1 'gate, as each cell has it' "each cell's own metastability.gate" '!gate 1%/10%' -- \
+expect 1 "each configuration's own metastability.gate" '!at most 1% against' -- \
     squall run gates.yaml --seeds 1..2 --out gates
-expect 1 'gate rejected: 2 of 2 runs are stuck' '192 runs were not needed' -- \
+expect 1 'gate rejected: 2 of 2 runs did not recover' '192 runs were not needed' -- \
     squall run clock.yaml --set metastability.gate={} --seed 1..200 --out gate3
-expect 1 'gate rejected: 2 of 2 runs are stuck' ' 1.000 .0.68, 1.00. ' -- \
+expect 1 'gate rejected: 2 of 2 runs did not recover' ' 100.0% +67.6% to 100.0% ' -- \
     squall run clock.yaml --set metastability.gate={} --set metastability.probe=none --seed 1..200 --out gate4
 expect 1 'gate open, 49 more seeds: 0 of 0' '12 of 12 runs are unstable' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=320/s --seed 1..12 --out gate5
-expect 0 'expected verdicts in 1 of 1 cell' '!not needed' '!gate rejected' -- \
+expect 0 'expected verdicts in 1 of 1 configuration' '!not needed' '!gate rejected' -- \
     squall run clock.yaml --set metastability.gate={} --set 'expect={verdicts: {metastable: all}}' --seed 1..12 --out gate6
 expect 0 index.html -- squall report gate4
 holds 'report: P(stuck) of runs without a probe' grep -q '1\.00  \[0\.68, 1\.00\]' gate4/report/index.html
@@ -198,7 +198,7 @@ expect 0 'one/index.html' -- squall report gate6 --single-file --out one
 holds 'report: pictures are inside the one file' grep -q 'src="data:image/svg+xml;base64,' one/index.html
 expect 1 '!img/' -- grep -o 'src="img/[^"]*' one/index.html
 expect 2 'cannot embed PDF charts' -- squall report gate6 --single-file --format pdfcairo --out one
-expect 0 'metastability.gate lets it decide' '!not needed' -- \
+expect 0 'only if the scenario sets metastability.gate' '!not needed' -- \
     squall run clock.yaml --set load.web.rate=140/s --seed 1..2 --out gate7
 expect 0 '2 triggers .*, 12 seeds each' '!not needed' -- \
     squall map clock.yaml --set metastability.gate={} --load 100/s,200/s --trigger 0.5s..2s/2 --seeds 1..12 --out gate8

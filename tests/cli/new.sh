@@ -13,7 +13,7 @@ while read -r question code answer; do
     expect "$code" "$answer" '!warning' -- squall run "$question.yaml"
 done <<'EOF'
 lost-writes 1 ✗ always +no-lost-acked-write
-comes-back 1 ✗ always +metastable \.+ violated in 3
+comes-back 1 ✗ always +metastable \.+ failed in 3
 replicas 99 ✓ downtime.*nodes=3$
 gate 0 ✓ eventually recovers
 EOF
@@ -30,8 +30,8 @@ holds 'no story of a long run among few' [ "$(rows out/lost-writes/results.sqlit
 expect 1 -- squall run lost-writes.yaml
 holds 'a story of a long run among many' [ "$(rows out/lost-writes/results.sqlite 'SELECT count(*) FROM story')" != 0 ]
 expect 0 '^0x000000000000000b$' -- squall completion bash -- squall replay lost-writes --seed 0x
-expect 0 'stable metast' '^    - +3  ' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
-expect 3 'asks whether it comes back' 'FOUR ARMS' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
+expect 0 'RECOVERY TEST' '^    all runs +stable +3 of 3 ' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
+expect 3 'Only recovery is tested' 'The result is unknown' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
 echo mine >gate.yaml
 expect 2 "cannot write 'gate.yaml': File exists and was not changed" -- squall new gate
 holds 'a file is never overwritten' grep -qx mine gate.yaml

@@ -16,7 +16,7 @@ plugin -o older.so "$root/tests/plugins/version-3/older.c"
 for how in segfault:crash:SIGSEGV overflow:crash:SIGSEGV double-free:crash:SIGABRT exit:exit:7; do
     reason=${how#*:}
     how=${how%%:*}
-    expect 1 "✗ always +$reason \\.+ violated in 1" "^ *$reason: .*n1 .*: (request|deeper) in broken.so" 'seed 0x0000000000000002$' \
+    expect 1 "✗ always +$reason \\.+ failed in 1" "^ *$reason: .*n1 .*: (request|deeper) in broken.so" 'seed 0x0000000000000002$' \
         '[0-9]+ connection-refused' '^FAIL \(exit 1\)' -- squall run broken.yaml --set system.options.how=$how --out "b-$how"
     line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
     expect 1 "seed 0x0000000000000002: fail, $reason" "FAIL   $reason at .*, n1: " 'digest is the stored one' -- sh -c "$line"
@@ -38,13 +38,13 @@ for how in loop block; do
 done
 expect 0 'n1 +cpu' 'stopped' -- sh -c "$before"
 # What a checker saw before is not lost with the process, nor with arms that hang after the run.
-expect 1 'broken.never: the key came$' '✗ always +broken.never \.+ violated in 1' '✗ always +crash:SIGSEGV \.+ violated in 1' -- \
+expect 1 'broken.never: the key came$' '✗ always +broken.never \.+ failed in 1' '✗ always +crash:SIGSEGV \.+ failed in 1' -- \
     squall run broken.yaml --set system.options.says=true --out s-segfault
-expect 1 '9 of 9' '^ *hang, after broken.never: the key came$' '✗ always +broken.never \.+ violated in 1' -- \
+expect 1 '9 of 9' '^ *hang, after broken.never: the key came$' '✗ always +broken.never \.+ failed in 1' -- \
     squall run broken.yaml --set system.options.how=loop --set system.options.says=true --out s-loop
 line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
 expect 1 'error, hang' 'FAIL   broken.never at .*, event [0-9]+, n1: the key came' -- sh -c "$line"
-expect 1 '✗ always +broken.never \.+ violated in 1' 'broken.never: the key came' -- \
+expect 1 '✗ always +broken.never \.+ failed in 1' 'broken.never: the key came' -- \
     squall run broken.yaml --set system.options.how=always --out b-always
 
 # ---------------------------------------------------------------------------------------------- plug-ins
@@ -94,7 +94,7 @@ holds 'check opens a plug-in' [ -e marked ]
 # ---------------------------------------------------------------------------------------------- ordinary calls of a plug-in
 files_store
 for with in descriptor stream; do
-    expect 0 'no-lost-acked-write \.+ 10 of 10' '^PASS' -- \
+    expect 0 'no-lost-acked-write \.+ passed in 10 of 10' '^PASS' -- \
         squall run files.yaml --set system.options.with=$with --out files-$with
     expect 1 'was acknowledged at .* but read .* returned the older' '^FAIL' -- \
         squall run files.yaml --set system.options.with=$with --set system.options.sync=false --out files-lost-$with

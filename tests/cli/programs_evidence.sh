@@ -65,7 +65,7 @@ expect 1 'process.replies: .*its type is not write_ok. Request: \{"type":"write"
     store type
 for code in 20 22 -1; do
     store "write$code" >refused.txt 2>&1
-    holds "a write that gets error $code is not ok" grep -Eq 'not answered: [0-9]+ of' refused.txt
+    holds "a write that gets error $code is not ok" grep -Eq 'failed: [0-9]+ of' refused.txt
 done
 expect 0 '100\.0000%' -- transactions none
 for part in key function value; do
@@ -210,7 +210,7 @@ echo 'is_fine = False' >logic.py
 shard 1
 shard 2
 expect 0 '2 runs added' -- squall merge parts
-expect 1 '2 runs do not pass' '!NONDETERMINISM' -- squall gate parts
+expect 1 '2 of [0-9]+ runs did not pass' '!NONDETERMINISM' -- squall gate parts
 
 # ---------------------------------------------------------------------------------------------- host errors
 has_no_runs()

@@ -26,7 +26,7 @@ run()
 }
 none=metastability.probe=none
 
-expect 1 '^  probe: extended from 8s to at most 128s in 2 of 2 runs$' \
+expect 1 '^    The mitigation was extended from 8s to at most 128s in 2 of 2 runs\.$' \
     'metastable: .* recovers after 128s of load shedding \(extended from 8s\)' '^FAIL' -- \
     run --out extended --recheck 100 --format text --format json=extended.json --format junit=extended.xml
 holds 'the JSON has the probe length' grep -q '"probe_s": *128' extended.json
@@ -34,7 +34,7 @@ holds 'JUnit has a failure' grep -q '<testsuites .* failures="1" errors="0"' ext
 expect 1 '^  probe length 128s$' '^  verdict metastable' 'digest is the stored one' -- squall replay extended
 expect 0 'probe length 128s' 'digest is the stored one' -- squall replay extended --arm probe
 expect 0 'digest is the stored one' -- squall replay storm.yaml --seed 2 --arm probe --out extended
-expect 1 'probe: extended from 8s' -- squall gate extended
+expect 1 'mitigation was extended from 8s' -- squall gate extended
 expect 1 'recovers after 128s of load shedding$' '!extended from' -- run --set metastability.probe.for=128s --out long
 probes="SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM arm WHERE arm='probe' ORDER BY 1)"
 holds 'an extended probe is the run that the same length gives in the file' \
@@ -52,13 +52,13 @@ expect 1 'permanent: .* does not recover after 100s of load shedding' -- run --o
     --set 'faults=[{name: outage, kind: NodeChaos, action: kill, at: 2s, duration: forever}]'
 
 # Expectations. A run without a label is metastable or permanent.
-expect 0 '^PASS' 'probe: extended' -- run --set 'expect={verdicts: {metastable: all}}' --out e1
+expect 0 '^PASS' 'mitigation was extended' -- run --set 'expect={verdicts: {metastable: all}}' --out e1
 expect 1 'did not recover, and stable was expected' -- run --set $none --set 'expect={verdicts: {stable: all}}' --out e2
 expect 3 'expected verdict is not confirmed' -- run --set $none --set 'expect={verdicts: {metastable: all}}' --out e3
 expect 0 '^PASS' -- run --set $none --set 'expect={verdicts: {metastable: all, permanent: all}}' --out e4
 expect 0 '^PASS' -- run --set $none --set 'expect={violated: [did-not-recover]}' --out e5
 expect 0 '^PASS' -- run --set $none --set 'expect={violated: [metastable, permanent]}' --out e6
-expect 1 'seen in 0 of 2 runs' '!nobody expected' -- run --set $none --set 'expect={violated: [metastable]}' --out e7
+expect 1 'seen in 0 of 2 runs' '!does not expect' -- run --set $none --set 'expect={violated: [metastable]}' --out e7
 expect 1 'rejected' -- run --set $none --set 'metastability.gate={}' --seed 1..50 --out gate
 
 # Experiments count such runs and do not fail. Their results replay.

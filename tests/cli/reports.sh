@@ -31,7 +31,7 @@ rm -rf page
 expect 0 'formula  12 of 20 runs so far' -- timeout 60 squall report formula --seed 1..5 --watch
 wait $!
 holds 'a watched page is complete in the end' sh -c '! grep -q "http-equiv=.refresh" out/formula/report/index.html'
-expect 0 '^  SHARDS .* worst' '=whole shards +100.0000% +0.0000% +66.67% +33.33%  shard-1 with seed 0x1: 0.0000%' -- squall run thirty-shards --seed 1
+expect 0 '^  RESULTS BY SHARD .* worst' '=whole shards +100.0000% +0.0000% +66.67% +33.33%  shard-1 with seed 0x1: 0.0000%' -- squall run thirty-shards --seed 1
 expect 0 -- squall report thirty-shards
 # A majority serves the clients, so nothing else tells that the third can no longer read its log.
 cat >gone.yaml <<'EOF'
@@ -43,8 +43,8 @@ load: {users: {rate: 50/s, workload: {recordCount: 50}}}
 faults: [{name: dark, kind: NodeChaos, action: power-loss, selector: {node: n1}, at: 6s, duration: 1s}]
 checks: [always: {invariant: no-lost-acked-write}]
 EOF
-expect 0 '^    gone: [1-9] process' '^PASS' -- squall run gone.yaml --seed 1..5
-holds 'the page tells how the shards have served' grep -q '"shards">By shard' out/thirty-shards/report/index.html
+expect 0 '^    [1-9] process(es)? exited' '^PASS' -- squall run gone.yaml --seed 1..5
+holds 'the page tells how the shards have served' grep -q '"shards">Results by shard' out/thirty-shards/report/index.html
 
 # ---------------------------------------------------------------------------------------------- progress in a terminal
 env -u CI TERM=xterm script -qec 'squall run tiny.yaml --seed 1..100000 --time-budget 1s --out tty' /dev/null >tty.log </dev/null

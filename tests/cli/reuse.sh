@@ -51,12 +51,12 @@ db = sqlite3.connect("out/known/results.sqlite")
 print(*[row[0] for row in db.execute(sys.argv[1])][:1])
 db.commit()' "$1"
 }
-expect 0 '2 cells × 10 seeds' '!done before' -- squall run known.yaml
+expect 0 '2 configurations × 10 seeds' '!done before' -- squall run known.yaml
 # What only describes or judges repeats nothing, and is shown as it is now.
 printf 'description: other\nthresholds: {latency: "p(99) < 250ms"}\n' >>known.yaml
 expect 0 '20 of the runs were done before' -- squall run known.yaml
 sed -i 's/250ms/240ms/; s/60/60\/s, 80/' known.yaml
-expect 0 '3 cells × 10 seeds' '20 of the runs were done before' '✓ latency' -- squall run known.yaml
+expect 0 '3 configurations × 10 seeds' '20 of the runs were done before' '✓ latency' -- squall run known.yaml
 digest=$(digest_of "$log")
 expect 0 "digest $digest" -- squall run known.yaml --out anew
 expect 0 '^3$' -- sql 'SELECT count(*) FROM v_cell'

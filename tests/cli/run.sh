@@ -5,10 +5,10 @@
 . "$(dirname "$0")/lib.sh"
 
 # ---------------------------------------------------------------------------------------------- run
-expect 0 'tiny  sqlite-single \(sqlite [0-9.]+\)  1 cell × 4 seeds' '✓ always +linearizable \.+ 4 of 4 ' \
+expect 0 'tiny  sqlite-single \(sqlite [0-9.]+\)  1 configuration × 4 seeds' '✓ always +linearizable \.+ passed in 4 of 4 ' \
     'results  out/tiny/results.sqlite  digest [0-9a-f]{16} ' '^PASS \(exit 0\)$' -- squall run tiny.yaml
 cp out/tiny/results.sqlite before.sqlite
-expect 0 '4 of the runs were done before' '✓ always +linearizable \.+ 4 of 4 ' '^PASS' -- squall run tiny
+expect 0 '4 of the runs were done before' '✓ always +linearizable \.+ passed in 4 of 4 ' '^PASS' -- squall run tiny
 holds 'a second call runs nothing' [ "$(rows out/tiny/results.sqlite 'SELECT sum(runs) FROM shard')" = 4 ]
 expect 0 '4 of 4' '!done before' -- squall run tiny --restart
 expect 0 '6 of 6' '4 of the runs were done before' -- squall run tiny --seed 1..6
@@ -19,11 +19,11 @@ expect 0 '10 of 10' -- squall run tiny --quick --seed 1..500 --out o4
 expect 0 '^tiny: PASS \(exit 0\)$' '!CHECKS' '!results' -- squall run tiny -q --out o4 --seed 1
 expect 0 'ok   always' '!✓' -- env LC_ALL=C squall run tiny --out o4
 sed 's/name: tiny/name: second/' tiny.yaml >second.yaml
-expect 0 '2 of 2 scenarios held: PASS \(exit 0\)' -- squall run tiny.yaml second.yaml -q
-expect 1 '1 of 2 scenarios held: FAIL \(exit 1\)' '!keeps' -- squall run echo.yaml tiny.yaml -q
+expect 0 '2 of 2 scenarios passed: PASS \(exit 0\)' -- squall run tiny.yaml second.yaml -q
+expect 1 '1 of 2 scenarios passed: FAIL \(exit 1\)' '!keeps' -- squall run echo.yaml tiny.yaml -q
 expect 1 "'shared' keeps the outcome of the last scenario only" -- squall run echo.yaml tiny.yaml -q --out shared
 expect 2 'tiny: PASS' 'WRONG INPUT \(exit 2\)' -- squall run bad.yaml tiny.yaml -q
-expect 3 '4 runs were not done \(time budget\)' '\? always +linearizable \.+ 0 of 0' '^UNKNOWN \(exit 3\)' -- \
+expect 3 '4 runs were not done \(time budget\)' '\? always +linearizable \.+ not evaluated in any run' '^UNKNOWN \(exit 3\)' -- \
     squall run tiny.yaml --time-budget 0s --out o5
 expect 0 '^PASS' -- squall run tiny.yaml --time-budget 1h --out o5
 expect 2 "cannot create directory|cannot open" '!PASS' -- sh -c 'squall run tiny.yaml --out tiny.yaml; [ $? -eq 5 ] && exit 2'
@@ -38,7 +38,7 @@ holds 'so does a campaign in two parts' [ "$(digest_of j1.log)" = "$(digest_of j
 holds 'which is a digest' [ -n "$(digest_of j1.log)" ]
 
 # a failing run, and the command that repeats it
-expect 1 '✗ always +no-lost-acked-write \.+ 0 of 4' '4 runs do not pass' '^FAIL \(exit 1\)$' -- squall run echo.yaml
+expect 1 '✗ always +no-lost-acked-write \.+ failed in 4 of 4 runs' '4 of [0-9]+ runs did not pass' '^FAIL \(exit 1\)$' -- squall run echo.yaml
 line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
 expect 1 'echo seed 0x0000.*: fail, no-lost-acked-write' 'digest is the stored one' -- sh -c "$line"
 expect 1 'digest is the stored one' -- sh -c "$line"
@@ -65,15 +65,15 @@ holds 'a run that the time budget stops is not stored' [ "$(rows late/results.sq
 
 # expectations, probes, limits, thresholds
 { cat echo.yaml; echo 'expect: {violated: [no-lost-acked-write]}'; } | sed 's/name: echo/name: expected/' >expected.yaml
-expect 0 'expected violation: seen in 4 of 4 runs' '^PASS' -- squall run expected.yaml
+expect 0 'expected failure: seen in 4 of 4 runs' '^PASS' -- squall run expected.yaml
 sed 's/\[no-lost-acked-write\]/[linearizable]/; s/name: expected/name: another/' expected.yaml >another.yaml
 echo '  - always: {consistency: linearizable}' >>another.yaml
 sed -i 's/^expect:.*//; s/^seeds: .*//' another.yaml
 echo 'expect: {violated: [linearizable]}' >>another.yaml
-expect 1 'another check, which nobody expected' '^FAIL' -- squall run another.yaml
+expect 1 'that the scenario does not expect' '^FAIL' -- squall run another.yaml
 { cat tiny.yaml; echo 'expect: {violated: [linearizable]}'; } | sed 's/name: tiny/name: missed/' >missed.yaml
-expect 1 'expected violation: seen in 0 of 4 runs' '^FAIL' -- squall run missed.yaml
-expect 3 ' 4      0      0      4      0 ' 'event-limit' '^UNKNOWN \(exit 3\)' -- squall run tiny.yaml --set time.eventLimit=200 --out ev
+expect 1 'expected failure: seen in 0 of 4 runs' '^FAIL' -- squall run missed.yaml
+expect 3 ' runs +failed +unknown ' ' all runs +4 +0 +4 ' 'event-limit' '^UNKNOWN \(exit 3\)' -- squall run tiny.yaml --set time.eventLimit=200 --out ev
 expect 3 'event-limit' -- squall replay tiny.yaml --set time.eventLimit=200
 sed 's/name: tiny/name: probe/; s/^checks:/checks:\n  - sometimes: {probe: raft.leader-changed}/' tiny.yaml >probe.yaml
 expect 3 '\? sometimes  raft.leader-changed \.+ never hit' '^UNKNOWN' -- squall run probe.yaml
@@ -81,18 +81,18 @@ expect 3 'never hit' '^probe: UNKNOWN' '!linearizable' -- squall run probe.yaml 
 expect 99 '✓ latency +p\(99\) < 250ms' '✗ latency +p\(50\) < 1us .*rate=60/s' '✓ goodput' 'CROSSED \(exit 99\)' -- \
     squall run thresholds.yaml
 holds 'thresholds are stored' [ "$(rows out/thresholds/results.sqlite 'SELECT count(*) FROM threshold WHERE ok=0')" = 2 ]
-expect 3 '\? violations .* runs would settle it' -- squall run thresholds.yaml --out th \
+expect 3 '\? violations .* needs [0-9]+ runs' -- squall run thresholds.yaml --out th \
     --set 'thresholds.latency=["p(99) < 250ms"]' --set 'thresholds.failures=["rate < 0.1% @ 95%"]'
-expect 99 '✗ availability\{than:rate=60/s\} rate > 50% .* rate=40/s less rate=60/s$' '✓ .* rate > -50%' -- \
+expect 99 '✗ availability\{than:rate=60/s\} rate > 50% .* rate=40/s minus rate=60/s$' '✓ .* rate > -50%' -- \
     squall run thresholds.yaml --out th4 \
     --set 'thresholds={"availability{cell:rate=40/s,than:rate=60/s}": ["rate > 50%", "rate > -50%"]}'
-expect 2 'latency is not compared between cells' -- squall run thresholds.yaml --out th5 \
+expect 2 'latency cannot be compared between configurations' -- squall run thresholds.yaml --out th5 \
     --set 'thresholds={"latency{cell:rate=40/s,than:rate=60/s}": ["avg < 1s"]}'
-expect 0 '2 cells × 4 seeds' 'rate=60/s +4 +4' -- squall run thresholds.yaml --out th2 --set 'thresholds={}'
+expect 0 '2 configurations × 4 seeds' 'rate=60/s +4 +0 +[0-9.]+%' -- squall run thresholds.yaml --out th2 --set 'thresholds={}'
 sed 's/^sweep: .*/sweep: {client.retry.pushback: [ignore, exact]}/' thresholds.yaml >same.yaml
-expect 0 'no difference: pushback=exact ran as pushback=ignore did' -- squall run same.yaml --set 'thresholds={}' --out th6
+expect 0 'no difference: pushback=ignore and pushback=exact gave identical runs' -- squall run same.yaml --set 'thresholds={}' --out th6
 expect 0 '!no difference' -- squall run thresholds.yaml --out th2 --set 'thresholds={}'
-expect 0 '1 cell × 4 seeds' -- squall run thresholds.yaml --out th3 --set 'thresholds={}' --set load.steady.rate=60/s
+expect 0 '1 configuration × 4 seeds' -- squall run thresholds.yaml --out th3 --set 'thresholds={}' --set load.steady.rate=60/s
 
 # what was not answered is a failure; `squall: 1` calls by that name the seeds that violate a check
 scenario dead.yaml <<'END'
@@ -103,7 +103,7 @@ faults: [{name: down, kind: NodeChaos, action: kill, mode: all, at: 3s, duration
 thresholds: {failures: ["rate < 1%"]}
 seeds: 1..2
 END
-expect 0 '✓ violations +rate < 1% ' 'not answered: [0-9]+ of [0-9]+ operations: [0-9]+ connection-refused' -- squall run dead.yaml
+expect 0 '✓ violations +rate < 1% ' 'failed: [0-9]+ of [0-9]+ requests: [0-9]+ connection-refused' -- squall run dead.yaml
 sed 's/squall: 1/squall: 2/; s/name: dead/name: dead2/' dead.yaml >dead2.yaml
 expect 99 '✗ failures +rate < 1% .* 7[0-9]' -- squall run dead2.yaml
 expect 0 '✓ failures\{status:EIO\} rate < 1%' -- squall run dead2.yaml --out io --set 'thresholds={"failures{status:EIO}": ["rate < 1%"]}'
@@ -131,10 +131,10 @@ client: {deadline: none, timeout: 10s, retry: {preset: none}}
 thresholds: {success: ["rate == 100%"], user-uptime: ["rate == 100%"], yield: ["rate == 100%"], availability: ["rate == 100%"]}
 seeds: 1
 END
-expect 0 ' 100\.0000%  +1\.00 ' '!not answered' -- squall run slow.yaml
-expect 3 '\? success .* 100% +most operations were under way when their runs ended: raise time.limit' -- \
+expect 0 ' 100\.0000%  +1\.00 ' '!failed: ' -- squall run slow.yaml
+expect 3 '\? success .* 100% +most requests were in flight when their runs ended: raise time.limit' -- \
     squall run slow.yaml --out short --set time.limit=3s
-expect 3 ' - +1 +1 +0 +0 +0 +- +- ' '^ +([0-9]+) of \1 operations were under way when their runs ended, .*: raise time.limit$' -- \
+expect 3 ' all runs +1 +0 +- +- ' '^ +([0-9]+) of \1 requests were in flight when their runs ended .*: raise time.limit$' -- \
     squall run slow.yaml --out shorter --set time.limit=1s
 
 # a seed in which nothing put a check to the test is no failure, a cell in which none did is one
@@ -146,7 +146,7 @@ faults: [{name: off, kind: NodeChaos, action: power-loss, every: {mean: 3s}, bet
 checks: [{always: {invariant: sqlite.integrity}}]
 seeds: 1..8
 END
-expect 0 '✓ always +sqlite.integrity \.+ 8 of 8 ' ' 8      8      0 ' -- squall run seldom.yaml
+expect 0 '✓ always +sqlite.integrity \.+ passed in 8 of 8 ' ' all runs +8 +0 +[0-9.]+%' -- squall run seldom.yaml
 expect 3 '\? always +sqlite.integrity \.+ compared nothing in 8 runs' '^UNKNOWN' -- squall run seldom.yaml --out none --set 'faults=[]'
 
 # ---------------------------------------------------------------------------------------------- formats
@@ -184,7 +184,7 @@ squall run -q tiny.yaml --seed 1..1000000 --recheck 0 --time-budget 3s --out gro
 while kill -0 $! 2>/dev/null; do
     squall gate growing --format json 2>/dev/null
 done >gates.json
-sed -n 's/.*"name":"linearizable",.*"held in \([0-9]*\) runs*,.*/\1/p' gates.json | sort >judged.txt
+sed -n 's/.*"name":"linearizable",.*"passed in \([0-9]*\) runs*,.*/\1/p' gates.json | sort >judged.txt
 sed -n 's/^{"scenario":.*"runs":\([0-9]*\),.*/\1/p' gates.json | grep -vx 0 | sort >there.txt
 holds 'gates of a campaign that goes on have runs' [ -s there.txt ]
 holds 'a gate judges one state of the file' cmp judged.txt there.txt
@@ -207,32 +207,32 @@ holds 'the summary of a job' grep -q '^### echo: FAIL' summary.md
 # ---------------------------------------------------------------------------------------------- better or worse than before
 squall run -q tiny.yaml --seed 1..20 --out before >"$log"
 squall run -q tiny.yaml --seed 1..20 --out faster --set system.options.synchronous=normal >"$log"
-expect 0 '20 of 20 runs are the same bit for bit' '✓ no worse' 'PASS .exit 0' '! worse +' -- squall compare before before
-expect 99 'SINCE faster' '✗ worse +latency p\(50\) .* before: \+[0-9.]+ % \(.* by accident 1 in [0-9]+$' 'CROSSED .exit 99' \
-    'anything is called worse or better 5 of 100 times at most' -- squall compare faster before
-expect 0 '✓ better +latency p\(50\)' 'no worse' -- squall gate faster --baseline before
-expect 0 'worse +latency.*`baseline` allows that' 'PASS' -- \
+expect 0 '20 runs compared, 20 of them identical' '✓ no regression' 'PASS .exit 0' '! worse +' -- squall compare before before
+expect 99 'COMPARED WITH BASELINE faster' '✗ worse +latency p\(50\) .* before: \+[0-9.]+% \(95% CI .* p = [0-9.e-]+$' 'CROSSED .exit 99' \
+    'probability of reporting any change is at most 5%' -- squall compare faster before
+expect 0 '✓ better +latency p\(50\)' 'no regression' -- squall gate faster --baseline before
+expect 0 'worse +latency.*allowed by `baseline`' 'PASS' -- \
     squall run tiny.yaml --seed 1..20 --out slower --baseline faster --set 'baseline={latency: any}'
 expect 0 'Allowed rise in latency, relative to the baseline' -- squall explain baseline.latency
 formats 99 tiny.yaml --seed 1..20 --out before --baseline faster
 expect 99 -- squall gate -q before --baseline faster --format json=gate.json
 holds 'gate compares as run does' cmp f.json gate.json
 # what only one of them has is named, and no pass
-expect 3 '20 of 20 runs are the same' '4 seeds are only in this campaign and 0 only in the baseline' 'UNKNOWN' -- \
+expect 3 '20 runs compared, 20 of them identical' '4 seeds are only in this campaign and 0 only in the baseline' 'UNKNOWN' -- \
     squall run tiny.yaml --seed 1..24 --out more --baseline before
 expect 3 '0 seeds are only in this campaign and 4 only in the baseline' -- squall compare more before
-expect 0 '20 of 20 runs are the same bit for bit' 'no worse' -- squall compare before more --seed 1..20
-expect 0 '10 of 10 runs are the same bit for bit' -- squall run tiny.yaml --seed 1..10 --out fewer --baseline more
-expect 3 '0 of 0 runs.*no seed in common' -- squall run tiny.yaml --seed 31..40 --out others --baseline before
-expect 3 "'load.steady.rate' is another one than in the baseline" -- \
+expect 0 '20 runs compared, 20 of them identical' 'no regression' -- squall compare before more --seed 1..20
+expect 0 '10 runs compared, 10 of them identical' -- squall run tiny.yaml --seed 1..10 --out fewer --baseline more
+expect 3 '0 runs compared.*no seed in common' -- squall run tiny.yaml --seed 31..40 --out others --baseline before
+expect 3 "'load.steady.rate' differs from the baseline" -- \
     squall run tiny.yaml --seed 1..20 --out busier --baseline before --set load.steady.rate=60/s
-expect 3 "the baseline is of another scenario, 'echo'" -- squall compare out/echo before
+expect 3 "the baseline is from another scenario, 'echo'" -- squall compare out/echo before
 sed 's/40.s, 60.s/40\/s, 30\/s/' thresholds.yaml >cells.yaml
-expect 3 "4 of 4 runs.*only the baseline has 'rate=60/s'; rate=30/s: the baseline has no such cell" -- \
+expect 3 "4 runs compared, 4 of them identical.*only the baseline has 'rate=60/s'; rate=30/s: the baseline has no such configuration" -- \
     squall run cells.yaml --out cells --baseline thresholds --set 'thresholds={}'
-expect 3 'the baseline has no results of this scenario' -- \
+expect 3 'the baseline has no results for this scenario' -- \
     squall run broken.yaml --seed 1 --set system.options.how=not --out new --baseline out
-expect 2 "no results for 'nowhere'" '!PASS' -- squall run tiny.yaml --out nothing --baseline nowhere
+expect 2 "the baseline 'nowhere' has no results" 'first run, omit --baseline' '!PASS' -- squall run tiny.yaml --out nothing --baseline nowhere
 holds 'nothing is run without its baseline' [ ! -e nothing ]
 cp before/results.sqlite later.sqlite
 python3 -c 'import sqlite3; sqlite3.connect("later.sqlite").execute("PRAGMA user_version=99")'
@@ -244,7 +244,7 @@ sed 's/broken.so/swapped.so/; s/how: segfault, key: 3/key: 3/; s/: 400/: 80/' br
 expect 0 '^PASS' -- squall run swapped.yaml --seed 1..40 --out swapped
 sed 's/CHOICE, "not"/CHOICE, "always"/' "$root/tests/plugins/broken.c" >swapped.c
 plugin -o swapped.so swapped.c
-expect 1 'worse .* in 0 before: .*by accident 1 in' 'new: squall replay swapped.yaml' -- \
+expect 1 'worse .* runs, 0 before: .*p = ' 'new failure: squall replay swapped.yaml' -- \
     squall run swapped.yaml --seed 1..40 --out swapped --baseline swapped --restart
 
 finish

@@ -25,9 +25,9 @@ expect 0 '^0 runs added from 3 files, 40 already stored' "digest $whole" -- squa
 expect 0 "digest $whole" -- squall merge other parts/shard-3-of-3 parts parts/shard-1-of-3/results.sqlite
 expect 0 '^0 runs added from 3 files' "digest $whole" -- sh -c 'cd parts && exec timeout 20 squall merge . *'
 expect 0 '^PASS' '!missing' -- squall gate other
-expect 0 '40 of 40 runs are the same bit for bit' -- squall compare at-once other
+expect 0 '40 runs compared, 40 of them identical' -- squall compare at-once other
 # what a machine on its own says is no pass, but a failure is one
-expect 3 'runs are those of other shards' 'UNKNOWN' -- squall run two.yaml --seed 1..5 --shard 1/3 --out alone
+expect 3 'runs belong to other shards' 'UNKNOWN' -- squall run two.yaml --seed 1..5 --shard 1/3 --out alone
 expect 0 -- part --shard 1/2 --set load.steady.rate=60/s
 expect 2 "a setting is 'rate: 60/s' there, but 'rate: .*; use --restart to discard" -- squall merge other parts/shard-1-of-2
 expect 2 "the list of seeds is '1..20' there, but '1..5' here" -- squall merge alone alone parts/shard-1-of-3

@@ -145,7 +145,7 @@ TEST(baseline, the_same_runs_have_no_difference_whatever_is_read_from_them)
     now.down_ms = 900; /* as if availability were counted in another way now */
     CHECK_EQUAL(compare(&bench, HEAD, &usual, &now), EXIT_HELD);
     CHECK_TEXT(changes(&bench), "");
-    CHECK_TEXT(find(&bench, RUNS)->observed, "100 of 100 runs are the same bit for bit");
+    CHECK_TEXT(find(&bench, RUNS)->observed, "100 runs compared, 100 of them identical");
     close_bench(&bench);
 }
 
@@ -161,8 +161,8 @@ TEST(baseline, five_new_failures_of_a_thousand_are_enough_and_four_are_not)
     CHECK_TEXT(changes(&bench), "linearizable worse");
     CHECK_EQUAL(find(&bench, "linearizable")->status, EXIT_THRESHOLD);
     CHECK(strstr(find(&bench, "linearizable")->observed,
-                 "violated in 5 of 1000 runs, in 0 before: +0.5 % (+0.") != NULL);
-    CHECK(strstr(find(&bench, "linearizable")->observed, "by accident 1 in 32") != NULL);
+                 "failed in 5 of 1000 runs, 0 before: +0.5% (95% CI +0.") != NULL);
+    CHECK(strstr(find(&bench, "linearizable")->observed, "p = 0.031") != NULL);
     close_bench(&bench);
     now.failing = 4;
     compare(&bench, HEAD, &before, &now);
@@ -235,7 +235,7 @@ TEST(baseline, availability_may_not_fall_unless_the_scenario_says_so)
     now.down_ms = 110;
     CHECK_EQUAL(compare(&bench, HEAD, &usual, &now), EXIT_THRESHOLD);
     CHECK_TEXT(changes(&bench), "availability worse");
-    CHECK(strstr(find(&bench, "availability")->observed, "98.9%, 99% before: -0.1 %") != NULL);
+    CHECK(strstr(find(&bench, "availability")->observed, "98.9%, 99% before: -0.1%") != NULL);
     close_bench(&bench);
     CHECK_EQUAL(compare(&bench, HEAD "baseline: {availability: 0.2%}\n", &usual, &now), EXIT_HELD);
     close_bench(&bench);
@@ -269,15 +269,15 @@ TEST(baseline, seeds_that_only_one_has_are_never_a_pass)
     struct side now = usual;
     now.last = 110;
     CHECK_EQUAL(status_of(&before, &now,
-                          "100 of 100 runs are the same bit for bit; 10 seeds are only in this "
+                          "100 runs compared, 100 of them identical; 10 seeds are only in this "
                           "campaign and 0 only in the baseline"),
                 EXIT_UNKNOWN);
     CHECK_EQUAL(status_of(&now, &before,
-                          "100 of 100 runs are the same bit for bit; 0 seeds are only in this "
+                          "100 runs compared, 100 of them identical; 0 seeds are only in this "
                           "campaign and 10 only in the baseline"),
                 EXIT_UNKNOWN);
     now.first = 101;
-    CHECK_EQUAL(status_of(&before, &now, "0 of 0 runs are the same bit for bit; no seed in common"),
+    CHECK_EQUAL(status_of(&before, &now, "0 runs compared, 0 of them identical; no seed in common"),
                 EXIT_UNKNOWN);
 }
 
@@ -286,11 +286,11 @@ TEST(baseline, a_few_seeds_that_differ_tell_nothing)
     struct side before = usual;
     struct side now = usual;
     before.last = now.last = 6;
-    CHECK_EQUAL(status_of(&before, &now, "6 of 6 runs are the same bit for bit"), EXIT_HELD);
+    CHECK_EQUAL(status_of(&before, &now, "6 runs compared, 6 of them identical"), EXIT_HELD);
     now.digests = 5000;
-    CHECK_EQUAL(status_of(&before, &now, "0 of 6 runs are the same bit for bit"), EXIT_UNKNOWN);
+    CHECK_EQUAL(status_of(&before, &now, "6 runs compared, 0 of them identical"), EXIT_UNKNOWN);
     before.last = now.last = 7;
-    CHECK_EQUAL(status_of(&before, &now, "0 of 7 runs are the same bit for bit"), EXIT_HELD);
+    CHECK_EQUAL(status_of(&before, &now, "7 runs compared, 0 of them identical"), EXIT_HELD);
 }
 
 /* As where the load ends too early to tell. */

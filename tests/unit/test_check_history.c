@@ -44,6 +44,28 @@ TEST(check_history, an_older_value_after_an_acknowledged_write_is_a_loss)
     CHECK_BROKEN(&f, "no-lost-acked-write");
 }
 
+TEST(check_history, each_lost_write_is_counted_once)
+{
+    double missed = 0;
+    fixture_start(&f, 1, "no-lost-acked-write");
+    for (uint64_t value = 10; value < 14; value++) {
+        fixture_write(&f, 1, value, SQ_OUTCOME_OK);
+    }
+    fixture_write(&f, 1, 14, SQ_OUTCOME_INFO);
+    fixture_read(&f, 1, 12); /* misses 13 */
+    fixture_read(&f, 1, 10); /* misses 11 and 12 too */
+    fixture_read(&f, 1, 11);
+    fixture_write(&f, 2, 20, SQ_OUTCOME_OK);
+    fixture_read(&f, 2, 0);
+    fixture_finish(&f);
+    for (uint32_t i = 0; i < f.result.metrics.count; i++) {
+        const struct result_metric *metric = vec_at(&f.result.metrics, i);
+        missed += strcmp(metric->name, "missed_writes") == 0 ? metric->value : 0;
+    }
+    CHECK(missed == 4);
+    fixture_release(&f);
+}
+
 TEST(check_history, keys_are_apart)
 {
     fixture_start(&f, 1, "no-lost-acked-write");

@@ -156,10 +156,10 @@ TEST(fault_claims, a_fault_of_any_kind_that_does_nothing_is_unknown_and_says_why
         {"server, nodes: 1", "kind: IOChaos, action: lostFsync" FOR_A_SECOND, EXIT_UNKNOWN,
          "its disks received no I/O"},
         {"server, nodes: 1", "kind: TimeChaos, timeOffset: 1h" FOR_A_SECOND, EXIT_UNKNOWN,
-         "nobody asked its clocks for the time of day"},
+         "no node read the wall-clock time"},
         {"server, nodes: 1",
          "kind: TimeChaos, action: strobe, timeOffset: 1h, period: 1s" FOR_A_SECOND, EXIT_UNKNOWN,
-         "nobody asked its clocks for the time of day"},
+         "no node read the wall-clock time"},
         {SERVER "time}", "kind: StressChaos, action: cpu, slowdown: 2x" FOR_A_SECOND, EXIT_UNKNOWN,
          "the work on its nodes takes time but uses no CPU"},
         {"cache, nodes: 1", "kind: AppChaos, signal: compact, at: 1s", EXIT_UNKNOWN,
@@ -169,11 +169,11 @@ TEST(fault_claims, a_fault_of_any_kind_that_does_nothing_is_unknown_and_says_why
         {"raft, nodes: 3", "kind: AppChaos, signal: remove, value: 9, mode: all, at: 2900ms",
          EXIT_UNKNOWN, "no signaled node could act on it"},
         {DATABASE, "kind: NodeChaos, action: restart, every: 5s", EXIT_UNKNOWN,
-         "its time did not come"},
+         "its start time was not reached"},
         {PAIR, "kind: NodeChaos, action: restart, when: {event: leader, count: 9}", EXIT_UNKNOWN,
-         "waited in vain for 'event: leader, count: 9'"},
+         "the event 'event: leader, count: 9' never occurred"},
         {PAIR, "kind: NodeChaos, action: restart, when: {fsync: 'x*'}", EXIT_UNKNOWN,
-         "waited in vain for 'fsync: x*'"},
+         "the event 'fsync: x*' never occurred"},
     };
     check_claims(cases, ARRAY_COUNT(cases));
 }
@@ -193,17 +193,17 @@ TEST(fault_claims, what_chance_left_out_is_said_and_decides_nothing)
 {
     static const struct expected cases[] = {
         {PAIR, "kind: NodeChaos, action: restart, every: {mean: 365d, distribution: exponential}",
-         EXIT_HELD, "began in no run, as the seeds have it"},
+         EXIT_HELD, "was not injected in any run, by random choice"},
         {PAIR, "kind: NodeChaos, action: restart, at: 1s, swarm: true", EXIT_HELD,
-         "began in no run, as the seeds have it"},
+         "was not injected in any run, by random choice"},
         {PAIR, "kind: NetworkChaos, action: loss, loss: 0.001%" FOR_A_SECOND, EXIT_HELD,
          "messages, by chance"},
         {PAIR, "kind: NetworkChaos, action: loss, loss: 0%" FOR_A_SECOND, EXIT_HELD,
-         "asks for no change"},
+         "is configured to change nothing"},
         {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 0s", EXIT_HELD,
-         "asks for no change"},
+         "is configured to change nothing"},
         {DATABASE, "kind: LoadChaos, factor: 100%, at: 1s, duration: 1s", EXIT_HELD,
-         "asks for no change"},
+         "is configured to change nothing"},
     };
     check_claims(cases, ARRAY_COUNT(cases));
 }
@@ -231,7 +231,7 @@ TEST(fault_claims, what_a_fault_did_stands_beside_what_was_asked_for)
     CHECK_EQUAL(fault->strikes, 8);
     CHECK(fabs(fault->mean_s - 1) < 1e-9);
     CHECK(share > 0.2 && share < 0.4);
-    CHECK(strstr(fault->effect, "messages lost, 20% to 40% asked for") != NULL);
+    CHECK(strstr(fault->effect, "messages lost, 20% to 40% configured") != NULL);
     CHECK_TEXT(judged.outcome.faults[1].effect, "8 processes killed");
     CHECK(isnan(judged.outcome.faults[1].asked));
     CHECK(fabs(judged.outcome.faults[1].mean_s - 0.5) < 1e-9);
@@ -341,12 +341,12 @@ static void check_sweep(const char *fault, const char *sweep, int status, const 
 TEST(fault_claims, a_fault_that_does_something_in_another_cell_of_the_sweep_decides_nothing)
 {
     check_sweep("kind: NetworkChaos, action: partition", "{system.nodes: [1, 2, 3]}", EXIT_HELD,
-                "has no effect in this cell: no link between nodes");
+                "has no effect in this configuration: no link between nodes");
     check_sweep("kind: NodeChaos, action: kill, selector: {role: follower}",
                 "{system.nodes: [1, 3]}", EXIT_HELD,
-                "has no effect in this cell: no node was a follower");
+                "has no effect in this configuration: no node was a follower");
     check_sweep("kind: IOChaos, action: fault, path: x", "{'faults[0].path': [x, '*']}", EXIT_HELD,
-                "has no effect in this cell: no file matched 'x'");
+                "has no effect in this configuration: no file matched 'x'");
     check_sweep("kind: IOChaos, action: fault, path: x", "{system.nodes: [2, 3]}", EXIT_UNKNOWN,
                 "no file matched 'x'");
 }
@@ -392,7 +392,7 @@ TEST(fault_claims, a_group_that_nobody_asks_is_named)
                        "load: {web: {rate: 50/s}}\n"));
     const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_LOAD, "store");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "'app' asked it nothing");
+    CHECK_TEXT(claim->observed, "received no request from 'app'");
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "app") == NULL);
     CHECK_EQUAL(judged.outcome.status, EXIT_UNKNOWN);
     finish(&judged);
@@ -407,10 +407,10 @@ TEST(fault_claims, loads_and_groups_must_be_at_work_in_one_cell_of_a_sweep)
         const char *observed;
     } cases[] = {
         {"'system.groups[0].options.target': ['', store]", "store", EXIT_HELD,
-         "has no effect in this cell: 'app' asked it nothing"},
+         "has no effect in this configuration: received no request from 'app'"},
         {"load.web.rate: [0.001/s, 50/s]", "web", EXIT_HELD,
-         "has no effect in this cell: sent nothing"},
-        {"load.web.rate: [0.001/s, 0.002/s]", "web", EXIT_UNKNOWN, "sent nothing"},
+         "has no effect in this configuration: sent no request"},
+        {"load.web.rate: [0.001/s, 0.002/s]", "web", EXIT_UNKNOWN, "sent no request"},
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct judged judged;
@@ -443,7 +443,7 @@ TEST(fault_claims, a_load_that_sends_nothing_is_named_unless_it_was_for_the_warm
                        "duration: 1s}}\n"));
     const struct outcome_claim *claim = find_claim(&judged.outcome, OUTCOME_LOAD, "rare");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "sent nothing");
+    CHECK_TEXT(claim->observed, "sent no request");
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "web") == NULL);
     CHECK(find_claim(&judged.outcome, OUTCOME_LOAD, "first") == NULL);
     CHECK_EQUAL(judged.outcome.status, EXIT_UNKNOWN);

@@ -43,6 +43,7 @@ static void make(struct made *made, int status)
     *made = (struct made){
         .cells = {{.id = -7222222222222222222,
                    .label = "nodes=5",
+                   .name = "nodes=5",
                    .status = status,
                    .runs = 20,
                    .recovery_s = NAN,
@@ -61,6 +62,7 @@ static void make(struct made *made, int status)
         .scenario = "retry-storm",
         .gone = "2 processes",
         .file = "a.yaml",
+        .answer = {.text = "Writes were lost.", .cell = OUTCOME_WHOLE, .remark = ""},
         .summary = "",
         .description = "",
         .seeds = "1..20",
@@ -138,8 +140,9 @@ TEST(formats, are_found_by_name)
     CHECK_EQUAL(err.code, ERR_INPUT);
     CHECK_TEXT(err.text, "unknown format 'junitt'; did you mean 'junit'?");
     CHECK(format_find("sarif", &err) == NULL);
-    CHECK_TEXT(err.text,
-               "unknown format 'sarif'; there are text, json, junit, tap, tap13, github, markdown");
+    CHECK_TEXT(
+        err.text,
+        "unknown format 'sarif'; the formats are text, json, junit, tap, tap13, github, markdown");
 }
 
 TEST(formats, every_exit_status_is_shown_by_every_format)
@@ -174,7 +177,7 @@ TEST(formats, every_exit_status_is_shown_by_every_format)
         CHECK_EQUAL(count_of(&tap, "not ok"), rows[i].status == EXIT_HELD ? 0 : 2);
         CHECK(strncmp(text_of(&github), rows[i].github, strlen(rows[i].github)) == 0);
         CHECK_EQUAL(count_of(&github, "\n"), rows[i].status == EXIT_HELD ? 0 : 1);
-        CHECK(has(&markdown, "gone: 2 processes"));
+        CHECK(has(&markdown, "\n\n2 processes"));
         CHECK(has(&markdown, exit_word(rows[i].status)));
         CHECK_EQUAL(has(&markdown, "squall replay"), rows[i].status != EXIT_HELD);
         text_release(&json);
@@ -253,7 +256,7 @@ TEST(formats, what_was_not_judged_is_no_pass)
     tap = document("tap", &made.outcome, 1);
     struct text markdown = document("markdown", &made.outcome, 1);
     CHECK(has(&junit, "tests=\"1\" failures=\"0\" errors=\"0\" skipped=\"1\""));
-    CHECK_EQUAL(count_of(&tap, "# SKIP nothing was judged"), 2);
+    CHECK_EQUAL(count_of(&tap, "# SKIP nothing was evaluated"), 2);
     CHECK(!has(&markdown, "PASS"));
     text_release(&junit);
     text_release(&tap);
@@ -342,7 +345,7 @@ TEST(formats, large_campaigns_are_written_whole_but_for_the_summary)
     CHECK_EQUAL(count_of(&junit, "<testcase "), CLAIMS);
     CHECK_EQUAL(count_of(&json, "\"kind\":"), CLAIMS);
     CHECK(markdown.length <= 1048576);
-    CHECK(has(&markdown, " more are left out."));
+    CHECK(has(&markdown, " more are omitted."));
     text_release(&junit);
     text_release(&json);
     text_release(&markdown);
@@ -372,12 +375,12 @@ static void check_recovery(const struct comebacks *recovery, const char *expecte
 TEST(formats, runs_that_never_recover_are_told_with_those_that_do)
 {
     check_recovery(&(struct comebacks){3, 0, 0, "2.10s", NULL}, "2.10s");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", NULL}, "never, 3 of 3");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", "95s"}, "never, 3 of 3 in 95s");
-    check_recovery(&(struct comebacks){2, 1, 0, "2.10s", NULL}, "never, 1 of 3, else 2.10s");
+    check_recovery(&(struct comebacks){0, 3, 0, "nan", NULL}, "none in 3 of 3 runs");
+    check_recovery(&(struct comebacks){0, 3, 0, "nan", "95s"}, "none in 3 of 3 runs within 95s");
+    check_recovery(&(struct comebacks){2, 1, 0, "2.10s", NULL}, "none in 1 of 3 runs, else 2.10s");
     check_recovery(&(struct comebacks){2, 1, 4, "2.10s", NULL},
-                   "never, 1 of 3, else 2.10s, 4 not known");
-    check_recovery(&(struct comebacks){0, 0, 4, "nan", NULL}, "not known");
+                   "none in 1 of 3 runs, else 2.10s, unknown in 4");
+    check_recovery(&(struct comebacks){0, 0, 4, "nan", NULL}, "unknown");
     check_recovery(&(struct comebacks){0, 0, 0, "nan", NULL}, "-");
 }
 
@@ -389,7 +392,7 @@ TEST(formats, the_summary_of_a_job_and_programs_count_what_never_recovers)
     made.cells[0].recovered = 1;
     made.cells[0].recovery_s = 2.1;
     struct text text = document("markdown", &made.outcome, 1);
-    CHECK(has(&text, "| never, 2 of 3, else 2.1 s |"));
+    CHECK(has(&text, "| none in 2 of 3 runs, else 2.1 s |"));
     text_release(&text);
     text = document("json", &made.outcome, 1);
     CHECK(has(&text, "\"never_recovered\":2") || has(&text, "\"never_recovered\": 2"));
@@ -402,7 +405,7 @@ TEST(formats, places_are_refused_that_cannot_be)
     check_refused(NULL, "json=", "'json=' names no file; write json=FILE");
     check_refused("text", "json=-", "text and json would both be printed; write json=FILE");
     check_refused("tap=a", "json=a", "tap and json would both be written to 'a'");
-    check_refused("text", "text=a", "text goes to one place");
+    check_refused("text", "text=a", "text can be written to only one destination");
 }
 
 TEST(formats, text_is_printed_unless_another_format_is)

@@ -71,8 +71,8 @@ TEST(goodput_recovery, what_stays_away_is_a_violation)
     ask(3000, 8000, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
     CHECK_TEXT(fixture_message(&f),
-               "before the first fault 100.0% were answered in time, and within 3s of "
-               "the end of the last one at best 10.0%");
+               "100.0% of the requests succeeded in time before the first fault, but "
+               "within 3s after the last fault at most 10.0%");
     const struct result_violation *first = result_first_violation(&f.result);
     CHECK_EQUAL(first->time_ns, 6 * NS_PER_S);
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
@@ -85,7 +85,8 @@ TEST(goodput_recovery, what_comes_back_too_late_is_a_violation_with_a_recovery_t
     ask(3000, 7000, 10, 10);
     ask(7000, 9000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at best 10.0%; it was back for good after 3.9s") != NULL);
+    CHECK(strstr(fixture_message(&f), "at most 10.0%; goodput recovered permanently after 3.9s") !=
+          NULL);
     CHECK_EQUAL(f.result.recovery_ns, 3900 * NS_PER_MS);
     fixture_release(&f);
 }
@@ -100,7 +101,7 @@ TEST(goodput_recovery, what_is_lost_again_is_a_violation)
     ask(12000, 13000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 13000 * NS_PER_MS), VERDICT_FAIL);
     CHECK_TEXT(fixture_message(&f),
-               "goodput was back 0s after the end of the last fault, and lost again 2 "
+               "goodput recovered 0s after the last fault ended, and dropped again 2 "
                "times, first after 4s");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_NEVER);
     fixture_release(&f);
@@ -114,8 +115,8 @@ TEST(goodput_recovery, what_is_lost_once_and_returns_too_late_is_a_violation_too
     ask(8000, 20000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 20000 * NS_PER_MS), VERDICT_FAIL);
     CHECK_TEXT(fixture_message(&f),
-               "goodput was back 0s after the end of the last fault, and lost again 1 "
-               "time, after 4s; it was back for good after 4.9s");
+               "goodput recovered 0s after the last fault ended, and dropped again 1 "
+               "time, after 4s; goodput recovered permanently after 4.9s");
     fixture_release(&f);
 }
 
@@ -184,7 +185,7 @@ TEST(goodput_recovery, more_is_expected_where_more_is_asked)
     start_after_fault();
     ask(3000, 8000, 2, 40); /* 200 answers a second, twice as many as before the fault */
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at best 40.0%") != NULL);
+    CHECK(strstr(fixture_message(&f), "at most 40.0%") != NULL);
     fixture_release(&f);
 }
 
@@ -226,7 +227,7 @@ TEST(goodput_recovery, users_who_wait_longer_ask_less_and_are_not_well)
     start_closed(&load);
     ask(3000, 8000, 20, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_FAIL);
-    CHECK(strstr(fixture_message(&f), "at best 50.0%") != NULL);
+    CHECK(strstr(fixture_message(&f), "at most 50.0%") != NULL);
     fixture_release(&f);
 }
 
@@ -263,7 +264,7 @@ TEST(goodput_recovery, a_fault_that_is_still_there_is_unknown)
     fixture_fault(&f, 0, 2 * NS_PER_S, INT64_MAX);
     ask(2000, 9000, 10, 10);
     CHECK_EQUAL(fixture_finish_at(&f, 9000 * NS_PER_MS), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "a fault was still there at the end");
+    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end");
     fixture_release(&f);
 }
 
@@ -300,7 +301,7 @@ TEST(goodput_recovery, with_nothing_before_the_fault_nothing_is_known)
     strike(1000, 2000);
     ask(2000, 8000, 10, 100);
     CHECK_EQUAL(fixture_finish_at(&f, 8000 * NS_PER_MS), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "nothing was asked between the warm-up and the first fault");
+    CHECK_TEXT(fixture_row(&f)->why, "no request was sent between the warm-up and the first fault");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
     fixture_release(&f);
 }
@@ -320,7 +321,7 @@ TEST(goodput_recovery, a_system_that_was_ill_before_the_fault_tells_nothing)
 {
     CHECK_EQUAL(run_ill(RNG_ALWAYS / 10 * 9), VERDICT_UNKNOWN);
     CHECK_TEXT(fixture_row(&f)->why,
-               "before the first fault 29% were answered, the others timed out");
+               "before the first fault, 29% of the requests succeeded and the others timed out");
     CHECK_EQUAL(f.result.recovery_ns, RESULT_RECOVERY_UNKNOWN);
     fixture_release(&f);
     CHECK_EQUAL(run_ill(RNG_ALWAYS / 5), VERDICT_PASS);

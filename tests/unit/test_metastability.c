@@ -71,6 +71,7 @@ static void make_run(struct run_result *run, const struct step *steps, int64_t s
         window->good = steps->percent;
         window->ok = steps->percent;
         window->attempts = steps->percent >= 95 ? 100 : 300;
+        window->judged_attempts = window->attempts;
         window->timeouts = steps->percent >= 95 ? 0 : 200;
     }
     struct result_fault *fault = vec_push(&run->faults);
@@ -343,7 +344,7 @@ TEST(metastability, coming_back_fails_where_something_else_is_expected)
     CHECK_EQUAL(result.verdict, VERDICT_FAIL);
     CHECK_TEXT(result.reason, "verdict");
     CHECK(strstr(((const struct result_violation *)vec_at(&result.violations, 0))->message,
-                 "stable, and unstable was expected: goodput is back") != NULL);
+                 "stable, and unstable was expected: goodput recovered") != NULL);
     result_release(&result);
 }
 
@@ -371,8 +372,8 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     CHECK_TEXT(result.reason, "degraded");
     REQUIRE(result.violations.count == 1);
     const struct result_violation *violation = vec_at(&result.violations, 0);
-    CHECK_TEXT(violation->message, "for 100s after the trigger goodput is 70.0% of that without "
-                                   "it, with 3.0 sends for each operation");
+    CHECK_TEXT(violation->message, "for 100s after the trigger, goodput is 70.0% of the control "
+                                   "run's, with 3.0 attempts per request");
     spec.verdicts_expected = 1 << SPEC_VERDICT_DEGRADED;
     judge((const struct step *const[]){weak, always_well, weak, NULL}, &result);
     CHECK_EQUAL(result.verdict, VERDICT_PASS);

@@ -105,7 +105,7 @@ TEST(outcome, a_check_that_judged_nothing_does_not_hold)
         find_claim(&judged.outcome, OUTCOME_CHECK, "no-lost-acked-write");
     const struct outcome_claim *seen = find_claim(&judged.outcome, OUTCOME_CHECK, "linearizable");
     REQUIRE(open != NULL && seen != NULL);
-    CHECK_TEXT(open->observed, "judged in no run");
+    CHECK_TEXT(open->observed, "not evaluated in any run");
     CHECK(open->is_open);
     CHECK(seen->is_expected);
     CHECK(!seen->is_open);
@@ -132,10 +132,10 @@ TEST(outcome, it_says_how_much_there_was_to_explore_and_what_was_seen)
     CHECK(results_commit(judged.results, &err));
     judge(&judged);
     const char *explored = judged.outcome.explored;
-    CHECK(strstr(explored, "12 requests with retries, each one of 2 ") != NULL);
+    CHECK(strstr(explored, "12 attempts per second, each one of 2 ") != NULL);
     CHECK(strstr(explored, "(2 \xc3\x97 2)^12 \xc3\x97 12! = 8.0 \xc3\x97 10^15 ") != NULL);
-    CHECK(strstr(explored, "Seen: 4 runs, 3 different, 2 of them only once") != NULL);
-    CHECK(strstr(explored, "about 50% of further runs") != NULL);
+    CHECK(strstr(explored, "has 4 runs: 3 distinct, 2 of them seen only once") != NULL);
+    CHECK(strstr(explored, "About 50% of further runs") != NULL);
     CHECK(strstr(explored, "more than 53% of the runs") != NULL);
     outcome_release(&judged.outcome);
     close_judged(&judged);
@@ -173,7 +173,7 @@ TEST(outcome, a_check_is_unknown_when_no_seed_of_its_cell_put_it_to_the_test)
                    cases[i].idle == cases[i].seeds
                        ? arena_printf(&judged.outcome.arena, "compared nothing in %d runs",
                                       (int)cases[i].seeds)
-                       : "held in 4 runs, 5 comparisons");
+                       : "passed in 4 runs, 5 comparisons");
         outcome_release(&judged.outcome);
         close_judged(&judged);
     }
@@ -252,7 +252,7 @@ TEST(outcome, operations_are_limited_by_how_they_failed)
         if (judge(&judged) != cases[i].status) {
             CHECK_TEXT(cases[i].threshold, judged.outcome.claims[1].observed);
         }
-        CHECK_TEXT(judged.outcome.unanswered, "12 of 40 operations: 8 overloaded, 4 timeout");
+        CHECK_TEXT(judged.outcome.unanswered, "12 of 40 requests: 8 overloaded, 4 timeout");
         CHECK_TEXT(judged.outcome.cut_off, "");
         outcome_release(&judged.outcome);
         close_judged(&judged);
@@ -335,7 +335,7 @@ TEST(outcome, what_was_dropped_is_told_apart_from_failures)
     }
     CHECK(results_commit(judged.results, &err));
     CHECK_EQUAL(judge(&judged), EXIT_HELD);
-    CHECK(strncmp(judged.outcome.dropped, "10 operations never began", 25) == 0);
+    CHECK(strncmp(judged.outcome.dropped, "10 requests were dropped", 24) == 0);
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }
@@ -346,8 +346,8 @@ TEST(outcome, conflicts_are_told_with_the_cell_that_has_most)
     struct err err = {0};
     REQUIRE(open_judged(&judged, HEAD CHECKED "sweep: {system.options.servers: [1, 2, 3]}\n"));
     static const char *const told[] = {
-        "", "1 when replicas merged, 100 for 1000 operations, all with servers=2",
-        "3 when replicas merged, 150 for 1000 operations; 2 of them with servers=3"};
+        "", "1 in replica merges, 100 per 1000 requests, all with servers=2",
+        "3 in replica merges, 150 per 1000 requests; 2 of them with servers=3"};
     for (uint32_t cell = 0; cell < 3; cell++) {
         struct run_result *run = make_run(&judged, 1, VERDICT_PASS, "");
         if (cell > 0) { /* the first one never merges */
@@ -369,7 +369,7 @@ TEST(outcome, says_so_where_the_end_cut_off_most_operations)
         REQUIRE(open_judged(&judged, HEAD CHECKED "thresholds: {success: 'rate > 50%'}\n"));
         add_failures(&judged, cut_off);
         CHECK_EQUAL(judge(&judged), cut_off == 10 ? EXIT_HELD : EXIT_UNKNOWN);
-        CHECK_EQUAL(strncmp(judged.outcome.cut_off, "44 of 84 operations were", 24) == 0,
+        CHECK_EQUAL(strncmp(judged.outcome.cut_off, "44 of 84 requests were", 22) == 0,
                     cut_off == 11);
         outcome_release(&judged.outcome);
         close_judged(&judged);
@@ -406,7 +406,7 @@ TEST(outcome, missing_seeds_are_unknown_unless_there_are_enough)
     const struct outcome_claim *claim =
         find_claim(&judged.outcome, OUTCOME_SEEDS, "all that was asked for was run");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->observed, "2 of 4 runs are missing: the time budget was over");
+    CHECK_TEXT(claim->observed, "2 of 4 runs are missing: the time budget ran out");
     outcome_release(&judged.outcome);
     judged.asked.runs_min = 2;
     CHECK_EQUAL(judge(&judged), EXIT_HELD);
@@ -458,7 +458,7 @@ TEST(outcome, the_shortest_run_explains_a_failure)
     const struct outcome_claim *claim = find_claim(outcome, OUTCOME_CHECK, "linearizable");
     REQUIRE(claim != NULL);
     CHECK_TEXT(claim->topic, "always");
-    CHECK_TEXT(claim->observed, "violated in 3 of 4 runs");
+    CHECK_TEXT(claim->observed, "failed in 3 of 4 runs");
     CHECK_TEXT(claim->message, "key 7 is gone");
     CHECK_TEXT(claim->replay, "squall replay judged.yaml --seed 0x0000000000000003");
     CHECK_EQUAL(claim->line, 6);

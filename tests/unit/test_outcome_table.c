@@ -64,7 +64,7 @@ static void fixture_init(struct fixture *fixture, uint32_t skipped)
                    .columns = columns + skipped,
                    .column_count = ARRAY_COUNT(columns) - skipped},
         .table = {.schema = &fixture->schema},
-        .cells = {{.label = "a<1"}, {.label = "a=2"}},
+        .cells = {{.label = "a<1", .name = "a<1"}, {.label = "a=2", .name = "a=2"}},
         .skipped = skipped,
     };
     text_init(&fixture->output);
@@ -118,20 +118,18 @@ static const char *as_json(struct fixture *fixture)
     return text_of(&fixture->output);
 }
 
-TEST(outcome_table, text_aligns_numbers_and_replaces_control_characters)
+TEST(outcome_table, text_aligns_numbers_and_leaves_control_characters_to_the_guard)
 {
     struct fixture fixture;
     fixture_init(&fixture, 0);
     add_row(&fixture, 0, known);
     add_row(&fixture, 1, unknown);
-    CHECK_TEXT(
-        as_text(&fixture, false),
-        "\n  QUEUES                           sent  acknowledged       full       wait  back  "
-        "worst\n"
-        "    <b>\"%s" REPLACEMENT "                           8         75.0%     50.00%    250.0ms"
-        "  never, 1 of 3, else 1.50s, 1 not known  <b>\"%s" REPLACEMENT
-        " with seed 0x2a: 25%   a<1\n"
-        "    idle                              0          0.0%          -          -  -   a=2\n");
+    CHECK_TEXT(as_text(&fixture, false),
+               "\n  QUEUES              sent  acknowledged    full     wait  back     worst\n"
+               "    " MARKUP " (a<1)     8         75.0%  50.00%  250.0ms  (below)  " MARKUP
+               " with seed 0x2a: 25%\n"
+               "        back: none in 1 of 3 runs, else 1.50s, unknown in 1\n"
+               "    idle (a=2)           0          0.0%       -        -  -\n");
     CHECK_TEXT(as_text(&fixture, true), "");
     fixture_release(&fixture);
 }
@@ -150,7 +148,7 @@ TEST(outcome_table, html_escapes_names_and_labels)
     CHECK(strstr(html, "\"queue\">&lt;b&gt;&quot;%s" REPLACEMENT
                        "</td><td data-head=\"configuration\">a&lt;1<") != NULL);
     CHECK(strstr(html, "\"Acked\">75%</td><td class=\"n\" data-head=\"Full\">50%<") != NULL);
-    CHECK(strstr(html, "\"Wait\">250 ms</td><td class=\"no long\" data-head=\"Back\">never") !=
+    CHECK(strstr(html, "\"Wait\">250 ms</td><td class=\"no long\" data-head=\"Back\">none") !=
           NULL);
     CHECK(strstr(html, ": 25%, seed 0x2a<") != NULL);
     CHECK(strstr(html, "\"Acked\">" DASH "<") != NULL);
@@ -181,13 +179,14 @@ TEST(outcome_table, a_row_without_a_name_begins_with_its_cell)
     struct fixture fixture;
     fixture_init(&fixture, 1);
     add_row(&fixture, 1, unknown);
-    CHECK(strstr(as_text(&fixture, false), "\n    a=2                               0 ") != NULL);
+    CHECK(strstr(as_text(&fixture, false), "\n    a=2      0 ") != NULL);
     CHECK(strstr(as_html(&fixture, section_other_tables),
                  "<tr><td class=\"name\" data-head=\"configuration\">a=2<") != NULL);
     fixture.outcome.cell_count = 1;
     fixture.cells[0].label = "";
+    fixture.cells[0].name = "";
     fixture.table.first->cell = 0;
-    CHECK(strstr(as_text(&fixture, false), "\n    -                                 0 ") != NULL);
+    CHECK(strstr(as_text(&fixture, false), "\n    all runs     0 ") != NULL);
     CHECK(strstr(as_html(&fixture, section_other_tables), "configuration") == NULL);
     fixture_release(&fixture);
 }

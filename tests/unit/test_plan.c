@@ -312,7 +312,7 @@ TEST(plan, differences_that_nobody_can_tell_are_refused)
     check_than("availability{than:nodes=3}", "rate > -1%", nodes, "the first minus the second");
     check_than("availability{cell:nodes=1,than:}", "rate > -1%", nodes, "the first minus");
     check_than("latency{cell:nodes=1,than:nodes=3}", "avg < 1s", nodes,
-               "'than:' is for the difference of availability, unavailability{service:...} or "
+               "'than:' supports only availability, unavailability{service:...} or "
                "downtime{service:...}");
     check_than("availability{cell:nodes=1}", "rate > -1%", nodes, "only a difference ('than:')");
     snprintf(estimated, sizeof(estimated), fleet, "exact");

@@ -297,7 +297,7 @@ TEST(threshold, what_is_wrong_is_named)
     check_refused("downtime", "rate < 1s", "begins with value");
     check_refused("downtime", "value < 1", "is not a downtime such as");
     check_refused("downtime", "value < 1.2.3s", "is not a downtime such as");
-    check_refused("downtime", "value == 1s @ 95%", "there is no interval");
+    check_refused("downtime", "value == 1s @ 95%", "has no confidence interval");
     check_refused("unavailability", "value < 1e5", "is not a number such as");
     check_refused("unavailability", "value < 1e-", "is not a number such as");
     check_refused("unavailability", "value < 1%", "write 0.01 for 1%");
@@ -322,8 +322,8 @@ TEST(threshold, what_is_wrong_is_named)
     check_refused("latency", "p(99) < 250", "250");
     check_refused("availability", "rate > 0.999", "0.999");
     check_refused("amplification", "value < 1.5x", "is not a number");
-    check_refused("latency", "p(99) < 1s @ 95%", "there is no interval");
-    check_refused("availability", "rate == 99% @ 95%", "there is no interval");
+    check_refused("latency", "p(99) < 1s @ 95%", "has no confidence interval");
+    check_refused("availability", "rate == 99% @ 95%", "has no confidence interval");
     check_refused("availability", "rate > 99% @ 5%", "not between 50% and 100%");
     check_refused("availability", "rate > 99% @", "confidence after '@' is missing");
     check_refused("latency", "", "begins with");
@@ -483,7 +483,7 @@ TEST(threshold, most_operations_under_way_at_the_end_decide_nothing)
         outcome = judged(metrics[i], "rate > 40%", &data);
         CHECK_EQUAL(outcome.verdict, THRESHOLD_UNDECIDED);
         REQUIRE(outcome.reason != NULL);
-        CHECK(strstr(outcome.reason, "under way") != NULL);
+        CHECK(strstr(outcome.reason, "in flight") != NULL);
         CHECK(judged("latency", "p(99) < 1s", &data).reason != NULL);
         CHECK_EQUAL(judged("violations", "rate < 1%", &data).verdict, THRESHOLD_HELD);
         threshold_data_release(&data);

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The answer of the checks. A failure names one check: an unexpected failure before an expected
+ * one, and lost writes before anything else. A pass names only checks that passed in every run. */
+#include "analysis/outcome/answer.h"
+
+#include "analysis/measure/freshness.h"
+#include "analysis/metastability.h"
+#include "sim/base/base.h"
+
+#include <string.h>
+
+#define LOST_WRITES  "no-lost-acked-write"
+#define CHECKS_NAMED 3
+
+static enum outcome_question question_of(const struct outcome_claim *claim)
+{
+    return strcmp(claim->topic, "eventually") == 0 ? OUTCOME_ASKS_RECOVERY
+                                                   : OUTCOME_ASKS_CORRECTNESS;
+}
+
+static const char *passed_phrase(struct answering *answering, const char *name)
+{
+    const struct check_phrases *phrases = check_phrases_find(name);
+    return phrases != NULL ? phrases->passed
+                           : arena_printf(answering->arena, "the check '%s' passed", name);
+}
+
+static const char *failed_phrase(struct answering *answering, const char *name)
+{
+    const struct check_phrases *phrases = check_phrases_find(name);
+    if (strncmp(name, "crash:", strlen("crash:")) == 0) {
+        return arena_printf(answering->arena, "a process crashed (%s)", name + strlen("crash:"));
+    }
+    if (strncmp(name, "exit:", strlen("exit:")) == 0) {
+        return arena_printf(answering->arena, "a process exited (%s)", name);
+    }
+    return phrases != NULL ? phrases->failed
+                           : arena_printf(answering->arena, "the check '%s' failed", name);
+}
+
+/* ------------------------------------------------------------------------------------ failures */
+
+/* The verdicts of the recovery test have their own sentences. */
+static bool is_failed(const struct outcome_claim *claim)
+{
+    return claim->kind == OUTCOME_CHECK && metastability_description(claim->name) == NULL &&
+           (claim->status == EXIT_CHECK_FAILED || claim->is_expected);
+}
+
+static uint32_t rank_of(const struct judging *judging, const struct outcome_claim *claim)
+{
+    const bool is_cause = !judging_find_row(judging, claim->cell, claim->name)->is_late;
+    return (claim->is_expected ? 0u : 4u) + (is_cause ? 2u : 0u) +
+           (strcmp(claim->name, LOST_WRITES) == 0 ? 1u : 0u);
+}
+
+static const struct outcome_claim *main_failure(const struct answering *answering)
+{
+    const struct outcome_claim *best = NULL;
+    for (uint32_t i = 0; i < answering->outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &answering->outcome->claims[i];
+        if (is_failed(claim) && (best == NULL || rank_of(answering->judging, claim) >
+                                                     rank_of(answering->judging, best))) {
+            best = claim;
+        }
+    }
+    return best;
+}
+
+static void take_lost(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct check_row *found = judging_find_row(judging, cell, LOST_WRITES);
+    if (found != NULL) {
+        found->lost_most = row->values[1].integer;
+    }
+}
+
+/* Runs of earlier releases have no count. A cell with such a run gets none, since its maximum is
+ * not known. */
+static void load_lost(struct judging *judging)
+{
+    judging_ask(judging,
+                "SELECT r.cell_id, iif(count(m.value) = count(*), CAST(max(m.value) AS INTEGER), "
+                "0) FROM violation v CROSS JOIN run r USING(run_id) LEFT JOIN metric m ON "
+                "m.run_id=r.run_id AND m.name='" FRESHNESS_MISSED_METRIC "' WHERE v.known=0 AND "
+                "v.invariant='" LOST_WRITES "' GROUP BY r.cell_id",
+                take_lost);
+}
+
+/* One check's results in some of the cells. */
+struct subset {
+    bool *is_member;
+    int64_t runs;
+    int64_t violated;
+    int64_t lost_most;
+    bool is_lost_unknown;
+};
+
+static void add_cell(const struct answering *answering, const struct outcome_claim *claim,
+                     struct subset *subset)
+{
+    const struct check_row *row = judging_find_row(answering->judging, claim->cell, claim->name);
+    subset->is_member[claim->cell] = true;
+    subset->runs += answering->outcome->cells[claim->cell].runs;
+    subset->violated += row->violated;
+    subset->lost_most = row->lost_most > subset->lost_most ? row->lost_most : subset->lost_most;
+    subset->is_lost_unknown |= row->lost_most == 0;
+}
+
+static bool passed_every_run(const struct answering *answering, const struct outcome_claim *claim)
+{
+    const struct outcome_cell *cell = &answering->outcome->cells[claim->cell];
+    const struct check_row *row = judging_find_row(answering->judging, claim->cell, claim->name);
+    return cell->status != EXIT_UNKNOWN && claim->status == EXIT_HELD && !claim->is_open &&
+           row != NULL && row->violated + row->known == 0 && row->runs == cell->runs;
+}
+
+/* Returns false if no other check failed in the same way. */
+static bool say_other_failures(struct answering *answering, const struct outcome_claim *chosen)
+{
+    const struct outcome *outcome = answering->outcome;
+    const char *names[CHECKS_NAMED + 1];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check->violated == 0 || strcmp(check->name, chosen->name) == 0 ||
+            metastability_description(check->name) != NULL) {
+            continue;
+        }
+        if (count < CHECKS_NAMED) {
+            names[count] = arena_printf(answering->arena, "'%s'", check->name);
+        }
+        count++;
+    }
+    if (count > CHECKS_NAMED) {
+        names[CHECKS_NAMED] = arena_printf(answering->arena, "%u more", count - CHECKS_NAMED);
+    }
+    if (count > 0) {
+        answer_say(answering, "the %s %s also failed", count == 1 ? "check" : "checks",
+                   answer_list(answering, names, count > CHECKS_NAMED ? CHECKS_NAMED + 1 : count));
+    }
+    return count > 0;
+}
+
+bool answer_failed_checks(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const struct outcome_claim *chosen = main_failure(answering);
+    if (chosen == NULL) {
+        return false;
+    }
+    struct subset failed = {
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+    struct subset passed = {
+        .is_member = arena_alloc_array(answering->arena, outcome->cell_count, sizeof(bool))};
+    load_lost(answering->judging);
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind != OUTCOME_CHECK || strcmp(claim->name, chosen->name) != 0) {
+            continue;
+        }
+        if (is_failed(claim) && claim->is_expected == chosen->is_expected) {
+            add_cell(answering, claim, &failed);
+        } else if (passed_every_run(answering, claim)) {
+            add_cell(answering, claim, &passed);
+        }
+    }
+    const char *amount = failed.is_lost_unknown
+                             ? ""
+                             : arena_printf(answering->arena,
+                                            failed.violated == 1 ? " (%lld in that run)"
+                                                                 : " (at most %lld in one run)",
+                                            (long long)failed.lost_most);
+    answer_cite(answering, question_of(chosen), chosen);
+    answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
+               failed_phrase(answering, chosen->name), (long long)failed.violated,
+               answer_runs(answering, failed.runs), amount);
+    if (passed.runs > 0) {
+        answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
+                   passed_phrase(answering, chosen->name), answer_runs(answering, passed.runs));
+    } else if (!say_other_failures(answering, chosen) && *answer_faults(answering) != '\0') {
+        answer_say(answering, "the scenario injected %s", answer_faults(answering));
+    }
+    return true;
+}
+
+/* -------------------------------------------------------------------------------------- passes */
+
+/* The first claim of a check that passed in every run; NULL: it did not. */
+static const struct outcome_claim *passed_claim(const struct outcome *outcome,
+                                                const struct outcome_check *check)
+{
+    const bool is_clean = check->violated + check->known + check->unknown == 0;
+    for (uint32_t i = 0; i < outcome->claim_count && is_clean && check->runs == outcome->runs;
+         i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        if (claim->kind == OUTCOME_CHECK && !claim->is_open &&
+            strcmp(claim->name, check->name) == 0) {
+            return claim;
+        }
+    }
+    return NULL;
+}
+
+/* " with power loss", " without injected faults" */
+static const char *conditions_of(struct answering *answering)
+{
+    const char *faults = answer_faults(answering);
+    int64_t injected = 0;
+    for (uint32_t i = 0; i < answering->outcome->cell_count; i++) {
+        injected += answering->outcome->cells[i].struck;
+    }
+    if (injected == 0) {
+        return " without injected faults";
+    }
+    if (*faults == '\0') {
+        return "";
+    }
+    return injected == answering->outcome->runs
+               ? arena_printf(answering->arena, " with %s", faults)
+               : arena_printf(answering->arena, ", %lld of them with %s", (long long)injected,
+                              faults);
+}
+
+static bool say_known_bug(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_check *check = &outcome->checks[i];
+        if (check->known > 0) {
+            answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
+            answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
+                       failed_phrase(answering, check->name), (long long)check->known,
+                       answer_runs(answering, outcome->runs));
+            return true;
+        }
+    }
+    return false;
+}
+
+bool answer_passed_checks(struct answering *answering)
+{
+    const struct outcome *outcome = answering->outcome;
+    const char **phrases =
+        arena_alloc_array(answering->arena, outcome->check_count, sizeof(*phrases));
+    uint32_t count = 0;
+    const bool has_known_bug = say_known_bug(answering);
+    for (uint32_t i = 0; i < outcome->check_count; i++) {
+        const struct outcome_claim *claim = passed_claim(outcome, &outcome->checks[i]);
+        if (claim == NULL) {
+            continue;
+        }
+        answer_cite(answering, question_of(claim), claim);
+        phrases[count++] = passed_phrase(answering, claim->name);
+        if (strcmp(claim->name, LOST_WRITES) == 0) {
+            const char *lost = phrases[count - 1];
+            memmove(phrases + 1, phrases, (count - 1) * sizeof(*phrases));
+            phrases[0] = lost;
+        }
+    }
+    if (count > CHECKS_NAMED) {
+        phrases[CHECKS_NAMED - 1] =
+            arena_printf(answering->arena, "%u other checks passed", count - CHECKS_NAMED + 1);
+        count = CHECKS_NAMED;
+    }
+    if (count > 0) {
+        answer_say(answering, "%s in %s%s", answer_list(answering, phrases, count),
+                   answer_runs(answering, outcome->runs), conditions_of(answering));
+    }
+    return count > 0 || has_known_bug;
+}

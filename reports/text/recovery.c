@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Means are taken for each verdict, because a mean over runs that recovered and runs that did not
+ * describes neither. */
+#include "reports/text/recovery.h"
+
+#include "analysis/outcome/gate.h"
+#include "reports/text/layout.h"
+#include "reports/text/text.h"
+#include "sim/base/units.h"
+
+#include <math.h>
+
+struct verdict_rows {
+    struct layout layout;
+    const struct outcome_cell *cell;
+};
+
+static void add_number(struct layout *layout, const struct results_value *value, bool is_percent)
+{
+    if (value->type == RESULTS_NULL) {
+        layout_value(layout, "-");
+    } else if (is_percent) {
+        layout_value(layout, "%.1f%%", 100 * value->real);
+    } else {
+        layout_value(layout, "%.2f", value->real);
+    }
+}
+
+/* verdict, runs, goodput, attempts, wasted work, recovery time, observation without a recovery */
+static bool on_verdict(void *context, const struct results_row *row)
+{
+    struct verdict_rows *rows = context;
+    struct layout *layout = &rows->layout;
+    const struct results_value *values = row->values;
+    layout_row(layout, text_cell_name(rows->cell));
+    layout_value(layout, "%s", values[0].text);
+    layout_value(layout, "%lld of %lld", (long long)values[1].integer, (long long)rows->cell->runs);
+    add_number(layout, &values[2], true);
+    add_number(layout, &values[3], false);
+    add_number(layout, &values[4], true);
+    if (values[5].type != RESULTS_NULL) {
+        layout_value(layout, "%.2fs", values[5].real);
+    } else if (values[6].type != RESULTS_NULL) {
+        layout_value(layout, "none in %.0fs", floor(values[6].real));
+    } else {
+        layout_value(layout, "-");
+    }
+    return true;
+}
+
+static bool print_verdicts(struct results *results, const struct outcome *outcome, FILE *out,
+                           struct err *err)
+{
+    static const char sql[] =
+        "SELECT m.verdict, count(*), avg(g.value), avg(a.value), avg(u.value), "
+        "avg(m.recovery_ns)/1e9, min(d.looked_ns)/1e9 FROM run r CROSS JOIN metastability m "
+        "USING(run_id) "
+        "LEFT JOIN metric g ON g.run_id=r.run_id AND g.name='metastability.goodput_ratio' "
+        "LEFT JOIN metric a ON a.run_id=r.run_id AND a.name='metastability.amplification' "
+        "LEFT JOIN metric u ON u.run_id=r.run_id AND u.name='metastability.useless_share' "
+        "LEFT JOIN arm d ON d.run_id=r.run_id AND d.arm='doubled' AND "
+        "d.outcome IN ('stuck', 'degraded') "
+        "WHERE r.cell_id=CAST(?1 AS INTEGER) GROUP BY m.verdict, d.outcome IS NULL AND "
+        "m.verdict='undecided' ORDER BY 2 DESC, 1";
+    struct verdict_rows rows;
+    bool is_fine = true;
+    layout_init(&rows.layout, "RECOVERY TEST");
+    layout_column(&rows.layout, LAYOUT_WORD, "verdict");
+    layout_column(&rows.layout, LAYOUT_NUMBER, "runs");
+    layout_column(&rows.layout, LAYOUT_NUMBER, "goodput");
+    layout_column(&rows.layout, LAYOUT_NUMBER, "attempts per request");
+    layout_column(&rows.layout, LAYOUT_NUMBER, "wasted work");
+    layout_column(&rows.layout, LAYOUT_WORD, "recovery time");
+    for (uint32_t i = 0; i < outcome->cell_count && is_fine; i++) {
+        char id[24];
+        const char *const parameters[] = {id};
+        snprintf(id, sizeof(id), "%lld", (long long)outcome->cells[i].id);
+        rows.cell = &outcome->cells[i];
+        is_fine = results_query(results, sql, parameters, 1, on_verdict, &rows, err);
+    }
+    layout_finish(&rows.layout, out);
+    return is_fine;
+}
+
+static void print_extended_probes(const struct asked *asked, const struct outcome *outcome,
+                                  FILE *out)
+{
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        char from[32];
+        char to[32];
+        if (cell->arms.extended == 0) {
+            continue;
+        }
+        units_format_duration(asked->cells[i].spec->metastability.probe_ns, from, sizeof(from));
+        fprintf(out,
+                "    The mitigation was extended from %s to at most %s in %lld of %lld runs%s%s.\n",
+                from, units_format_duration(cell->arms.probe_ns, to, sizeof(to)),
+                (long long)cell->arms.extended, (long long)cell->runs,
+                cell->name[0] != '\0' ? " with " : "", cell->name);
+    }
+}
+
+/* Does every cell have the same sequential test? A sweep may be over gates. */
+static bool is_one_gate(const struct asked *asked)
+{
+    const struct sprt first = gate_test(asked->cells[0].spec);
+    for (uint32_t i = 1; i < asked->cell_count; i++) {
+        const struct sprt test = gate_test(asked->cells[i].spec);
+        if (test.p0 != first.p0 || test.p1 != first.p1 || test.alpha != first.alpha ||
+            asked->cells[i].spec->metastability.has_gate !=
+                asked->cells[0].spec->metastability.has_gate) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void explain_gate(const struct asked *asked, FILE *out)
+{
+    const struct run_spec *spec = asked->cells[0].spec;
+    const struct sprt test = gate_test(spec);
+    if (!is_one_gate(asked)) {
+        fputs("    The gate is a sequential test (SPRT) with each configuration's own "
+              "metastability.gate.\n",
+              out);
+        return;
+    }
+    fprintf(out,
+            "    The gate is a sequential test (SPRT) of at most %.4g%% against at least %.4g%%, "
+            "error rate %.4g%%.\n    %s\n",
+            100 * test.p0, 100 * test.p1, 100 * test.alpha,
+            spec->metastability.has_gate
+                ? "It decides the verdict of configurations that must be stable."
+                : "It affects the verdict only if the scenario sets metastability.gate.");
+}
+
+static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)
+{
+    struct layout layout;
+    layout_init(&layout, "PROBABILITY OF NO RECOVERY");
+    layout_column(&layout, LAYOUT_NUMBER, "estimate");
+    layout_column(&layout, LAYOUT_WORD, "95% CI");
+    layout_column(&layout, LAYOUT_WORD, "gate");
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        const struct outcome_cell *cell = &outcome->cells[i];
+        if (!isnan(cell->stuck.value)) {
+            layout_row(&layout, text_cell_name(cell));
+            layout_value(&layout, "%.1f%%", 100 * cell->stuck.value);
+            layout_value(&layout, "%.1f%% to %.1f%%", 100 * cell->stuck.low,
+                         100 * cell->stuck.high);
+            layout_value(&layout, "%s", cell->arms.gate);
+        }
+    }
+    const bool has_rows = layout.notes.count > 0;
+    layout_finish(&layout, out);
+    if (has_rows) {
+        explain_gate(asked, out);
+    }
+}
+
+bool text_recovery(struct results *results, const struct asked *asked,
+                   const struct outcome *outcome, FILE *out, struct err *err)
+{
+    if (!asked->cells[0].spec->metastability.is_asked || outcome->runs == 0) {
+        return true;
+    }
+    if (!print_verdicts(results, outcome, out, err)) {
+        return false;
+    }
+    fputs("    Means cover the time after the trigger. Goodput is relative to a control run "
+          "without it.\n",
+          out);
+    print_extended_probes(asked, outcome, out);
+    print_probabilities(asked, outcome, out);
+    return true;
+}

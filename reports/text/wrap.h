@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Line wrapping for the summary. Lines break only at spaces. A command that users paste stays on
+ * one line, whatever its length. */
+#ifndef SQUALL_REPORTS_TEXT_WRAP_H
+#define SQUALL_REPORTS_TEXT_WRAP_H
+
+#include <stddef.h>
+#include <stdio.h>
+
+/* The width of the summary: 100 columns, or the environment variable COLUMNS if that is larger. */
+size_t wrap_width(void);
+/* The columns that a text takes in a terminal. */
+size_t wrap_columns(const char *text);
+/* Prints lines. Continuation lines are indented more than the first, or below the text that follows
+ * a dotted leader. */
+void wrap_print(FILE *out, const char *lines);
+void wrap_printf(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a paragraph in which every line has the same indentation. */
+void wrap_paragraph(FILE *out, size_t indent, const char *text);
+
+#endif
