@@ -744,7 +744,8 @@ const char *units_format_duration(int64_t ns, char *out, size_t size)
     uint64_t magnitude = is_negative ? 0 - (uint64_t)ns : (uint64_t)ns;
     char best[64] = "";
     const struct family *family = &units_families[UNITS_DURATION];
-    for (uint32_t index = 0; index < family->unit_count; index++) {
+    /* Years are read but never written, so that older versions can read the text. */
+    for (uint32_t index = 1; index < family->unit_count; index++) {
         const struct unit *unit = &family->units[index];
         /* Minutes and longer are not decimal: only whole ones are written. */
         bool is_whole = magnitude % unit->multiplier == 0;

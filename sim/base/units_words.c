@@ -28,7 +28,8 @@ struct word {
         "ns", (ns_), 1                                                                             \
     }
 
-static const struct unit duration_units[] = {DURATIONS(1)};
+static const struct unit duration_units[] = {{"y", UINT64_C(31557600000000000), 1}, /* 365.25 d */
+                                             DURATIONS(1)};
 static const struct unit fine_units[] = {DURATIONS(1000), {"ps", 1, 1}};
 
 static const struct word duration_words[] = {
@@ -49,6 +50,11 @@ static const struct word duration_words[] = {
     {"d", "d", 0},
     {"day", "d", 0},
     {"days", "d", 0},
+    {"y", "y", 0},
+    {"yr", "y", 0},
+    {"yrs", "y", 0},
+    {"year", "y", 0},
+    {"years", "y", 0},
     {"ms", "ms", 0},
     {"msec", "ms", 0},
     {"msecs", "ms", 0},
@@ -171,7 +177,7 @@ const struct family units_families[] = {
                         .may_be_negative = true,
                         .has_terms = true,
                         .bare_count = ARRAY_COUNT(duration_units),
-                        .rare_count = 3,
+                        .rare_count = 4,
                         TABLES(duration_units, duration_words)},
     [UNITS_FINE] = {.noun = "duration",
                     .example = "5ns",

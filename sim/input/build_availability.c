@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Availability: when a window of a run counts as up, what else watches the system, and the fleet of
- * machines that fail and are repaired. */
+ * Reads `availability`: the condition for a window to count as up, the failure detector, and the
+ * fleet of machines that fail and are repaired. */
 #include "sim/input/build.h"
 
 #include "sim/base/text.h"
@@ -22,436 +22,10 @@
 #define PILOT          4
 #define EPISODES       40
 
-/* ------------------------------------------------------------------------------- the words */
-
-static const struct schema_key placement_keys[] = {
-    {.name = "name",
-     .type = SCHEMA_TEXT,
-     .description = "what it is called in thresholds and pictures; the policy when absent",
-     .example = "chained"},
-    {.name = "policy",
-     .type = SCHEMA_CHOICE,
-     .choices = "random|window|copysets",
-     .is_required = true,
-     .description = "where the replicas of a chunk are: on any nodes; on a node and others of the "
-                    "next `scatter` of a ring, with data on each such set; or on one of the sets "
-                    "that scatter / (replicas - 1) random permutations are cut into (Cidon et "
-                    "al., ATC 2013)",
-     .example = "copysets"},
-    {.name = "nodes",
-     .type = SCHEMA_COUNT,
-     .initial = "1000",
-     .min = 2,
-     .max = 100000,
-     .description = "that hold data",
-     .example = "5000"},
-    {.name = "lost",
-     .type = SCHEMA_PERCENT,
-     .initial = "1%",
-     .description = "of the nodes, at once; rounded to whole nodes, at least as many as replicas",
-     .example = "1%"},
-    {.name = "replicas",
-     .type = SCHEMA_COUNT,
-     .initial = "3",
-     .min = 2,
-     .max = 8,
-     .description = "of each chunk",
-     .example = "3"},
-    {.name = "scatter",
-     .type = SCHEMA_COUNT,
-     .initial = "10",
-     .min = 1,
-     .max = 100000,
-     .description = "nodes that share a chunk with a given one (window and copysets)",
-     .example = "10"},
-    {.name = "chunks",
-     .type = SCHEMA_COUNT,
-     .initial = "8000",
-     .min = 1,
-     .max = 1000000,
-     .description = "replicas that a node holds (random)",
-     .example = "8000"},
-    {.name = "trials",
-     .type = SCHEMA_COUNT,
-     .initial = "10000",
-     .min = 1,
-     .max = 10000000,
-     .description = "losses that a seed draws; placements are drawn again every hundred",
-     .example = "20000"},
-};
-static const struct schema_object placement_object = OBJECT("placement", placement_keys);
-
-static const struct schema_key group_shock_keys[] = {
-    {.name = "share",
-     .type = SCHEMA_PERCENT,
-     .is_required = true,
-     .description = "of a machine's failures, those that strike all machines of its group at once; "
-                    "it leaves the availability of one machine as it is",
-     .example = "1%"},
-};
-static const struct schema_object group_shock_object =
-    OBJECT_SHORT("groupShocks", group_shock_keys, "share");
-
-static const struct schema_key fleet_group_keys[] = {
-    {.name = "name",
-     .type = SCHEMA_NAME,
-     .initial = "rack",
-     .description = "what the groups are",
-     .example = "rack"},
-    {.name = "count",
-     .type = SCHEMA_COUNT,
-     .is_required = true,
-     .min = 1,
-     .max = 16,
-     .description = "number of groups, at most 16 of all kinds; machine i is in group i modulo "
-                    "this of every kind, so racks lie within zones where the number of zones "
-                    "divides that of racks, and else cross them",
-     .example = "3"},
-    {.name = "life",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .description = "of a group, from the end of its repair; when absent, groups never fail by "
-                    "themselves, and it is their 'shocks' that matter",
-     .example = "{mean: 10000h}"},
-    {.name = "repair",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .description = "how long a group is down",
-     .example = "{mean: 4h}"},
-    {.name = "shocks",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_PERCENT,
-     .object = &group_shock_object,
-     .description = "failures with a common cause within a group: the group stays up, its machines "
-                    "fail together, and each is repaired by itself",
-     .example = "1%"},
-};
-static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
-
-static const struct schema_key machine_keys[] = {
-    {.name = "life",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .is_required = true,
-     .description = "how long this one lives",
-     .example = "{mean: 9999h}"},
-    {.name = "repair",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .is_required = true,
-     .description = "how long its repair takes",
-     .example = "{mean: 1h}"},
-};
-static const struct schema_object machine_object = OBJECT("each", machine_keys);
-
-static const struct schema_key shock_keys[] = {
-    {.name = "share",
-     .type = SCHEMA_PERCENT,
-     .is_required = true,
-     .description = "of a machine's failures, those that strike all machines at once (the beta "
-                    "factor); it leaves the availability of one machine as it is",
-     .example = "1%"},
-};
-static const struct schema_object shock_object = OBJECT_SHORT("shocks", shock_keys, "share");
-
-static const struct schema_key maintenance_keys[] = {
-    {.name = "every",
-     .type = SCHEMA_DURATION,
-     .is_required = true,
-     .min = 1,
-     .max = CENTURY,
-     .description =
-         "each machine has its turn once in this time; turns are spread evenly, and one is "
-         "skipped when not all is whole",
-     .example = "720h"},
-    {.name = "duration",
-     .type = SCHEMA_DURATION,
-     .is_required = true,
-     .min = 1,
-     .max = CENTURY,
-     .description = "how long the machine is away",
-     .example = "1h"},
-};
-static const struct schema_object maintenance_object = OBJECT("maintenance", maintenance_keys);
-
-static const struct schema_key service_keys[] = {
-    {.name = "name",
-     .type = SCHEMA_NAME,
-     .is_required = true,
-     .description = "of the service in tables and plots",
-     .example = "writes"},
-    {.name = "needed",
-     .type = SCHEMA_TEXT,
-     .initial = "majority",
-     .description = "machines that must be available: a number, any, majority or all",
-     .example = "majority"},
-    {.name = "failover",
-     .type = SCHEMA_DURATION,
-     .initial = "0s",
-     .max = DAY,
-     .description = "mean time until the next leader is known when the leader's machine is lost, "
-                    "or the quorum is back; 0s: there is no leader",
-     .example = "10s"},
-};
-static const struct schema_object service_object = OBJECT("service", service_keys);
-
-static const struct schema_key precision_keys[] = {
-    {.name = "halfWidth",
-     .type = SCHEMA_PERCENT,
-     .initial = "10%",
-     .description = "of the interval, relative to the estimate",
-     .example = "10%"},
-    {.name = "confidence",
-     .type = SCHEMA_PERCENT,
-     .initial = "95%",
-     .description = "of the interval",
-     .example = "95%"},
-    {.name = "minRuns",
-     .type = SCHEMA_COUNT,
-     .initial = "10",
-     .min = 2,
-     .max = 1000000,
-     .description = "seeds that are run however precise the estimate is; the most is 'seeds'",
-     .example = "10"},
-};
-static const struct schema_object precision_object =
-    OBJECT_SHORT("precision", precision_keys, "halfWidth");
-
-static const struct schema_key episode_keys[] = {
-    {.name = "settle",
-     .type = SCHEMA_DURATION,
-     .initial = "10s",
-     .min = 1,
-     .max = DAY,
-     .description = "after the warm-up, machines that are down already are lost; so much later the "
-                    "transition may come",
-     .example = "10s"},
-    {.name = "phase",
-     .type = SCHEMA_DURATION,
-     .initial = "1s",
-     .max = DAY,
-     .description = "the transition comes at a random instant within so long after that",
-     .example = "1s"},
-    {.name = "window",
-     .type = SCHEMA_DURATION,
-     .initial = "20s",
-     .min = 1,
-     .max = DAY,
-     .description = "the clients are watched for so long after the transition; what has not "
-                    "recovered by then is a finding",
-     .example = "20s"},
-    {.name = "pilot",
-     .type = SCHEMA_COUNT,
-     .initial = "4",
-     .min = 2,
-     .max = 1000,
-     .description = "episodes of each class of transition, the same for all seeds, that decide how "
-                    "many of the others it gets",
-     .example = "4"},
-    {.name = "count",
-     .type = SCHEMA_COUNT,
-     .initial = "40",
-     .min = 2,
-     .max = 10000,
-     .description =
-         "episodes of a seed; each class gets two, and the rest go where they narrow the "
-         "interval most",
-     .example = "40"},
-};
-static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
-
-static const struct schema_key validate_keys[] = {
-    {.name = "life",
-     .type = SCHEMA_DURATION,
-     .is_required = true,
-     .min = 1,
-     .max = CENTURY,
-     .description = "mean life of a machine in the run that checks; laws keep their shape, and "
-                    "groups are accelerated as much",
-     .example = "10m"},
-    {.name = "repair",
-     .type = SCHEMA_DURATION,
-     .is_required = true,
-     .min = 1,
-     .max = CENTURY,
-     .description = "mean repair in it",
-     .example = "60s"},
-    {.name = "duration",
-     .type = SCHEMA_DURATION,
-     .is_required = true,
-     .min = 1,
-     .max = CENTURY,
-     .description = "how long each seed of it lasts",
-     .example = "1h"},
-};
-static const struct schema_object validate_object = OBJECT("validate", validate_keys);
-
-static const struct schema_key detector_keys[] = {
-    {.name = "load",
-     .type = SCHEMA_NAME,
-     .description = "load whose operations are the heartbeats or health checks; clients are then "
-                    "the other loads only",
-     .example = "heartbeat"},
-    {.name = "failures",
-     .type = SCHEMA_COUNT,
-     .min = 1,
-     .max = 1000,
-     .description = "failed operations of that load in a row that make it say \"down\" (3 when "
-                    "absent); the next good one makes it say \"up\"",
-     .example = "3"},
-    {.name = "gauge",
-     .type = SCHEMA_TEXT,
-     .description = "gauge that a model shows of what it thinks is up; instead of 'load'",
-     .example = "balancer.available"},
-    {.name = "atLeast",
-     .type = SCHEMA_COUNT,
-     .min = 1,
-     .max = INT64_MAX,
-     .description = "below this value the gauge means \"down\"; before its first value it is up",
-     .example = "3"},
-};
-static const struct schema_object detector_object = OBJECT("detector", detector_keys);
-
-static const struct schema_key availability_keys[] = {
-    {.name = "window",
-     .type = SCHEMA_DURATION,
-     .initial = "1s",
-     .min = 1,
-     .max = DAY,
-     .description = "time is cut into windows of this length",
-     .example = "1s"},
-    {.name = "up",
-     .type = SCHEMA_TEXT,
-     .initial = "success_rate >= 99%",
-     .description = "when a window counts as up",
-     .example = "success_rate >= 99% and p(99) <= 500ms"},
-    {.name = "idle",
-     .type = SCHEMA_DURATION,
-     .min = 1,
-     .max = CENTURY,
-     .description = "for the uptime of users: one who asks nothing for so long is not there any "
-                    "more; the 99th percentile of the run's times between two operations of one "
-                    "user when absent",
-     .example = "30s"},
-    {.name = "detector",
-     .form = SCHEMA_OBJECT,
-     .object = &detector_object,
-     .description = "what else watches the system: its view is held against that of the clients",
-     .example = "{load: heartbeat, failures: 3}"},
-    {.name = "placement",
-     .form = SCHEMA_OBJECT,
-     .object = &placement_object,
-     .description = "instead of a fleet that fails and is repaired: the chance that data is lost "
-                    "when many nodes are lost at once, by where its replicas are; judged by "
-                    "loss{service:NAME}",
-     .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
-    {.name = "machines",
-     .type = SCHEMA_COUNT,
-     .min = 1,
-     .max = 64,
-     .description =
-         "machines of the fleet, which may be more than there are nodes unless real code "
-         "runs on them; as many as the first group has nodes when absent",
-     .example = "5"},
-    {.name = "life",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .description = "how long a machine lives; with it the scenario asks for the availability of a "
-                    "fleet of machines that fail and are repaired",
-     .example = "{mean: 99h}"},
-    {.name = "repair",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_DURATION,
-     .object = &law_object,
-     .description = "how long its repair takes",
-     .example = "{mean: 1h}"},
-    {.name = "each",
-     .form = SCHEMA_LIST,
-     .object = &machine_object,
-     .description = "instead of 'life' and 'repair': machine by machine, where they are not alike; "
-                    "they may have groups in common, and nothing else (estimators exact and "
-                    "decompose)",
-     .example = "[{life: 99h, repair: 1h}, {life: 9999h, repair: 1h}]"},
-    {.name = "crews",
-     .type = SCHEMA_COUNT,
-     .word = "unlimited",
-     .min = 1,
-     .max = 64,
-     .description = "repair crews; what waits for one is down; unlimited when absent",
-     .example = "1"},
-    {.name = "groups",
-     .form = SCHEMA_ONE_OR_MANY,
-     .object = &fleet_group_object,
-     .description = "racks, zones or power feeds that fail by themselves and take their machines "
-                    "away; a list of at most four where there are several kinds, of each of "
-                    "which a machine is in one group, and it is there when it and all its groups "
-                    "are up",
-     .example = "{name: rack, count: 3, life: {mean: 10000h}, repair: {mean: 4h}}"},
-    {.name = "shocks",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_PERCENT,
-     .object = &shock_object,
-     .description = "failures with a common cause",
-     .example = "1%"},
-    {.name = "correlation",
-     .type = SCHEMA_PERCENT,
-     .description =
-         "between two machines, of a beta-binomial number that is down (a still picture: "
-         "estimator exact only)",
-     .example = "5%"},
-    {.name = "maintenance",
-     .form = SCHEMA_OBJECT,
-     .object = &maintenance_object,
-     .description = "planned: every machine in turn, no two at once",
-     .example = "{every: 720h, duration: 1h}"},
-    {.name = "services",
-     .form = SCHEMA_LIST,
-     .object = &service_object,
-     .description = "what is asked of the fleet; when absent one that needs a majority, whose name "
-                    "is majority",
-     .example = "[{name: any-copy, needed: any}, {name: writes, needed: majority, failover: 10s}]"},
-    {.name = "estimator",
-     .type = SCHEMA_CHOICE,
-     .choices = "auto|exact|crude|is|restart|decompose",
-     .description = "how the unavailability is found: a Markov chain, plain simulation, importance "
-                    "sampling, RESTART splitting, or episodes of the real code around each "
-                    "transition of the fleet (for the first service); auto when absent",
-     .example = "exact"},
-    {.name = "precision",
-     .form = SCHEMA_EITHER,
-     .type = SCHEMA_PERCENT,
-     .object = &precision_object,
-     .description =
-         "when an estimate is good enough: a campaign asks for no more seeds of a cell then, but "
-         "not before thirty outages were seen, none of which makes 5 % of all; without it all "
-         "seeds "
-         "are run",
-     .example = "{halfWidth: 10%, confidence: 95%}"},
-    {.name = "episodes",
-     .form = SCHEMA_OBJECT,
-     .object = &episode_object,
-     .description = "how the real code is watched around each transition (estimator decompose)",
-     .example = "{settle: 5s, window: 20s, count: 40}"},
-    {.name = "validate",
-     .form = SCHEMA_OBJECT,
-     .object = &validate_object,
-     .description = "also run the real code for long with accelerated faults, and compare what the "
-                    "clients see with the decomposition at the same rates",
-     .example = "{life: 10m, repair: 60s, duration: 1h}"},
-};
-const struct schema_object availability_object = OBJECT("availability", availability_keys);
-
-/* ------------------------------------------------------------------------------- the reader */
-
-/* Keys that mean nothing without `life`. */
-static const char *const fleet_keys[] = {"machines",  "repair",      "crews",    "groups",
-                                         "shocks",    "correlation", "services", "maintenance",
-                                         "estimator", "precision",   "episodes", "validate"};
+/* Keys that mean nothing without `mttf`. */
+static const char *const fleet_keys[] = {
+    "machines",    "mttr",     "repair",      "zones",     "crews",     "groups",   "shocks",
+    "correlation", "services", "maintenance", "estimator", "precision", "episodes", "validate"};
 
 static int64_t millionths(int64_t share)
 {
@@ -463,16 +37,87 @@ static bool is_positive(const struct dist *law)
     return dist_mean(law) > 0;
 }
 
+/* The key that the user wrote for the time to failure, or for the repair time. The zones have only
+ * the first spelling. */
+static const char *spelling(struct view view, const char *usual, const char *other)
+{
+    return yaml_find(view.node, other) != NULL && !view_has(view, usual) ? other : usual;
+}
+
+static bool has_life(struct view view)
+{
+    return view_has(view, spelling(view, "mttf", "life"));
+}
+
+static bool has_repair(struct view view)
+{
+    return view_has(view, spelling(view, "mttr", "repair"));
+}
+
+/* False after an error. */
+static bool check_spelling(struct build *build, struct view view, const char *usual,
+                           const char *other)
+{
+    if (view_has(view, usual) && yaml_find(view.node, other) != NULL) {
+        build_complain(build, view, usual, "'%s' and '%s' set the same value: remove one", usual,
+                       other);
+        return false;
+    }
+    return true;
+}
+
+/* False after an error. */
+static bool check_life_keys(struct build *build, struct view view)
+{
+    const char *life = spelling(view, "mttf", "life");
+    const char *repair = spelling(view, "mttr", "repair");
+    if (!has_life(view)) {
+        build_complain(build, view, has_repair(view) ? repair : NULL,
+                       "the time to failure is missing: add 'mttf'");
+        return false;
+    }
+    if (!has_repair(view)) {
+        build_complain(build, view, life, "'%s' needs a repair time: add 'mttr'", life);
+        return false;
+    }
+    return check_spelling(build, view, "mttf", "life") &&
+           check_spelling(build, view, "mttr", "repair");
+}
+
 static void read_life(struct build *build, struct view view, struct dist *life, struct dist *repair)
 {
-    if (!view_has(view, "repair")) {
-        build_complain(build, view, "life", "machines that fail need a 'repair' as well");
+    const char *key = spelling(view, "mttf", "life");
+    if (!check_life_keys(build, view)) {
         return;
     }
-    bool has_laws = build_law(build, view, "life", 1, life);
-    has_laws = build_law(build, view, "repair", 1, repair) && has_laws;
+    bool has_laws = build_law(build, view, key, 1, life);
+    has_laws = build_law(build, view, spelling(view, "mttr", "repair"), 1, repair) && has_laws;
+    const struct yaml_node *node = view_node(view, key);
     if (has_laws && (!is_positive(life) || !is_positive(repair))) {
-        build_complain(build, view, "life", "life and repair must take more than no time");
+        build_complain(build, view, key,
+                       "the time to failure and the repair time must be above 0s");
+    } else if (has_laws && node->kind == YAML_SCALAR && life->kind == DIST_CONSTANT) {
+        diag_warn(build->diag, node->place, node->width,
+                  "'life: %s' is a constant lifetime. For a mean time to failure, write 'mttf: "
+                  "%s'. To keep it constant, write 'life: {value: %s}'",
+                  node->text, node->text, node->text);
+    }
+}
+
+/* A zone without a machine does not affect the estimate. build_system.c places the nodes in the
+ * same way. */
+static void read_zones(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    const struct view zones = view_at(view, "zones");
+    const uint32_t count = (uint32_t)view_number(zones, "count", 1);
+    struct spec_fleet_groups *kind = &fleet->groups[0];
+    kind->name = "zone";
+    kind->count = count < fleet->machines ? count : fleet->machines;
+    read_life(build, zones, &kind->life, &kind->repair);
+    if (build->spec->zone_count > 0) {
+        build_complain(build, view, "zones",
+                       "'availability.zones' already places the nodes in zones a, b, c, and so on: "
+                       "remove 'system.zones'");
     }
 }
 
@@ -483,69 +128,80 @@ static void read_kind(struct build *build, struct view groups, const struct spec
     kind->name = view_text(groups, "name");
     kind->count = (uint32_t)view_number(groups, "count", 1);
     kind->shock_share = (uint64_t)view_number(view_at(groups, "shocks"), "share", 0);
-    if (view_has(groups, "life")) {
+    if (has_life(groups)) {
         read_life(build, groups, &kind->life, &kind->repair);
-    } else if (view_has(groups, "repair") || kind->shock_share == 0) {
-        build_complain(build, groups, view_has(groups, "repair") ? "repair" : NULL,
-                       "groups need a 'life' and a 'repair', or 'shocks' that strike their "
-                       "machines");
+    } else if (has_repair(groups) || kind->shock_share == 0) {
+        build_complain(
+            build, groups, has_repair(groups) ? spelling(groups, "mttr", "repair") : NULL,
+            "groups need 'mttf' and 'mttr', or 'shocks' for correlated failures of their machines");
     }
     if (kind->count > fleet->machines) {
-        build_complain(build, groups, "count", "there are more groups than machines");
+        build_complain(build, groups, "count",
+                       "there are more groups than machines: lower 'count', or use "
+                       "'availability.zones', which fits any number of machines");
     }
 }
 
 static void read_groups(struct build *build, struct view view, struct spec_fleet *fleet)
 {
-    const uint32_t kinds = view_count(view, "groups");
+    const uint32_t first = view_has(view, "zones") ? 1 : 0;
+    const uint32_t kinds = first + view_count(view, "groups");
     const char *names[SPEC_GROUP_KINDS];
     uint64_t common = fleet->shock_share;
     uint32_t count = 0;
     if (kinds > SPEC_GROUP_KINDS) {
         build_complain(build, view, "groups",
-                       "there are %u kinds of groups, at most %d are possible", kinds,
+                       "there are %u kinds of groups, but at most %d are supported", kinds,
                        SPEC_GROUP_KINDS);
         return;
     }
-    for (uint32_t k = 0; k < kinds; k++) {
-        struct view groups = view_item(view, "groups", k);
+    if (first > 0) {
+        read_zones(build, view, fleet);
+        count = fleet->groups[0].count;
+    }
+    for (uint32_t k = first; k < kinds; k++) {
+        struct view groups = view_item(view, "groups", k - first);
         read_kind(build, groups, fleet, &fleet->groups[k]);
-        names[k] = fleet->groups[k].name;
+        names[k - first] = fleet->groups[k].name;
+        if (first > 0 && strcmp(fleet->groups[k].name, "zone") == 0) {
+            build_complain(
+                build, groups, "name",
+                "the zones are already declared in 'availability.zones': remove this group");
+        }
         count += fleet->groups[k].count;
         common += fleet->groups[k].shock_share;
         if (count > GROUPS_MAX) {
             build_complain(build, groups, "count",
-                           "there are %u groups of all kinds, at most %d are possible", count,
+                           "there are %u groups of all kinds, but at most %d are supported", count,
                            GROUPS_MAX);
         }
         if (common > UINT64_C(1) << 32) {
-            build_complain(
-                build, groups, "shocks",
-                "shocks are more than all failures of a machine: the shares of 'shocks', "
-                "here and above, add up to more than 100%%");
+            build_complain(build, groups, "shocks",
+                           "the percentages of 'shocks', here and above, add up to more than 100%% "
+                           "of a machine's failures");
             common = 0; /* said once */
         }
     }
-    build_check_unique(build, view, "groups", names, kinds);
+    build_check_unique(build, view, "groups", names, kinds - first);
 }
 
 /* Machines that are not alike. What would make them depend on each other, but for groups, is not in
  * the sums that are made of them. */
 static void read_each(struct build *build, struct view view, struct spec_fleet *fleet)
 {
-    static const char *const alike[] = {"life",        "repair",      "crews",   "shocks",
-                                        "correlation", "maintenance", "validate"};
+    static const char *const alike[] = {"mttf",   "mttr",        "life",        "repair",  "crews",
+                                        "shocks", "correlation", "maintenance", "validate"};
     const uint32_t count = view_count(view, "each");
     for (uint32_t i = 0; i < ARRAY_COUNT(alike); i++) {
         if (view_has(view, alike[i])) {
             build_complain(build, view, alike[i],
-                           "'%s' is for machines that are alike, and 'each' says that they are not",
+                           "'%s' needs identical machines, so it cannot be used with 'each'",
                            alike[i]);
             return;
         }
     }
     if (count != fleet->machines) {
-        build_complain(build, view, "each", "'each' has %u machines, and the fleet %u", count,
+        build_complain(build, view, "each", "'each' lists %u machines, but there are %u", count,
                        fleet->machines);
         return;
     }
@@ -574,11 +230,11 @@ static void check_each(struct build *build, struct view view, struct spec_fleet 
         fleet->estimator == SPEC_ESTIMATOR_AUTO ? SPEC_ESTIMATOR_EXACT : fleet->estimator;
     if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         build_complain(build, view, "estimator",
-                       "machines that are not alike go with the estimators exact and decompose");
+                       "'each' works only with the estimators exact and decompose");
     } else if (!is_simple || parts > EACH_MAX) {
         build_complain(build, view, "each",
-                       "machines that are not alike go without shocks and failover, and there are "
-                       "at most %d of them and their groups",
+                       "'each' cannot be used with shocks or failover, and supports at most %d "
+                       "machines and groups together",
                        EACH_MAX);
     }
 }
@@ -604,7 +260,7 @@ static uint32_t read_needed(struct build *build, struct view service, uint32_t m
     if (!units_u64(text, &number, NULL) || number < 1 || number > machines) {
         build_complain(
             build, service, "needed",
-            "needed: '%s' is none of any, majority, all, or a number of 1 to %u machines", text,
+            "needed: '%s' is not valid: write any, majority, all, or an integer from 1 to %u", text,
             machines);
         return 0;
     }
@@ -630,9 +286,7 @@ static void read_services(struct build *build, struct view view, struct spec_fle
     build_check_unique(build, view, "services", names, count);
     if (count > SERVICES_MAX) {
         build_complain(build, view, "services",
-                       "there are %u services, at most %d may be asked of "
-                       "a fleet",
-                       count, SERVICES_MAX);
+                       "there are %u services, but at most %d are supported", count, SERVICES_MAX);
     }
     if (count == 0) {
         fleet->services[0] =
@@ -652,14 +306,15 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
         .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
         .count = (uint32_t)view_number(episodes, "count", EPISODES),
         .validate_ns = view_number(validate, "duration", 0),
-        .validate_life_ns = view_number(validate, "life", 0),
-        .validate_repair_ns = view_number(validate, "repair", 0),
+        .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
+        .validate_repair_ns = view_number(validate, spelling(validate, "mttr", "repair"), 1),
     };
     if (episodes.node != NULL) {
         fleet->episodes.place = episodes.node->place;
     }
     if (validate.node != NULL) {
         fleet->episodes.validate_place = validate.node->place;
+        check_life_keys(build, validate);
     }
     bool is_listed = fleet->life.kind == DIST_EMPIRICAL || fleet->repair.kind == DIST_EMPIRICAL;
     for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
@@ -668,29 +323,29 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
     }
     if (fleet->episodes.validate_ns > 0 && is_listed) {
         build_complain(build, view, "validate",
-                       "laws that are lists of points (empirical, gamma) cannot be accelerated");
+                       "'validate' cannot accelerate empirical or gamma distributions");
     }
     if (fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
         return;
     }
     if (fleet->service_count > 1) {
         build_complain(build, view, "services",
-                       "decompose asks the clients, and they see one service: 'services' may have "
-                       "one entry here, not %u (estimators that need no code take several)",
+                       "decompose measures one service, not %u: remove the others from 'services', "
+                       "or use another estimator",
                        fleet->service_count);
     }
     const struct spec_group *group = build->spec->group_count > 0 ? &build->spec->groups[0] : NULL;
     if (group == NULL || group->count != fleet->machines || group->nodes_per_host != 1) {
         build_complain(
             build, view, "estimator",
-            "decompose loses machines under the real code: the first group must have a "
-            "node for each of the %u machines, on hosts of their own; there are %u nodes on "
+            "decompose injects failures into the real code, so the first group must have a "
+            "node for each of the %u machines, each on its own host; there are %u nodes on "
             "%u hosts",
             fleet->machines, group == NULL ? 0 : group->count,
             group == NULL ? 0 : group->count / group->nodes_per_host);
     } else if (build->spec->load_count == 0) {
         build_complain(build, view, "estimator",
-                       "decompose asks the clients: the scenario needs a load");
+                       "decompose measures downtime at the clients: add a 'load'");
     }
 }
 
@@ -701,7 +356,7 @@ static void read_maintenance(struct build *build, struct view view, struct spec_
     fleet->maintenance_ns = view_number(maintenance, "duration", 0);
     if (fleet->maintenance_ns > fleet->maintenance_every_ns / fleet->machines) {
         build_complain(build, maintenance, "duration",
-                       "%u machines one after the other are away for longer than 'every'",
+                       "the maintenance of %u machines in turn takes longer than 'every'",
                        fleet->machines);
     }
 }
@@ -721,7 +376,8 @@ static void read_precision(struct build *build, struct view view, struct spec_fl
     if (fleet->half_width_millionths == 0 || fleet->confidence_millionths < MILLION / 2 ||
         fleet->confidence_millionths >= MILLION) {
         build_complain(build, view, "precision",
-                       "precision: a half-width above 0%% and a confidence of 50%% to below 100%%");
+                       "precision: 'halfWidth' must be above 0%%, and 'confidence' at least 50%% "
+                       "and below 100%%");
     }
 }
 
@@ -735,8 +391,8 @@ static void read_placement(struct build *build, struct view view)
             strcmp(fleet_keys[i], "estimator") == 0 || strcmp(fleet_keys[i], "precision") == 0;
         if (view_has(view, fleet_keys[i]) && !is_kept) {
             build_complain(build, view, fleet_keys[i],
-                           "'%s' is about machines that fail and are repaired, and a placement is "
-                           "asked what is lost at once",
+                           "'%s' cannot be used with 'placement', which estimates data loss and "
+                           "has no repairs",
                            fleet_keys[i]);
             return;
         }
@@ -770,17 +426,17 @@ static void read_placement(struct build *build, struct view view)
         build_complain(build, placement, "replicas", "there are more replicas than nodes");
     } else if (lost < replicas) {
         build_complain(build, placement, "lost",
-                       "%u of %u nodes are fewer than %u replicas, so nothing can be lost with "
-                       "them: write more",
-                       lost, nodes, replicas);
+                       "losing %u of %u nodes cannot destroy %u replicas: increase 'lost'", lost,
+                       nodes, replicas);
     }
     if (fleet->placement.scatter + 1 < replicas || fleet->placement.scatter >= nodes) {
         build_complain(build, placement, "scatter",
-                       "the scatter is at least the replicas less one, and less than the nodes");
+                       "'scatter' must be at least 'replicas' minus 1, and less than 'nodes'");
     }
     if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_CRUDE) {
-        build_complain(build, view, "estimator",
-                       "a placement is drawn (crude), or told by the closed form (exact)");
+        build_complain(
+            build, view, "estimator",
+            "'placement' works only with the estimators crude (sampling) and exact (closed form)");
     }
     read_precision(build, view, fleet);
 }
@@ -789,30 +445,31 @@ static void read_fleet(struct build *build, struct view view)
 {
     struct spec_fleet *fleet = &build->spec->fleet;
     *fleet = (struct spec_fleet){0};
-    const bool is_asked = view_has(view, "life") || view_has(view, "each");
+    const bool is_asked = has_life(view) || view_has(view, "each");
     if (view_has(view, "placement") && !is_asked) {
         read_placement(build, view);
         return;
     }
     if (view_has(view, "placement")) {
-        build_complain(build, view, "placement",
-                       "a placement and machines with a 'life' are two scenarios");
+        build_complain(
+            build, view, "placement",
+            "'placement' cannot be used with 'mttf', 'life' or 'each': write two scenarios");
         return;
     }
     if (!is_asked) {
         for (uint32_t i = 0; i < ARRAY_COUNT(fleet_keys); i++) {
             if (view_has(view, fleet_keys[i])) {
-                build_complain(build, view, fleet_keys[i],
-                               "'%s' is about machines that fail: say how long they live with "
-                               "'life'",
-                               fleet_keys[i]);
+                build_complain(
+                    build, view, fleet_keys[i],
+                    "'%s' needs machines that fail: add 'mttf' and 'mttr' to 'availability'",
+                    fleet_keys[i]);
                 return;
             }
         }
         return;
     }
     fleet->is_asked = true;
-    const char *const asked = view_has(view, "each") ? "each" : "life";
+    const char *const asked = view_has(view, "each") ? "each" : spelling(view, "mttf", "life");
     fleet->place = view_node(view, view_has(view, "estimator") ? "estimator" : asked)->place;
     uint32_t nodes = build->spec->group_count > 0 ? build->spec->groups[0].count : 1;
     fleet->machines = (uint32_t)view_number(view, "machines", nodes);
@@ -827,8 +484,7 @@ static void read_fleet(struct build *build, struct view view)
     fleet->shock_share = (uint64_t)view_number(view_at(view, "shocks"), "share", 0);
     fleet->correlation = (uint64_t)view_number(view, "correlation", 0);
     if (fleet->correlation >= UINT64_C(1) << 32) {
-        build_complain(build, view, "correlation",
-                       "correlation: '100%%' makes one machine of all: write less");
+        build_complain(build, view, "correlation", "correlation: the value must be below 100%%");
     }
     read_groups(build, view, fleet);
     read_maintenance(build, view, fleet);
@@ -862,7 +518,7 @@ static void read_detector(struct build *build, struct view view)
     }
     build_check_shown(build, view_node(view, "gauge"), SQ_NAME_GAUGE, detector->gauge);
     if ((load == NULL) == (detector->gauge == NULL)) {
-        build_complain(build, view, NULL, "a detector is a 'load' or a 'gauge'");
+        build_complain(build, view, NULL, "a detector needs either 'load' or 'gauge'");
     } else if (load != NULL && detector->load == UINT32_MAX) {
         const char *nearest = text_nearest(load, names, build->spec->load_count);
         build_complain(build, view, "load",
@@ -870,15 +526,15 @@ static void read_detector(struct build *build, struct view view)
                                        : "there is no load '%s'",
                        load, nearest);
     } else if (load != NULL && build->spec->load_count == 1) {
-        build_complain(build, view, "load", "'%s' is the only load: there are no clients", load);
+        build_complain(build, view, "load",
+                       "'%s' is the only load: add another load for the clients", load);
     } else if (load != NULL && view_has(view, "atLeast")) {
-        build_complain(build, view, "atLeast", "'atLeast' is about a gauge");
+        build_complain(build, view, "atLeast", "'atLeast' is valid only with 'gauge'");
     } else if (load == NULL && !view_has(view, "atLeast")) {
         build_complain(build, view, "gauge",
-                       "a gauge needs 'atLeast': below it the gauge means "
-                       "\"down\"");
+                       "'gauge' needs 'atLeast', the value below which the detector reports down");
     } else if (load == NULL && view_has(view, "failures")) {
-        build_complain(build, view, "failures", "'failures' is about a load");
+        build_complain(build, view, "failures", "'failures' is valid only with 'load'");
     }
 }
 

@@ -94,6 +94,7 @@ static const struct schema_key law_keys[] = {
                     "half. Valid only for the latency of a link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
+const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");
 
 /* ------------------------------------------------------------------------------- the reader */
 

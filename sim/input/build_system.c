@@ -441,6 +441,24 @@ bool build_is_selected(const struct spec_selector *selector, const struct spec_g
     return node_set_meets(&selector->nodes, &members);
 }
 
+/* A zone of `availability.zones`. It has the same nodes as in the estimate: those of the first
+ * group, round robin. False: there is no such zone. */
+static bool find_failing_zone(const struct build *build, uint32_t index, const char **name,
+                              struct node_set *nodes)
+{
+    const struct view zones = view_at(view_at(build->root, "availability"), "zones");
+    const uint32_t count = (uint32_t)view_number(zones, "count", 0);
+    if (index >= count || build->spec->group_count == 0) {
+        return false;
+    }
+    *name = arena_printf(build->arena, "%c", 'a' + (int)index);
+    *nodes = (struct node_set){0};
+    for (uint32_t node = index; node < build->spec->groups[0].count; node += count) {
+        node_set_add(nodes, node);
+    }
+    return true;
+}
+
 /* What a selector may name. */
 enum domain { DOMAIN_NODE, DOMAIN_ZONE, DOMAIN_GROUP, DOMAIN_REGION };
 static const char *const domains[] = {"node", "zone", "group", "region"};
@@ -460,6 +478,9 @@ static bool candidate_at(const struct build *build, uint32_t domain, uint32_t in
         *name = spec->zones[index].name;
         *nodes = node_set_range(spec->zones[index].first, spec->zones[index].count);
         return true;
+    }
+    if (domain == DOMAIN_ZONE && spec->zone_count == 0) {
+        return find_failing_zone(build, index, name, nodes);
     }
     if (domain == DOMAIN_REGION && index < spec->region_count) {
         *name = spec->regions[index].name;

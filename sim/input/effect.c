@@ -169,7 +169,8 @@ static enum campaign campaign_of(const struct spec_fleet *fleet)
 static const char *why_unread(const struct walk *walk, const char *path)
 {
     if (is_within(path, "system.zones") || is_within(path, "regions")) {
-        return ": an availability estimate takes its failure domains from 'availability.groups'";
+        return ": an availability estimate takes its failure domains from 'availability.zones' and "
+               "'availability.groups'";
     }
     if (walk->campaign == PLACEMENT) {
         return ": a placement estimate reads only 'availability.placement'";

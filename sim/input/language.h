@@ -39,6 +39,7 @@ extern const char language_statuses[];
     "FAILED_PRECONDITION|precondition-failed"
 
 extern const struct schema_object law_object;
+extern const struct schema_object mean_law_object; /* a plain duration is the mean */
 extern const struct schema_object retry_object;
 extern const struct schema_object client_object;
 extern const struct schema_object connection_object;

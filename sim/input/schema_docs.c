@@ -39,7 +39,7 @@ struct type_row {
 #define JSON_PERCENT "{\"type\": \"string\", \"pattern\": \"^[0-9]+(\\\\.[0-9]+)?%$\"}"
 #define JSON_DURATION                                                                              \
     "{\"anyOf\": [{\"type\": \"string\", \"pattern\": "                                            \
-    "\"^-?([0-9]+(\\\\.[0-9]+)?(ns|us|ms|s|m|h|d))+$\"}, {\"enum\": [0, \"0\"]}]}"
+    "\"^-?([0-9]+(\\\\.[0-9]+)?(ns|us|ms|s|m|h|d|y))+$\"}, {\"enum\": [0, \"0\"]}]}"
 
 static const struct type_row type_rows[] = {
     [SCHEMA_NONE] = {"mapping", "", "{\"type\": \"object\"}"},
@@ -50,7 +50,7 @@ static const struct type_row type_rows[] = {
     [SCHEMA_COUNT] = {"integer", "1", NULL},
     [SCHEMA_BOOLEAN] = {"true or false", "true", "{\"type\": \"boolean\"}"},
     [SCHEMA_CHOICE] = {"one of", "", NULL},
-    [SCHEMA_DURATION] = {"duration (ns, us, ms, s, m, h, d)", "5ms", JSON_DURATION},
+    [SCHEMA_DURATION] = {"duration (ns, us, ms, s, m, h, d, y)", "5ms", JSON_DURATION},
     [SCHEMA_FINE] =
         {"duration (ps, ns, us, ms, s)", "250ps",
          "{\"anyOf\": [{\"type\": \"string\", \"pattern\": "

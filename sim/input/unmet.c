@@ -243,8 +243,9 @@ static bool episodes_keep_faults(const struct run_spec *spec)
 static void check_estimate(struct search *search, bool runs_code)
 {
     static const char outages[] =
-        "the availability estimate ignores these faults. Describe outages of zones or racks with "
-        "'availability.groups', and those of machines with 'availability.life' and 'repair'";
+        "the availability estimate ignores these faults. Describe outages of zones with "
+        "'availability.zones', of racks with 'availability.groups', and of machines with "
+        "'availability.mttf' and 'mttr'";
     static const char unchecked[] =
         "this availability estimator runs no code, so nothing is checked. Use 'estimator: "
         "decompose', or move the key to a scenario without an estimate";

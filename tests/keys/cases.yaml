@@ -440,6 +440,28 @@ contexts:
     values: [{mean: 5h}]
   - {keys: "availability.groups*", with: {availability.groups: [{count: 2, life: {mean: 90h}, repair: {mean: 2h}}]}}
   - {keys: "availability.groups[].{life,repair}", values: [{mean: 5h}]}
+  - keys: "availability.{mttf,mttr}*"
+    with: {availability.life: null, availability.repair: null, availability.mttf: 9h, availability.mttr: 1h}
+    values: [5h]
+  - keys: "availability.mttf.{distribution,shape}"
+    with: {availability.mttf: {distribution: weibull, mean: 9h, shape: 2}}
+    values: [gamma, 0.7]
+  - {keys: "availability.mttf.{median,p99}", with: {availability.mttf: {median: 2h, p99: 90h}}}
+  - {keys: "availability.mttf.{min,max}", with: {availability.mttf: {min: 9h, max: 90h}}, values: [30h]}
+  - {keys: "availability.mttf.latency", with: {availability.mttf: {distribution: constant, latency: 7h}}}
+  - {keys: availability.mttf.value, with: {availability.mttf: {value: 7h}}}
+  - {keys: "availability.mttf.points", with: {availability.mttf: {points: [{at: 0%, value: 2h}, {at: 100%, value: 30h}]}},
+     values: [[{at: 0%, value: 1h}, {at: 100%, value: 9h}]]}
+  - {keys: "availability.mttf.samples", values: [ping.csv]}
+  - {keys: "availability.mttf.roundTrip", values: [true]}
+  - keys: "availability.groups[].{mttf,mttr}*"
+    with: {availability.groups: [{count: 2, mttf: 90h, mttr: 2h}]}
+    values: [5h]
+  - keys: "availability.each[].{mttf,mttr}*"
+    with: {availability.each: [&node {mttf: 9h, mttr: 1h}, *node, *node]}
+    values: [5h]
+  - {keys: "availability.zones*", with: {availability.zones: {count: 2, mttf: 90h, mttr: 2h}}}
+  - {keys: "availability.zones.{mttf,mttr}", values: [5h]}
   - {keys: "availability.groups[].shocks", values: [50%]}
   - {keys: "availability.groups[].name", values: [zone]}
   - {keys: "availability.maintenance.*", with: {availability.maintenance: {every: 30h, duration: 1h}}, values: [9h]}
@@ -450,6 +472,8 @@ contexts:
   - keys: "availability.validate.*"
     with: {availability.validate: {life: 2s, repair: 300ms, duration: 2s}}
     values: [1s]
+  - keys: "availability.validate.{mttf,mttr}"
+    with: {availability.validate: {mttf: 2s, mttr: 300ms, duration: 2s}}
   - {keys: "availability.placement.{nodes,trials}", values: [40]}
   - {keys: availability.placement.chunks, kinds: placement, switch: {availability.placement.policy: random}}
 

@@ -512,7 +512,8 @@ TEST(scenario, a_load_overrides_the_client_and_its_own_preset_begins_anew)
 
 TEST(scenario, what_no_load_can_do_is_refused_with_the_most_that_it_can)
 {
-    check_refused("system: {model: raft}\nload: {a: {rate: 68719477/s}}\n", "the maximum is 68719476/s");
+    check_refused("system: {model: raft}\nload: {a: {rate: 68719477/s}}\n",
+                  "the maximum is 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {rate: 69, timeUnit: 1us}}\n",
                   "the maximum is 68719476/s");
     check_refused("system: {model: raft}\nload: {a: {executor: ramping-arrival-rate, "
@@ -1313,10 +1314,10 @@ TEST(scenario, groups_of_several_kinds_are_a_list)
     release();
     static const char *const bad[][2] = {
         {"groups: [{count: 2, life: 1h, repair: 1h}, {count: 3, life: 1h, repair: 1h}]", "twice"},
-        {"groups: {count: 2}", "groups need a 'life'"},
+        {"groups: {count: 2}", "groups need 'mttf'"},
         {"groups: [{name: a, count: 2, shocks: 1%}, {count: 2, repair: 1h, shocks: 1%}]",
-         "groups need a 'life'"},
-        {"groups: {count: 2, life: 1h, shocks: 1%}", "need a 'repair'"},
+         "groups need 'mttf'"},
+        {"groups: {count: 2, life: 1h, shocks: 1%}", "needs a repair time"},
         {"groups: [{name: a, count: 2, shocks: 1%}, {count: 7, shocks: 1%}]", "more groups than"},
         {"groups: 3", "a mapping, or a list of them"},
         {"shocks: 60%, groups: {count: 2, shocks: 50%}", "add up to more than 100%"},

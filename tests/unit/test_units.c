@@ -85,8 +85,9 @@ TEST(units, bad_durations_are_refused_with_the_fix)
         {"ms", "duration 'ms' has no number: write for example '5ms'"},
         {"5M", "duration '5M' is ambiguous: write '5m' (minutes)"},
         {"P1Y", "duration 'P1Y' has an invalid number: write for example '5ms'"},
-        {"5lightyears", "duration '5lightyears' has the unknown unit 'lightyears' (expected d, h, "
-                        "m, s, ms, us or ns): write for example '5ms'"},
+        {"5lightyears",
+         "duration '5lightyears' has the unknown unit 'lightyears' (expected y, d, h, "
+         "m, s, ms, us or ns): write for example '5ms'"},
         {"30s2m", "duration '30s2m' has 'm' after 's' (use each unit once, largest first): write "
                   "for example '5ms'"},
         {"1s1s", "duration '1s1s' has 's' after 's' (use each unit once, largest first): write for "

@@ -1,0 +1,483 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The keys of `availability`, which build_availability.c reads. */
+#include "sim/input/language.h"
+
+#define MTTF_KEY(owner, usual)                                                                     \
+    {                                                                                              \
+        .name = "mttf", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
+        .object = &mean_law_object, .max = CENTURY,                                                \
+        .description = "Mean time to failure (MTTF) of " owner                                     \
+                       ". A duration is the mean of an exponential distribution, and a mapping "   \
+                       "is any distribution",                                                      \
+        .example = (usual)                                                                         \
+    }
+#define MTTR_KEY(owner, usual)                                                                     \
+    {                                                                                              \
+        .name = "mttr", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
+        .object = &mean_law_object, .max = CENTURY,                                                \
+        .description = "Mean time to repair (MTTR) of " owner                                      \
+                       ". A duration is the mean of an exponential distribution, and a mapping "   \
+                       "is any distribution",                                                      \
+        .example = (usual)                                                                         \
+    }
+
+static const struct schema_key placement_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_TEXT,
+     .description = "Name of the placement in thresholds and charts. Default: the policy",
+     .example = "chained"},
+    {.name = "policy",
+     .type = SCHEMA_CHOICE,
+     .choices = "random|window|copysets",
+     .is_required = true,
+     .description = "Placement of a chunk's replicas. random: on any nodes. window: on one node "
+                    "and others among the next 'scatter' nodes of a ring, with data on every such "
+                    "set. copysets: on one of the sets cut from scatter / (replicas - 1) random "
+                    "permutations (Cidon et al., ATC 2013)",
+     .example = "copysets"},
+    {.name = "nodes",
+     .type = SCHEMA_COUNT,
+     .initial = "1000",
+     .min = 2,
+     .max = 100000,
+     .description = "Number of nodes that store data",
+     .example = "5000"},
+    {.name = "lost",
+     .type = SCHEMA_PERCENT,
+     .initial = "1%",
+     .description = "Percentage of the nodes that fail simultaneously, rounded to whole nodes. It "
+                    "must be at least 'replicas' nodes",
+     .example = "1%"},
+    {.name = "replicas",
+     .type = SCHEMA_COUNT,
+     .initial = "3",
+     .min = 2,
+     .max = 8,
+     .description = "Number of replicas of each chunk",
+     .example = "3"},
+    {.name = "scatter",
+     .type = SCHEMA_COUNT,
+     .initial = "10",
+     .min = 1,
+     .max = 100000,
+     .description = "Number of nodes that share a chunk with any given node (window and copysets)",
+     .example = "10"},
+    {.name = "chunks",
+     .type = SCHEMA_COUNT,
+     .initial = "8000",
+     .min = 1,
+     .max = 1000000,
+     .description = "Number of chunk replicas per node (random)",
+     .example = "8000"},
+    {.name = "trials",
+     .type = SCHEMA_COUNT,
+     .initial = "10000",
+     .min = 1,
+     .max = 10000000,
+     .description =
+         "Number of failures sampled per seed. The placement is resampled after every 100",
+     .example = "20000"},
+};
+static const struct schema_object placement_object = OBJECT("placement", placement_keys);
+
+static const struct schema_key group_shock_keys[] = {
+    {.name = "share",
+     .type = SCHEMA_PERCENT,
+     .is_required = true,
+     .description = "Percentage of a machine's failures that affect all machines of its group "
+                    "simultaneously. The availability of a single machine does not change",
+     .example = "1%"},
+};
+static const struct schema_object group_shock_object =
+    OBJECT_SHORT("groupShocks", group_shock_keys, "share");
+
+static const struct schema_key fleet_group_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .initial = "rack",
+     .description = "Kind of failure domain, such as rack or power",
+     .example = "rack"},
+    {.name = "count",
+     .type = SCHEMA_COUNT,
+     .is_required = true,
+     .min = 1,
+     .max = 16,
+     .description = "Number of groups, at most 16 over all kinds. Machine i is in group i modulo "
+                    "'count' of every kind. Racks lie within zones if the number of zones divides "
+                    "the number of racks, and otherwise cross them",
+     .example = "3"},
+    MTTF_KEY("a group", "1y"),
+    MTTR_KEY("a group", "2h"),
+    {.name = "life",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description = "Distribution of a group's time to failure. Prefer 'mttf': a plain duration "
+                    "here is a constant lifetime",
+     .example = "{mean: 10000h}"},
+    {.name = "repair",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description =
+         "Distribution of a group's repair time. Prefer 'mttr': a plain duration here is constant",
+     .example = "{mean: 4h}"},
+    {.name = "shocks",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &group_shock_object,
+     .description = "Correlated failures within a group. The group stays up, its machines fail "
+                    "together, and each is repaired separately",
+     .example = "1%"},
+};
+static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
+
+static const struct schema_key fleet_zones_keys[] = {
+    {.name = "count",
+     .type = SCHEMA_COUNT,
+     .is_required = true,
+     .min = 1,
+     .max = 16,
+     .description = "Number of zones. Selectors and links name them a, b, c, and so on. Node n1 is "
+                    "in zone a, n2 in zone b, and so on, round robin",
+     .example = "3"},
+    MTTF_KEY("a zone", "1y"),
+    MTTR_KEY("a zone", "2h"),
+};
+static const struct schema_object fleet_zones_object = OBJECT("zones", fleet_zones_keys);
+
+static const struct schema_key machine_keys[] = {
+    MTTF_KEY("this machine", "90d"),
+    MTTR_KEY("this machine", "4h"),
+    {.name = "life",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description = "Distribution of this machine's time to failure. Prefer 'mttf': a plain "
+                    "duration here is a constant lifetime",
+     .example = "{mean: 9999h}"},
+    {.name = "repair",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description = "Distribution of this machine's repair time. Prefer 'mttr': a plain duration "
+                    "here is constant",
+     .example = "{mean: 1h}"},
+};
+static const struct schema_object machine_object = OBJECT("each", machine_keys);
+
+static const struct schema_key shock_keys[] = {
+    {.name = "share",
+     .type = SCHEMA_PERCENT,
+     .is_required = true,
+     .description = "Percentage of a machine's failures that affect all machines simultaneously "
+                    "(the beta factor). The availability of a single machine does not change",
+     .example = "1%"},
+};
+static const struct schema_object shock_object = OBJECT_SHORT("shocks", shock_keys, "share");
+
+static const struct schema_key maintenance_keys[] = {
+    {.name = "every",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Interval between two maintenance windows of one machine. Windows are spread "
+                    "evenly, and one is skipped while any machine or group is down",
+     .example = "720h"},
+    {.name = "duration",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Time for which the machine is down",
+     .example = "1h"},
+};
+static const struct schema_object maintenance_object = OBJECT("maintenance", maintenance_keys);
+
+static const struct schema_key service_keys[] = {
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .is_required = true,
+     .description = "Name of the service in tables, charts and thresholds",
+     .example = "writes"},
+    {.name = "needed",
+     .type = SCHEMA_TEXT,
+     .initial = "majority",
+     .description = "Number of machines that must be available: an integer, any, majority or all",
+     .example = "majority"},
+    {.name = "failover",
+     .type = SCHEMA_DURATION,
+     .initial = "0s",
+     .max = DAY,
+     .description = "Mean time to elect a leader after the leader's machine fails or the quorum is "
+                    "restored. 0s means that there is no leader",
+     .example = "10s"},
+};
+static const struct schema_object service_object = OBJECT("service", service_keys);
+
+static const struct schema_key precision_keys[] = {
+    {.name = "halfWidth",
+     .type = SCHEMA_PERCENT,
+     .initial = "10%",
+     .description = "Half-width of the confidence interval, relative to the estimate",
+     .example = "10%"},
+    {.name = "confidence",
+     .type = SCHEMA_PERCENT,
+     .initial = "95%",
+     .description = "Confidence level of the interval",
+     .example = "95%"},
+    {.name = "minRuns",
+     .type = SCHEMA_COUNT,
+     .initial = "10",
+     .min = 2,
+     .max = 1000000,
+     .description = "Minimum number of seeds to run. 'seeds' is the maximum",
+     .example = "10"},
+};
+static const struct schema_object precision_object =
+    OBJECT_SHORT("precision", precision_keys, "halfWidth");
+
+static const struct schema_key episode_keys[] = {
+    {.name = "settle",
+     .type = SCHEMA_DURATION,
+     .initial = "10s",
+     .min = 1,
+     .max = DAY,
+     .description = "Time from the end of the warm-up, when the machines that are already down "
+                    "fail, to the earliest transition",
+     .example = "10s"},
+    {.name = "phase",
+     .type = SCHEMA_DURATION,
+     .initial = "1s",
+     .max = DAY,
+     .description = "Period after 'settle' in which the transition occurs, at a random time",
+     .example = "1s"},
+    {.name = "window",
+     .type = SCHEMA_DURATION,
+     .initial = "20s",
+     .min = 1,
+     .max = DAY,
+     .description = "Time for which clients are observed after the transition. A system that has "
+                    "not recovered by then fails the check metastable-candidate",
+     .example = "20s"},
+    {.name = "pilot",
+     .type = SCHEMA_COUNT,
+     .initial = "4",
+     .min = 2,
+     .max = 1000,
+     .description = "Number of pilot episodes per class of transition. They are the same for all "
+                    "seeds, and decide how the other episodes are allocated",
+     .example = "4"},
+    {.name = "count",
+     .type = SCHEMA_COUNT,
+     .initial = "40",
+     .min = 2,
+     .max = 10000,
+     .description = "Number of episodes per seed. Each class gets two, and the rest go where they "
+                    "narrow the confidence interval most",
+     .example = "40"},
+};
+static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
+
+static const struct schema_key validate_keys[] = {
+    {.name = "mttf",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = CENTURY,
+     .description = "MTTF of a machine in the validation run (required). Distributions keep their "
+                    "shape, and groups are accelerated by the same factor",
+     .example = "10m"},
+    {.name = "mttr",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = CENTURY,
+     .description = "MTTR of a machine in the validation run (required)",
+     .example = "60s"},
+    {.name = "life",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Alias of 'mttf'",
+     .example = "10m"},
+    {.name = "repair",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Alias of 'mttr'",
+     .example = "60s"},
+    {.name = "duration",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .min = 1,
+     .max = CENTURY,
+     .description = "Length of the validation run of each seed",
+     .example = "1h"},
+};
+static const struct schema_object validate_object = OBJECT("validate", validate_keys);
+
+static const struct schema_key detector_keys[] = {
+    {.name = "load",
+     .type = SCHEMA_NAME,
+     .description = "Load whose operations are the heartbeats or health checks. Only the other "
+                    "loads then count as clients",
+     .example = "heartbeat"},
+    {.name = "failures",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 1000,
+     .description = "Number of consecutive failed operations after which the detector reports "
+                    "down. One success reports up again. Default: 3",
+     .example = "3"},
+    {.name = "gauge",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Gauge in which a model reports how many nodes it considers up. Use it instead of 'load'",
+     .example = "balancer.available"},
+    {.name = "atLeast",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = INT64_MAX,
+     .description = "The detector reports down while the gauge is below this value, and up before "
+                    "its first value",
+     .example = "3"},
+};
+static const struct schema_object detector_object = OBJECT("detector", detector_keys);
+
+static const struct schema_key availability_keys[] = {
+    {.name = "window",
+     .type = SCHEMA_DURATION,
+     .initial = "1s",
+     .min = 1,
+     .max = DAY,
+     .description = "Length of the windows in which availability is measured",
+     .example = "1s"},
+    {.name = "up",
+     .type = SCHEMA_TEXT,
+     .initial = "success_rate >= 99%",
+     .description = "Condition under which a window counts as up",
+     .example = "success_rate >= 99% and p(99) <= 500ms"},
+    {.name = "idle",
+     .type = SCHEMA_DURATION,
+     .min = 1,
+     .max = CENTURY,
+     .description =
+         "For user-uptime: a user who sends no request for this long counts as inactive. Default: "
+         "the 99th percentile of the time between two operations of one user",
+     .example = "30s"},
+    {.name = "detector",
+     .form = SCHEMA_OBJECT,
+     .object = &detector_object,
+     .description =
+         "Failure detector or health check, whose view is compared with that of the clients",
+     .example = "{load: heartbeat, failures: 3}"},
+    {.name = "placement",
+     .form = SCHEMA_OBJECT,
+     .object = &placement_object,
+     .description = "Estimate the probability of data loss when many nodes fail simultaneously, "
+                    "instead of downtime. Its threshold is loss{service:NAME}",
+     .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
+    {.name = "machines",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 64,
+     .description = "Number of machines. It may exceed the number of nodes, except with "
+                    "'estimator: decompose'. Default: the number of nodes of the first group",
+     .example = "5"},
+    MTTF_KEY("a machine, which turns the scenario into an estimate of downtime per year", "90d"),
+    MTTR_KEY("a machine", "4h"),
+    {.name = "life",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description = "Distribution of a machine's time to failure. Prefer 'mttf': a plain duration "
+                    "here is a constant lifetime",
+     .example = "{mean: 99h}"},
+    {.name = "repair",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .description = "Distribution of a machine's repair time. Prefer 'mttr': a plain duration here "
+                    "is constant",
+     .example = "{mean: 1h}"},
+    {.name = "each",
+     .form = SCHEMA_LIST,
+     .object = &machine_object,
+     .description =
+         "MTTF and MTTR of each machine, if they differ. Use it instead of 'mttf' and 'mttr'. The "
+         "machines may share only zones and groups (estimators exact and decompose)",
+     .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
+    {.name = "crews",
+     .type = SCHEMA_COUNT,
+     .word = "unlimited",
+     .min = 1,
+     .max = 64,
+     .description = "Number of repair crews. A machine or group stays down while it waits for a "
+                    "crew. Default: unlimited",
+     .example = "1"},
+    {.name = "zones",
+     .form = SCHEMA_OBJECT,
+     .object = &fleet_zones_object,
+     .description = "Zones that fail and are repaired. The replicas are spread over them evenly, "
+                    "for any number of nodes. They replace 'system.zones'",
+     .example = "{count: 3, mttf: 1y, mttr: 2h}"},
+    {.name = "groups",
+     .form = SCHEMA_ONE_OR_MANY,
+     .object = &fleet_group_object,
+     .description = "Other failure domains, such as racks or power feeds. An outage of a group "
+                    "takes down its machines. Use a list for several kinds, at most four including "
+                    "'zones'. Each machine is in one group of each kind",
+     .example = "{name: rack, count: 3, mttf: 10000h, mttr: 4h}"},
+    {.name = "shocks",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &shock_object,
+     .description = "Correlated (common-cause) failures of all machines",
+     .example = "1%"},
+    {.name = "correlation",
+     .type = SCHEMA_PERCENT,
+     .description = "Correlation between two machines, in a beta-binomial distribution of the "
+                    "number that are down. It is a static model (estimator exact only)",
+     .example = "5%"},
+    {.name = "maintenance",
+     .form = SCHEMA_OBJECT,
+     .object = &maintenance_object,
+     .description = "Planned maintenance of every machine in turn, never two simultaneously",
+     .example = "{every: 720h, duration: 1h}"},
+    {.name = "services",
+     .form = SCHEMA_LIST,
+     .object = &service_object,
+     .description = "Services whose downtime is estimated. Default: one service, named majority, "
+                    "that needs a majority of the machines",
+     .example = "[{name: any-copy, needed: any}, {name: writes, needed: majority, failover: 10s}]"},
+    {.name = "estimator",
+     .type = SCHEMA_CHOICE,
+     .choices = "auto|exact|crude|is|restart|decompose",
+     .description = "Method of the estimate. exact: Markov chain or formula. crude: plain "
+                    "simulation. is: importance sampling. restart: RESTART splitting. decompose: "
+                    "short runs of the real code (episodes) around each failure and repair. "
+                    "Default: auto, which chooses exact, is or restart",
+     .example = "exact"},
+    {.name = "precision",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_PERCENT,
+     .object = &precision_object,
+     .description = "Stop running seeds of a configuration when its estimate is this precise. At "
+                    "least 30 outages must have been observed, none with over 5% of the total "
+                    "weight. Default: run all seeds",
+     .example = "{halfWidth: 10%, confidence: 95%}"},
+    {.name = "episodes",
+     .form = SCHEMA_OBJECT,
+     .object = &episode_object,
+     .description = "Timing and number of the runs of the real code around each transition "
+                    "(estimator decompose)",
+     .example = "{settle: 5s, window: 20s, count: 40}"},
+    {.name = "validate",
+     .form = SCHEMA_OBJECT,
+     .object = &validate_object,
+     .description = "Also run the real code for a long time with accelerated failures, and compare "
+                    "the downtime that clients observe with the decomposition at the same rates",
+     .example = "{mttf: 10m, mttr: 60s, duration: 1h}"},
+};
+const struct schema_object availability_object = OBJECT("availability", availability_keys);
