@@ -4,6 +4,7 @@
  * member. A later version of format 1 may add members, but does not change existing ones. */
 #include "reports/formats.h"
 
+#include "analysis/outcome/downtime.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -267,6 +268,48 @@ static void add_answer(struct text *out, const struct outcome_answer *answer)
     text_add(out, "}");
 }
 
+static void add_causes(struct text *out, const struct outcome_downtime *row)
+{
+    begin(out, "causes");
+    text_add(out, "[");
+    for (uint32_t i = 0; i < row->cause_count; i++) {
+        const struct downtime_cause *cause = &row->causes[i];
+        begin(out, NULL);
+        text_add(out, "{");
+        add_string(out, "cause", cause_name(cause->kind));
+        add_string(out, "group", cause->group == NULL ? "" : cause->group);
+        add_number(out, "share", cause->share);
+        add_number(out, "seconds_per_year", cause->seconds);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
+static void add_downtime(struct text *out, const struct outcome_downtime *row)
+{
+    begin(out, NULL);
+    text_add(out, "\n{");
+    add_integer(out, "cell", row->cell);
+    add_string(out, "service", row->service);
+    add_integer(out, "replicas", row->replicas);
+    add_string(out, "method", estimate_method_name(row->sums->method));
+    add_number(out, "confidence", row->confidence);
+    add_range(out, "seconds_per_year", &row->seconds);
+    add_number(out, "events_per_year", row->estimate.outages_per_h * downtime_s_per_year(1) / 3600);
+    add_causes(out, row);
+    add_string(out, "cause_note", row->cause_note);
+    add_string(out, "advice", row->advice);
+    begin(out, "gain");
+    text_add(out, row->fewer == NULL ? "null" : "{");
+    if (row->fewer != NULL) {
+        add_integer(out, "from_cell", row->fewer->cell);
+        add_integer(out, "from_replicas", row->fewer->replicas);
+        add_range(out, "seconds_per_year", &row->gain);
+        text_add(out, "}");
+    }
+    text_add(out, "}");
+}
+
 static void add_outcome(struct text *out, const struct outcome *outcome)
 {
     begin(out, NULL);
@@ -292,6 +335,12 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     for (uint32_t i = 0; i < outcome->table_count; i++) {
         text_printf(out, "],\n\"%s\":[", outcome->tables[i].schema->name);
         add_rows(out, &outcome->tables[i]);
+    }
+    text_add(out, "],\n\"downtime\":[");
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        if (!outcome->downtimes[i].is_loss) {
+            add_downtime(out, &outcome->downtimes[i]);
+        }
     }
     text_add(out, "],\n\"claims\":[");
     for (uint32_t i = 0; i < outcome->claim_count; i++) {

@@ -31,20 +31,21 @@
 bool copysets_check(const struct copysets *copysets, struct err *err)
 {
     if (copysets->replicas < 2 || copysets->replicas > COPYSETS_REPLICAS_MAX) {
-        return err_set(err, ERR_INPUT, "there are 2 to %d replicas", COPYSETS_REPLICAS_MAX);
+        return err_set(err, ERR_INPUT, "the number of replicas must be 2 to %d",
+                       COPYSETS_REPLICAS_MAX);
     }
     if (copysets->nodes < copysets->replicas || copysets->nodes > COPYSETS_NODES_MAX) {
-        return err_set(err, ERR_INPUT, "there are %u (the replicas) to %d nodes",
+        return err_set(err, ERR_INPUT, "the number of nodes must be %u (the replicas) to %d",
                        copysets->replicas, COPYSETS_NODES_MAX);
     }
     if (copysets->lost < copysets->replicas || copysets->lost > copysets->nodes) {
-        return err_set(err, ERR_INPUT, "%u of %u nodes lost: at least as many as replicas",
+        return err_set(err, ERR_INPUT,
+                       "%u of %u nodes fail, but the number must be between 'replicas' and 'nodes'",
                        copysets->lost, copysets->nodes);
     }
     return (copysets->scatter >= copysets->replicas - 1 && copysets->scatter < copysets->nodes) ||
            err_set(err, ERR_INPUT,
-                   "the scatter is at least the replicas less one, and below the "
-                   "number of nodes");
+                   "'scatter' must be at least 'replicas' minus 1, and less than 'nodes'");
 }
 
 static double choose(uint32_t n, uint32_t k)

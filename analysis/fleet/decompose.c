@@ -289,8 +289,9 @@ bool decompose_fleet(const struct spec_fleet *spec, uint32_t service, bool has_l
     *out = (struct decompose_fleet){.machines = spec->machines,
                                     .needed = spec->services[service].needed};
     if (spec->correlation > 0) {
-        return err_set(err, ERR_INPUT,
-                       "a correlation is a still picture: there are no transitions to watch");
+        return err_set(
+            err, ERR_INPUT,
+            "'correlation' is a static model without transitions: use the estimator exact");
     }
     struct spec_service still = spec->services[service];
     struct spec_fleet bare = *spec;

@@ -428,7 +428,7 @@ enum spec_estimator estimate_choose(const struct spec_fleet *fleet, char *why)
     }
     if (states > 0) {
         snprintf(into, ESTIMATE_WHY_SIZE,
-                 "all laws are exponential, and the chain has no more than %d states",
+                 "all times are exponential and the chain has at most %d states",
                  MARKOV_STATES_MAX);
         return SPEC_ESTIMATOR_EXACT;
     }
@@ -438,8 +438,7 @@ enum spec_estimator estimate_choose(const struct spec_fleet *fleet, char *why)
         return SPEC_ESTIMATOR_IS;
     }
     if (is_product(fleet)) {
-        snprintf(into, ESTIMATE_WHY_SIZE,
-                 "%s are independent, so only the means of their laws matter",
+        snprintf(into, ESTIMATE_WHY_SIZE, "%s are independent, so only MTTF and MTTR matter",
                  fleet->groups[0].count > 0 ? "machines and groups" : "machines");
         return SPEC_ESTIMATOR_EXACT;
     }
@@ -448,9 +447,9 @@ enum spec_estimator estimate_choose(const struct spec_fleet *fleet, char *why)
                  "machines are in several kinds of groups, with crews, shocks or a failover");
         return SPEC_ESTIMATOR_RESTART;
     }
-    snprintf(into, ESTIMATE_WHY_SIZE, "%s, so it is no Markov chain",
+    snprintf(into, ESTIMATE_WHY_SIZE, "%s, so there is no Markov chain",
              fleet->maintenance_every_ns > 0 ? "maintenance is planned"
-                                             : "some laws are not exponential");
+                                             : "some times are not exponential");
     return SPEC_ESTIMATOR_RESTART;
 }
 
@@ -470,7 +469,7 @@ static bool check_exact(const struct spec_fleet *fleet, struct err *err)
         }
         if (fleet_exact_states(&model) == 0) {
             return err_set(err, ERR_INPUT,
-                           "the exact model has more than %d states: take another estimator",
+                           "the exact model has more than %d states: use another estimator",
                            MARKOV_STATES_MAX);
         }
     }
@@ -487,18 +486,18 @@ bool estimate_check(const struct spec_fleet *fleet, struct err *err)
                           (fleet->estimator == SPEC_ESTIMATOR_AUTO && is_still(fleet));
     if (is_still(fleet) && !is_exact) {
         return err_set(err, ERR_INPUT,
-                       "a correlation is a still picture: only the estimators exact and auto can "
-                       "tell");
+                       "'correlation' is a static model: use the estimator exact or auto");
     }
     if (fleet->estimator == SPEC_ESTIMATOR_IS && !fleet_is_markov(fleet)) {
         return err_set(err, ERR_INPUT,
-                       "importance sampling needs exponential laws and no maintenance: take the "
-                       "estimator restart or crude");
+                       "importance sampling needs exponential times ('mttf: 90d', 'mttr: 4h') and "
+                       "no maintenance: otherwise use the estimator restart or crude");
     }
     if (fleet->estimator == SPEC_ESTIMATOR_IS && !estimate_has_chain(fleet)) {
-        return err_set(err, ERR_INPUT,
-                       "importance sampling walks the lumped chain, which several kinds of groups "
-                       "do not have: take the estimator restart or crude");
+        return err_set(
+            err, ERR_INPUT,
+            "importance sampling does not support several kinds of groups: use the estimator "
+            "restart or crude");
     }
     return !is_exact || check_exact(fleet, err);
 }

@@ -157,8 +157,9 @@ bool estimate_crude(const struct spec_fleet *spec, struct estimators_run *run, s
     run->events = spent + fleet.events;
     run->digest = hash_mix(fleet.digest, fleet.events);
     return is_done ||
-           err_set(err, ERR_INPUT,
-                   "%d batches of %d lives of a machine have more than %d events: groups, "
-                   "shocks, repairs or maintenance are much faster than machines fail",
-                   BATCHES, LIVES, EVENTS_MAX);
+           err_set(
+               err, ERR_INPUT,
+               "%d batches of %d times the MTTF need more than %d events, because group outages, "
+               "shocks, repairs or maintenance are much more frequent than machine failures",
+               BATCHES, LIVES, EVENTS_MAX);
 }

@@ -29,13 +29,13 @@ bool estimate_model(const struct spec_fleet *fleet, uint32_t service, struct fle
     ASSERT(service < fleet->service_count);
     if (!fleet_is_markov(fleet)) {
         return err_set(err, ERR_INPUT,
-                       "the exact model needs exponential laws and no maintenance: "
-                       "take the estimator restart or crude");
+                       "the exact model needs exponential times ('mttf: 90d', 'mttr: 4h') and no "
+                       "maintenance: otherwise use the estimator restart or crude");
     }
     if (!estimate_has_chain(fleet)) {
         return err_set(err, ERR_INPUT,
-                       "several kinds of groups with crews, shocks or a failover are no chain that "
-                       "can be lumped: take the estimator restart or crude");
+                       "the exact model does not support several kinds of groups with crews, "
+                       "shocks or failover: use the estimator restart or crude");
     }
     const struct spec_fleet_groups *groups = &fleet->groups[0];
     const bool is_eternal = groups->count == 0 || dist_mean(&groups->life) == 0;

@@ -368,9 +368,10 @@ bool estimate_restart(const struct spec_fleet *fleet, struct estimators_run *run
         }
         free(stack);
         if (sums.events >= EVENTS_MAX) {
-            return err_set(err, ERR_INPUT,
-                           "service '%s' is too much for RESTART: more than %d events",
-                           fleet->services[i].name, EVENTS_MAX);
+            return err_set(
+                err, ERR_INPUT,
+                "RESTART cannot estimate service '%s' within %d events: use another estimator",
+                fleet->services[i].name, EVENTS_MAX);
         }
         run->sums[i].events = sums.events;
         run->events += sums.events;
@@ -397,7 +398,7 @@ bool estimate_path_parse(const char *text, struct estimate_path *path, struct er
         path->branches[path->depth++] = (uint32_t)branch;
     }
     return (path->depth > 0 && errno == 0 && *end == '\0') ||
-           err_set(err, ERR_INPUT, "'%s' is no path of a trajectory such as 42/3/0/1", text);
+           err_set(err, ERR_INPUT, "'%s' is not a trajectory path such as 42/3/0/1", text);
 }
 
 /* One event of a path, told; false: the trajectory is over. */
@@ -466,7 +467,8 @@ bool estimate_replay(const struct spec_fleet *fleet, uint32_t service,
     }
     free(trial);
     return reached == path->depth ||
-           err_set(err, ERR_INPUT,
-                   "there is no such trajectory: branch %u, number %u of the path, is never made",
-                   path->branches[reached], reached + 1);
+           err_set(
+               err, ERR_INPUT,
+               "there is no such trajectory: branch %u, at position %u of the path, does not exist",
+               path->branches[reached], reached + 1);
 }

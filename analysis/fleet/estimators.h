@@ -30,7 +30,7 @@ bool estimate_is_product(const struct spec_fleet *fleet, uint32_t service);
 /* The same, and there are no groups. */
 bool estimate_is_independent(const struct spec_fleet *fleet, uint32_t service);
 #define ESTIMATE_STILL_ALONE                                                                       \
-    "a correlation goes with machines alone: no crews, groups, shocks, maintenance or failover"
+    "'correlation' cannot be used with crews, zones, groups, shocks, maintenance or failover"
 bool estimate_exact(const struct spec_fleet *fleet, struct estimate_sums *sums, struct err *err);
 /* Plain simulation: regenerative cycles when the fleet is a Markov chain, else batches of twenty
  * mean lives after as many. */

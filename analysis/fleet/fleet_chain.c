@@ -272,8 +272,8 @@ static bool check(const struct fleet_model *model, struct err *err)
                        model->group_repair_per_h > 0 && isfinite(model->group_repair_per_h));
     return (is_sized && is_rated && is_grouped) ||
            err_set(err, ERR_INPUT,
-                   "a fleet needs 1 to %d machines, at most %d groups, a quorum of "
-                   "them, and positive rates",
+                   "a fleet needs 1 to %d machines, at most %d groups, a quorum no larger than the "
+                   "fleet, and positive rates",
                    FLEET_MACHINES_MAX, FLEET_GROUPS_MAX);
 }
 

@@ -109,8 +109,7 @@ static bool build(struct space *space, struct markov *markov, struct err *err)
     find_states(space);
     if (space->is_full) {
         return err_set(err, ERR_INPUT,
-                       "the exact model has more than %d states: take another "
-                       "estimator",
+                       "the exact model has more than %d states: use another estimator",
                        MARKOV_STATES_MAX);
     }
     markov_init(markov, space->count);

@@ -1,15 +1,135 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The answer of a campaign that estimates availability. */
+ * The answer of a campaign that estimates availability. With several services or variants, it is
+ * about the one with the most downtime at the largest replica count, and then names the best. */
 #include "analysis/outcome/answer.h"
+
+#include "analysis/outcome/downtime.h"
+
+#include <math.h>
+#include <string.h>
+
+#define COUNTS_SAID 4 /* replica counts; of more, only the largest and the smallest are said */
+
+static double value_of(const struct outcome_downtime *row)
+{
+    return row->estimate.is_bound ? 0 : row->estimate.unavailability;
+}
+
+/* The best and the worst row among those with the most machines. */
+struct extremes {
+    const struct outcome_downtime *best;
+    const struct outcome_downtime *worst;
+    bool has_services; /* more than one */
+};
+
+static struct extremes find_extremes(const struct outcome *outcome)
+{
+    const struct outcome_downtime *first = &outcome->downtimes[0];
+    struct extremes found = {first, first, false};
+    for (uint32_t i = 1; i < outcome->downtime_count; i++) {
+        const struct outcome_downtime *row = &outcome->downtimes[i];
+        found.has_services = found.has_services || strcmp(row->service, first->service) != 0;
+        if (row->is_loss != first->is_loss || row->replicas < found.worst->replicas) {
+            continue;
+        }
+        const bool is_larger = row->replicas > found.worst->replicas;
+        found.best = is_larger || value_of(row) < value_of(found.best) ? row : found.best;
+        found.worst = is_larger || value_of(row) > value_of(found.worst) ? row : found.worst;
+    }
+    return found;
+}
+
+static void say_loss(struct answering *answering, const struct outcome_downtime *row)
+{
+    const struct spec_placement *placement =
+        &answering->judging->asked->cells[row->cell].spec->fleet.placement;
+    const struct estimate *estimate = &row->estimate;
+    const char *cell = answering->outcome->cells[row->cell].name;
+    answer_say(answering,
+               "With %s, a simultaneous failure of %u of %u nodes loses data with a probability "
+               "of %s%.3g%%",
+               *cell == '\0' ? row->service : cell, placement->lost, placement->nodes,
+               estimate->is_bound ? "at most " : "",
+               100 * (estimate->is_bound ? estimate->interval.high : estimate->unavailability));
+}
+
+/* "5 replicas (service writes, crews=1)" */
+static const char *subject_of(struct arena *arena, const struct outcome_downtime *row,
+                              bool has_services)
+{
+    const bool has_variant = *row->variant != '\0';
+    const char *count =
+        arena_printf(arena, "%u replica%s", row->replicas, row->replicas == 1 ? "" : "s");
+    const char *service =
+        has_services ? arena_printf(arena, "service %s%s", row->service, has_variant ? ", " : "")
+                     : "";
+    const char *variant = has_variant ? arena_printf(arena, "%s", row->variant) : "";
+    return has_services || has_variant ? arena_printf(arena, "%s (%s%s)", count, service, variant)
+                                       : count;
+}
+
+/* "2.5 minutes" and the unit, or what is known without an observed outage. */
+static const char *amount_of(struct arena *arena, const struct outcome_downtime *row,
+                             const char *unit)
+{
+    if (isnan(row->seconds.value)) {
+        return "no outage was observed";
+    }
+    return arena_printf(arena, "%s%s%s",
+                        row->seconds.is_bound ? "no outage was observed, so at most " : "",
+                        downtime_words(arena, row->seconds.value), unit);
+}
+
+static void say_smaller_counts(struct answering *answering, const struct outcome_downtime *largest)
+{
+    uint32_t count = 0;
+    for (const struct outcome_downtime *row = largest; row != NULL; row = row->fewer) {
+        count++;
+    }
+    for (const struct outcome_downtime *row = largest->fewer; row != NULL; row = row->fewer) {
+        if (count <= COUNTS_SAID || row->fewer == NULL) {
+            answer_say(answering, "%u replica%s: %s", row->replicas, row->replicas == 1 ? "" : "s",
+                       amount_of(answering->arena, row, ""));
+        }
+    }
+}
+
+static void say_downtime(struct answering *answering, const struct extremes *extremes)
+{
+    struct arena *arena = answering->arena;
+    const struct outcome_downtime *row = extremes->worst;
+    const struct downtime_cause *cause = downtime_largest_cause(row);
+    answer_say(answering, "%s: %s", subject_of(arena, row, extremes->has_services),
+               amount_of(arena, row, " of downtime per year"));
+    say_smaller_counts(answering, row);
+    if (row->cause_count > 1 && row->fewer != NULL) {
+        answer_say(answering, "The largest cause with %u replicas is %s (%.0f%%)", row->replicas,
+                   cause->title, 100 * cause->share);
+    } else if (row->cause_count > 1) {
+        answer_say(answering, "The largest cause is %s (%.0f%%)", cause->title, 100 * cause->share);
+    }
+    if (extremes->best != row) {
+        answer_say(answering, "The best case is %s: %s",
+                   subject_of(arena, extremes->best, extremes->has_services),
+                   amount_of(arena, extremes->best, ""));
+    }
+}
 
 bool answer_availability(struct answering *answering)
 {
-    if (!answering->judging->asked->cells[0].spec->fleet.is_asked) {
+    if (answering->outcome->downtime_count == 0) {
         return false;
     }
-    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, OUTCOME_WHOLE, NULL);
-    answer_say(answering, "Availability was estimated from %lld runs",
-               (long long)answering->outcome->runs);
+    const struct extremes extremes = find_extremes(answering->outcome);
+    answer_about(answering, OUTCOME_ASKS_AVAILABILITY, extremes.worst->cell, NULL);
+    if (!extremes.worst->is_loss) {
+        say_downtime(answering, &extremes);
+        return true;
+    }
+    say_loss(answering, extremes.worst);
+    if (extremes.best != extremes.worst) {
+        say_loss(answering, extremes.best);
+    }
     return true;
 }

@@ -687,6 +687,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_expectations(&judging);
     judge_limits(&judging);
     judge_decompositions(&judging);
+    judge_downtime(&judging);
     judge_faults(&judging);
     judge_calls(&judging);
     judge_unmet(&judging);

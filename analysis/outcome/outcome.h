@@ -236,7 +236,9 @@ struct outcome {
     uint32_t threshold_count;
     struct outcome_decomposition *decompositions;
     uint32_t decomposition_count;
-    struct outcome_failure *failures; /* the shortest OUTCOME_FAILURES_MAX, the shortest first */
+    uint32_t downtime_count;
+    struct outcome_downtime *downtimes; /* availability estimates (downtime.h) */
+    struct outcome_failure *failures;   /* the shortest OUTCOME_FAILURES_MAX, the shortest first */
     uint32_t failure_count;
     int64_t failing; /* all that did not pass */
     uint64_t asked;  /* requested seeds, over all cells */

@@ -3,6 +3,7 @@
  * Report section for fleet estimates: the charts, the estimates, and the exact model's values. */
 #include "reports/html/page.h"
 
+#include "reports/html/downtime.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -52,7 +53,7 @@ static bool is_estimated(const struct fleet_point *point)
 static void add_names(struct page *page, const struct fleet_point *point)
 {
     table_row_begin(page);
-    table_field(page, "name", point->cell->title);
+    table_field(page, "name", point->cell->name);
     table_field(page, "", point->service);
     table_field(page, "", fleet_method_title(point->method));
 }
@@ -66,7 +67,8 @@ static void add_estimate(struct page *page, const struct fleet_point *point)
     add_names(page, point);
     table_field(
         page, "n",
-        arena_printf(arena, "%s%s", sign, fleet_downtime(page->data, downtime_s_per_year(value))));
+        arena_printf(arena, "%s%s", sign,
+                     fleet_downtime(page->data, downtime_s_per_year(value < 0 ? 0 : value))));
     table_field(
         page, "n",
         arena_printf(arena, "%s%.2f", estimate->is_bound ? "\xe2\x89\xa5 " : "", nines_of(value)));
@@ -116,7 +118,7 @@ static void add_theory(struct page *page, const struct fleet_point *point)
     enum estimate_method method = ESTIMATE_EXACT;
     struct arena *arena = page->arena;
     table_row_begin(page);
-    table_field(page, "name", point->cell->title);
+    table_field(page, "name", point->cell->name);
     table_field(page, "", point->service);
     table_field(page, "n",
                 arena_printf(arena, "%lld of %lld", (long long)theory->needed,
@@ -148,11 +150,11 @@ static bool is_first_of_kind(const struct report_fleet *fleet, uint32_t index)
 static bool on_choice(void *context, const struct results_row *row)
 {
     struct page *page = context;
-    text_add(&page->text, "<p><em>auto</em> was <em>");
+    text_add(&page->text, "<p><em>auto</em> chose <em>");
     html_escape(&page->text, row->values[0].text);
-    text_printf(&page->text,
-                "</em> in %s %s: ", number_grouped(page->arena, row->values[1].integer),
-                row->values[1].integer == 1 ? "cell" : "cells");
+    text_printf(&page->text, "</em> for %s %s because ",
+                number_grouped(page->arena, row->values[1].integer),
+                row->values[1].integer == 1 ? "configuration" : "configurations");
     html_escape(&page->text, row->values[2].text);
     text_add(&page->text, ".</p>\n");
     return true;
@@ -179,7 +181,7 @@ static void add_loss(struct page *page, const struct fleet_point *point)
     const struct estimate *estimate = &point->estimate;
     struct arena *arena = page->arena;
     table_row_begin(page);
-    table_field(page, "name", point->cell->title);
+    table_field(page, "name", point->cell->name);
     table_field(page, "name", point->service);
     table_number(page, point->theory.machines);
     table_field(page, "name", fleet_method_title(point->method));
@@ -206,79 +208,101 @@ static void add_loss_table(struct page *page)
 {
     const struct report_fleet *fleet = &page->context->fleet;
     table_begin(page, "",
-                "cell|placement|#nodes|method|#data is lost|#interval|#losses with data|#drawn|"
+                "configuration|placement|#nodes|method|#probability of data loss|#CI|#trials with "
+                "data loss|#trials|"
                 "#closed form");
     for (uint32_t i = 0; i < fleet->point_count && page->table.rows < ROWS_SHOWN; i++) {
         if (fleet->points[i].has_estimate) {
             add_loss(page, &fleet->points[i]);
         }
     }
-    text_add(&page->text, table_end(page) ? "<p>The closed form takes the sets of nodes that share "
-                                            "a chunk as independent of each other.</p>\n"
-                                          : "");
+    text_add(
+        &page->text,
+        table_end(page)
+            ? "<p>The closed form treats the sets of nodes that share a chunk as independent.</p>\n"
+            : "");
 }
 
 static void add_precisions(struct page *page)
 {
     const struct report_fleet *fleet = &page->context->fleet;
-    table_begin(page, "<details><summary>How precise the estimates are</summary>\n",
-                "cell|service|method|#unavailability|#interval|#hits|#effective sample|#largest "
-                "weight|#events|interval by");
+    table_begin(page, "<details><summary>Precision of the estimates</summary>\n",
+                "configuration|service|method|#unavailability|#CI|#hits|#effective sample|#largest "
+                "weight|#events|CI method");
     for (uint32_t i = 0; i < fleet->point_count && page->table.rows < ROWS_SHOWN; i++) {
         if (is_estimated(&fleet->points[i]) && !estimate_is_exact(fleet->points[i].method)) {
             add_precision(page, &fleet->points[i]);
         }
     }
-    text_add(
-        &page->text,
-        !table_end(page)
-            ? ""
-            : "<p>An interval in red is wider than the scenario asks for. A hit is a cycle, batch "
-              "or replication with an outage; the effective sample is (\xce\xa3w)\xc2\xb2/\xce\xa3w"
-              "\xc2\xb2 over their weights, and a weight above 5% of all says that the interval is "
-              "not to be believed. Without a hit there is only a bound. Outages that plain "
-              "simulation has counted have the interval of Poisson, wider where cycles had "
-              "several. What was stopped as soon as it was precise enough has an interval 14% "
-              "wider.</p></details>\n");
+    text_add(&page->text,
+             !table_end(page)
+                 ? ""
+                 : "<p>A confidence interval (CI) in red is wider than the requested precision. A "
+                   "hit is a cycle, batch or replication with an outage. The effective sample is "
+                   "(\xce\xa3w)\xc2\xb2/\xce\xa3w"
+                   "\xc2\xb2 over their weights. The CI is unreliable if one weight exceeds 5% of "
+                   "the total. Without a hit, only an upper bound is known. Outage counts of plain "
+                   "simulation have a Poisson CI, widened for cycles with several outages. If the "
+                   "campaign stopped when it was precise enough, the CI is widened by "
+                   "14%.</p></details>\n");
 }
 
 static void add_theories(struct page *page)
 {
     const struct report_fleet *fleet = &page->context->fleet;
     table_begin(
-        page, "<details><summary>What the exact model says</summary>\n",
-        "cell|service|#needed|model|#unavailability|#outages a year|#mean outage|#MTTF from "
+        page, "<details><summary>Values of the exact model</summary>\n",
+        "configuration|service|#needed|model|#unavailability|#events/year|#mean outage|#MTTF from "
         "all up|#outage within a month, a year, a decade");
     for (uint32_t i = 0; i < fleet->point_count && page->table.rows < ROWS_SHOWN; i++) {
         if (isfinite(fleet->points[i].theory.unavailability) && is_first_of_kind(fleet, i)) {
             add_theory(page, &fleet->points[i]);
         }
     }
-    text_add(&page->text, table_end(page) ? "<p>The last column: the probability of at least one "
-                                            "outage within that time, from all machines up. A year "
-                                            "has 365.25 days.</p></details>\n"
-                                          : "");
+    text_add(&page->text, table_end(page)
+                              ? "<p>The last column is the probability of at least one outage "
+                                "within that time, starting with all machines up. A year "
+                                "has 365.25 days.</p></details>\n"
+                              : "");
 }
 
-static bool add_fleet_tables(struct page *page, struct err *err)
+static void add_estimates(struct page *page)
 {
     const struct report_fleet *fleet = &page->context->fleet;
-    if (fleet->is_loss) {
-        add_loss_table(page);
-        return true;
-    }
-    table_begin(page, "",
-                "cell|service|method|#downtime a year|#nines|#outages a year|#mean outage|#MTTF");
+    table_begin(
+        page, "",
+        "configuration|service|method|#downtime/year|#nines|#events/year|#mean outage|#MTTF");
     for (uint32_t i = 0; i < fleet->point_count && page->table.rows < ROWS_SHOWN; i++) {
         if (is_estimated(&fleet->points[i])) {
             add_estimate(page, &fleet->points[i]);
         }
     }
     table_end(page);
-    const bool is_fine = add_choices(page, err);
-    add_precisions(page);
-    add_theories(page);
-    return is_fine;
+}
+
+static bool is_lead(const struct plot_figure *figure)
+{
+    return strcmp(figure->name, "fleet-downtime") == 0 || strcmp(figure->name, "fleet-loss") == 0;
+}
+
+static bool is_map(const struct plot_figure *figure)
+{
+    return strncmp(figure->name, "fleet-map", strlen("fleet-map")) == 0;
+}
+
+static bool is_detail(const struct plot_figure *figure)
+{
+    return !is_lead(figure) && !is_map(figure);
+}
+
+static void add_figures(struct page *page, bool (*is_wanted)(const struct plot_figure *figure))
+{
+    for (uint32_t i = 0; i < page->context->figures.count; i++) {
+        const struct plot_figure *figure = vec_at(&page->context->figures, i);
+        if (page_section_of(page, figure) == PLOT_OF_FLEET && is_wanted(figure)) {
+            page_figure(page, figure);
+        }
+    }
 }
 
 bool section_fleet(struct page *page, struct err *err)
@@ -286,22 +310,30 @@ bool section_fleet(struct page *page, struct err *err)
     if (page->context->fleet.point_count == 0) {
         return true;
     }
-    text_add(&page->text, page->context->fleet.is_loss
-                              ? "<h2 id=\"fleet\">Loss of data</h2>\n"
-                              : "<h2 id=\"fleet\">Availability of the fleet</h2>\n");
-    bool is_paired = false;
-    for (uint32_t i = 0; i < page->context->figures.count; i++) {
-        const struct plot_figure *figure = vec_at(&page->context->figures, i);
-        bool is_large =
-            strcmp(figure->name, "fleet-downtime") == 0 || strcmp(figure->name, "fleet-loss") == 0;
-        if (page_section_of(page, figure) == PLOT_OF_FLEET && !is_large && !is_paired) {
-            text_add(&page->text, "<div class=\"pairs\">\n");
-            is_paired = true;
-        }
-        if (page_section_of(page, figure) == PLOT_OF_FLEET) {
-            page_figure(page, figure);
-        }
+    if (page->context->fleet.is_loss) {
+        text_add(&page->text, "<h2 id=\"fleet\">Data loss</h2>\n");
+        add_figures(page, is_lead);
+        add_loss_table(page);
+        add_figures(page, is_map);
+        return true;
     }
-    text_add(&page->text, is_paired ? "</div>\n" : "");
-    return add_fleet_tables(page, err);
+    text_add(&page->text, "<h2 id=\"fleet\">Downtime per year</h2>\n");
+    if (page_downtime_bars(page)) {
+        page_downtime_tables(page);
+        add_figures(page, is_lead);
+    } else {
+        add_figures(page, is_lead);
+        page_downtime_tables(page);
+    }
+    text_add(&page->text, "<h3>All estimates</h3>\n");
+    add_estimates(page);
+    add_figures(page, is_map);
+    text_add(&page->text, "<details><summary>Methods and more charts</summary>\n");
+    const bool is_fine = add_choices(page, err);
+    text_add(&page->text, "<div class=\"pairs\">\n");
+    add_figures(page, is_detail);
+    text_add(&page->text, "</div></details>\n");
+    add_precisions(page);
+    add_theories(page);
+    return is_fine;
 }

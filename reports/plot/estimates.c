@@ -37,11 +37,11 @@ const char *fleet_method_title(enum estimate_method method)
 {
     switch (method) {
     case ESTIMATE_EXACT:
-        return "exact chain";
+        return "exact Markov chain";
     case ESTIMATE_BINOMIAL:
-        return "binomial law";
+        return "binomial distribution";
     case ESTIMATE_BETA_BINOMIAL:
-        return "beta-binomial law";
+        return "beta-binomial distribution";
     case ESTIMATE_CRUDE:
         return "plain simulation";
     case ESTIMATE_IS:
@@ -51,7 +51,7 @@ const char *fleet_method_title(enum estimate_method method)
     case ESTIMATE_DECOMPOSE:
         return "episodes of the real code";
     case ESTIMATE_TRIALS:
-        return "placements and losses, drawn";
+        return "sampled placements and failures";
     case ESTIMATE_COPYSETS:
         return "closed form";
     case ESTIMATE_METHOD_COUNT:
@@ -157,7 +157,7 @@ static int compare_positions(const void *left, const void *right)
 static void list_machines(struct loading *loading, struct fleet_axis *axis)
 {
     struct arena *arena = &loading->data->arena;
-    axis->title = "machines";
+    axis->title = "replicas";
     for (uint32_t c = 0; c < loading->data->cell_count; c++) {
         bool is_new = loading->machines[c] > 0 && axis->count < VALUES_MAX;
         for (uint32_t i = 0; i < axis->count && is_new; i++) {

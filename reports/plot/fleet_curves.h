@@ -24,7 +24,8 @@ extern const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT];
 struct curve {
     const struct fleet_series *series;
     uint32_t index;    /* in the fleet */
-    uint32_t theories; /* rows of its line */
+    uint32_t theories; /* positions with an exact model */
+    uint32_t measures; /* positions measured on the real code */
     uint32_t points[ESTIMATE_METHOD_COUNT][CURVE_KINDS];
     uint32_t ratios[ESTIMATE_METHOD_COUNT];
     uint32_t prices[ESTIMATE_METHOD_COUNT];
@@ -75,6 +76,10 @@ bool curves_end(struct curves *curves, struct figure *figure, const char *title,
 void curves_heading(struct figure *figure, const char *finding, const char *below);
 /* A caption sentence that explains what adjacent points have in common. */
 const char *curves_places(const struct curves *curves);
+/* True if a line between the positions would pass through replica counts that were not computed. */
+bool curves_have_gaps(const struct curves *curves);
+/* True if there are so few points that each can be labelled with its value. */
+bool curves_are_few(const struct curves *curves);
 /* True if the method has a point of that kind; -1 matches any kind. */
 bool curves_have(const struct curves *curves, enum estimate_method method, int kind);
 /* Offset of a method's points from their position, so that none overlap. With `has_lines`, the

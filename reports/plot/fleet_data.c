@@ -176,7 +176,7 @@ bool curve_is_measured(const struct curve *line)
 }
 
 /* data/fleet-N-measured.csv: the line through what was measured. */
-static bool write_measured(const struct curves *curves, uint32_t index, const struct figure *files,
+static bool write_measured(struct curves *curves, uint32_t index, const struct figure *files,
                            struct err *err)
 {
     const struct fleet_axis *axis = &curves->fleet->first;
@@ -189,6 +189,7 @@ static bool write_measured(const struct curves *curves, uint32_t index, const st
             fleet_value_at(curves->fleet, curves->lines[index].index, column);
         const double numbers[] = {axis->positions[column], value.downtime_s};
         if (value.is_measured) {
+            curves->lines[index].measures++;
             add_numbers(&csv, numbers, ARRAY_COUNT(numbers));
             text_add(&csv, "\n");
         }

@@ -16,7 +16,7 @@
 
 #define FLOOR_S       1e-24 /* of a year; nothing is drawn below */
 #define VISIBLE       0.01  /* of the height of a linear axis */
-#define DECADES_MIN   100.0 /* between the ends of a logarithmic axis, at least */
+#define DECADES_MIN   20.0  /* between the ends of a logarithmic axis, at least */
 #define NAMED_MAX     6     /* lines that have their names at their ends */
 #define LETTER        6.0   /* of them, on average */
 #define CLOSE_DECADES 8     /* on an axis that hides the intervals of what was measured */
@@ -128,37 +128,42 @@ static void add_points(const struct curves *curves, struct figure *figure, uint3
     }
 }
 
-/* The model beside what was measured, dotted. */
+/* The exact model next to measurements: a dotted line, or crosses. */
 static void add_model(const struct curves *curves, struct figure *figure, uint32_t index,
                       double unit)
 {
     if (curves->lines[index].theories > 0) {
         text_printf(&figure->script,
-                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with lines linestyle %u "
-                    "dashtype (1,3) linewidth 1.2 notitle",
-                    index + 1, unit, index + 1);
+                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with %s linestyle %u %s "
+                    "linewidth 1.2 notitle",
+                    index + 1, unit, curves_have_gaps(curves) ? "points" : "lines", index + 1,
+                    curves_have_gaps(curves) ? "pointtype 2 pointsize 0.7" : "dashtype (1,3)");
     }
 }
 
-/* The line of a series: of its model, or through what was measured, with the model dotted. */
+/* The measurements of a series, or else its exact model. No line is drawn through replica counts
+ * that were not computed. */
 static void add_line(const struct curves *curves, struct figure *figure, uint32_t index,
                      double unit, const char *title)
 {
     struct text *script = &figure->script;
     const struct curve *line = &curves->lines[index];
-    const bool has_both = curve_is_measured(line);
-    if (has_both) {
+    const bool is_measured = curve_is_measured(line);
+    const bool has_gaps =
+        curves_have_gaps(curves) ||
+        (is_measured ? line->measures : line->theories) < curves->fleet->first.count;
+    if (is_measured) {
         add_model(curves, figure, index, unit);
-    }
-    if (has_both) {
         text_printf(
             script,
-            ", \\\n'data/fleet-%u-measured.csv' using 1:($2 * %.9g) with lines linestyle %u ",
-            index + 1, unit, index + 1);
+            ", \\\n'data/fleet-%u-measured.csv' using 1:($2 * %.9g) with %s linestyle %u %s",
+            index + 1, unit, has_gaps ? "points" : "lines", index + 1,
+            has_gaps ? "pointtype 13 pointsize 0.5 " : "");
     } else if (line->theories > 0) {
         text_printf(script,
-                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with lines linestyle %u ",
-                    index + 1, unit, index + 1);
+                    ", \\\n'data/fleet-%u-theory.csv' using 1:($3 * %.9g) with %s linestyle %u %s",
+                    index + 1, unit, has_gaps ? "points" : "lines", index + 1,
+                    has_gaps ? "pointtype 15 pointsize 1 " : "");
     } else {
         text_printf(script, ", \\\nkeyentry with points linestyle %u ", index + 1);
     }
@@ -186,7 +191,7 @@ static void add_downtime(const struct curves *curves, struct figure *figure, dou
         text_printf(script,
                     ", \\\n'data/fleet-clients.csv' using 1:($2 * %.9g):($3 * %.9g):($4 * %.9g) "
                     "with yerrorbars linecolor rgb '" GNUPLOT_DOWN
-                    "' pointtype 3 pointsize 1 title 'what clients saw in runs'",
+                    "' pointtype 3 pointsize 1 title 'observed by clients'",
                     unit, unit, unit);
     }
     curves_add_key(curves, figure, unit == 1);
@@ -251,6 +256,34 @@ static void add_names(const struct curves *curves, struct figure *figure,
     const double at =
         panel->left + (last - axis->positions[0] + 0.5) / span * (panel->right - panel->left);
     plot_names_add(figure, panel, (uint32_t)at + 16, names, count);
+}
+
+/* Labels the points before the last position, which has the name of its series. */
+static void add_values(const struct curves *curves, struct figure *figure)
+{
+    const struct fleet_axis *axis = &curves->fleet->first;
+    for (uint32_t column = 0; column + 1 < axis->count; column++) {
+        const double first_s =
+            fleet_value_at(curves->fleet, curves->lines[0].index, column).downtime_s;
+        const double last_s =
+            fleet_value_at(curves->fleet, curves->lines[curves->line_count - 1].index, column)
+                .downtime_s;
+        for (uint32_t i = 0; i < curves->line_count; i++) {
+            const struct fleet_value value =
+                fleet_value_at(curves->fleet, curves->lines[i].index, column);
+            if (value.is_known && value.downtime_s > 0) {
+                text_add(&figure->script, "set label ");
+                gnuplot_quote(&figure->script,
+                              fleet_downtime(curves->context->data, value.downtime_s),
+                              PLOT_KEY_TITLE_MAX);
+                text_printf(&figure->script,
+                            " at first %.9g, first %.9e left offset 1.2,%s noenhanced textcolor "
+                            "linestyle %u front\n",
+                            axis->positions[column], value.downtime_s,
+                            value.downtime_s < fmax(first_s, last_s) ? "-0.5" : "0.5", i + 1);
+            }
+        }
+    }
 }
 
 /* --------------------------------------- the close look */
@@ -334,7 +367,7 @@ static void add_closely(const struct curves *curves, struct figure *figure,
     plot_panel_add(figure, &closely->panel);
     plot_label_add(figure, closely->panel.left - 36, closely->panel.top - 16, 11,
                    "left textcolor rgb '#555555'",
-                   arena_printf(&curves->context->data->arena, "closely: %s a year, with intervals",
+                   arena_printf(&curves->context->data->arena, "detail: %s per year, with CI",
                                 units[unit].name));
     text_printf(script,
                 "set xrange [%.9g:%.9g]\nset yrange [%.9g:%.9g]\nset ytics autofreq\nset format y "
@@ -362,8 +395,8 @@ static const char *left_out_text(const struct curves *curves)
     return curves->left_out == 0
                ? ""
                : arena_printf(&curves->context->data->arena,
-                              " %u of %u lines are drawn; the table has all.", curves->line_count,
-                              curves->line_count + curves->left_out);
+                              " The chart shows %u of %u series, and the table has all of them.",
+                              curves->line_count, curves->line_count + curves->left_out);
 }
 
 /* What a reader has to know to read the picture, in a line. */
@@ -381,11 +414,15 @@ static const char *below_text(const struct curves *curves)
         has_estimates = has_estimates || curves_have(curves, (enum estimate_method)m, -1);
     }
     const char *floor = fleet_floor(curves->fleet, data, curves->chosen, curves->line_count);
-    const char *what = has_measured  ? "diamonds: measured on the real code, its model dotted"
-                       : !has_theory ? "no exact model; points are estimates with their intervals"
-                       : has_estimates
-                           ? "lines are exact models, points are estimates with their intervals"
-                           : "lines are exact models";
+    const bool has_gaps = curves_have_gaps(curves);
+    const char *what =
+        has_measured && has_gaps
+            ? "diamonds: real code, with confidence intervals; crosses: exact model"
+        : has_measured   ? "diamonds: real code, with confidence intervals; dotted: exact model"
+        : !has_theory    ? "estimates with confidence intervals; there is no exact model"
+        : !has_estimates ? "exact values"
+        : has_gaps ? "pentagons: exact model; other points: estimates with confidence intervals"
+                   : "lines: exact model; points: estimates with confidence intervals";
     return arena_printf(&data->arena, "%s: %s%s%s", data->scenario, floor,
                         *floor == '\0' ? "" : "; ", what);
 }
@@ -394,15 +431,12 @@ static const char *downtime_caption(const struct curves *curves)
 {
     return arena_printf(
         &curves->context->data->arena,
-        "Lines: the exact model of each cell, a Markov chain solved without subtraction, or the "
-        "binomial or beta-binomial law where only shares of time matter; where the real code was "
-        "measured, the line goes through the measurements and the model is dotted. Points: "
-        "estimates that do not know the model, each from all seeds of its cell, with the interval "
-        "of the confidence that the scenario asks for (95%% unless it says otherwise). A year has "
-        "365.25 days. %s%s%s",
+        "Downtime per year of 365.25 days. Error bars are confidence intervals (95%% by default) "
+        "over all seeds of a configuration. Exact values come from a Markov chain, or from the "
+        "binomial or beta-binomial distribution. %s%s%s",
         curves_places(curves),
-        curves->clients > 0 ? " Stars: time without service as clients saw it in runs of the real "
-                              "code, with 95%% intervals."
+        curves->clients > 0 ? " Stars show the downtime that clients observed in runs of the real "
+                              "code, with 95% confidence intervals."
                             : "",
         left_out_text(curves));
 }
@@ -416,12 +450,15 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     struct closely closely;
     curves->x_room = is_named ? room_of_names(curves, CURVES_WIDTH) : 0;
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-downtime", &key);
-    plot_axis_label(&figure, &panel, "downtime in a year");
+    plot_axis_label(&figure, &panel, "downtime per year");
     curves_heading(&figure, fleet_finding(curves->fleet, data, curves->chosen, curves->line_count),
                    below_text(curves));
     add_downtime_axis(curves, &figure);
     if (is_named) {
         add_names(curves, &figure, &panel);
+    }
+    if (curves_are_few(curves)) {
+        add_values(curves, &figure);
     }
     const bool is_close = find_closely(curves, &panel, &closely);
     text_add(&figure.script, is_close ? "set multiplot\n" : "");
@@ -430,8 +467,7 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     if (is_close) {
         add_closely(curves, &figure, &closely);
     }
-    return curves_end(curves, &figure, "Downtime in a year, logarithmic", downtime_caption(curves),
-                      err);
+    return curves_end(curves, &figure, "Downtime per year", downtime_caption(curves), err);
 }
 
 /* From which place on all lines are on the ground. */
@@ -450,9 +486,10 @@ static const char *linear_finding(const struct curves *curves, double top_s)
         from = highest_s < top_s * VISIBLE ? column - 1 : from;
     }
     return from > 0 && from < count
-               ? arena_printf(&data->arena, "From %s on there is nothing to be seen",
+               ? arena_printf(&data->arena,
+                              "From %s on, the downtime is too small for a linear scale",
                               fleet_place(curves->fleet, data, from))
-               : "The same, as a ruler sees it";
+               : "Linear scale";
 }
 
 bool fleet_draw_linear(struct curves *curves, struct err *err)
@@ -460,12 +497,13 @@ bool fleet_draw_linear(struct curves *curves, struct err *err)
     struct figure figure;
     const struct plot_key key = curves_key(curves, false, false);
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-linear", &key);
-    plot_axis_label(&figure, &panel, "downtime in a year, hours");
+    plot_axis_label(&figure, &panel, "downtime per year, hours");
     const double top = plot_ceiling(curves->highest_s / 3600);
     curves_heading(&figure, linear_finding(curves, top * 3600),
-                   "the same numbers on a linear axis, as a ruler sees them");
+                   "the same downtime on a linear axis");
     text_printf(&figure.script, "set yrange [0:%.9g]\n", top);
     add_downtime(curves, &figure, 1 / 3600.0, false);
-    return curves_end(curves, &figure, "Downtime in a year, linear",
-                      "The numbers of the picture before, in hours. Bounds are left out.", err);
+    return curves_end(curves, &figure, "Downtime per year, linear scale",
+                      "The values of the logarithmic chart, in hours. Upper bounds are omitted.",
+                      err);
 }

@@ -39,10 +39,11 @@ static void add_prices(const struct curves *curves, struct figure *figure)
     for (uint32_t style = 1; style <= GNUPLOT_LINES && next_price(curves, &line, &method);
          style++) {
         text_printf(&figure->script,
-                    "%s'data/fleet-%u-price-%s.csv' using 1:2 with linespoints linestyle %u "
+                    "%s'data/fleet-%u-price-%s.csv' using 1:2 with %s linestyle %u "
                     "pointtype %d pointsize 0.9 title ",
                     style == 1 ? "plot " : ", \\\n", line + 1,
-                    estimate_method_name((enum estimate_method)method), style,
+                    estimate_method_name((enum estimate_method)method),
+                    curves_have_gaps(curves) ? "points" : "linespoints", style,
                     curve_shapes[method].filled);
         gnuplot_quote(&figure->script, price_title(curves, line, (enum estimate_method)method),
                       PLOT_KEY_TITLE_MAX);
@@ -70,14 +71,14 @@ static const char *price_finding(const struct curves *curves)
         }
     }
     if (low == NULL) {
-        return "What an interval of ten per cent costs";
+        return "Simulation effort for a precision of 10%";
     }
     const char *cheap = arena_printf(
-        &data->arena, "%s: ten per cent of precision costs %.2g events by %s",
+        &data->arena, "%s: a precision of 10%% needs %.2g events with %s",
         fleet_place(curves->fleet, data, last), curve_price(low), fleet_method_title(low->method));
     return low->method == high->method
                ? cheap
-               : arena_printf(&data->arena, "%s, %.2g by %s", cheap, curve_price(high),
+               : arena_printf(&data->arena, "%s, %.2g with %s", cheap, curve_price(high),
                               fleet_method_title(high->method));
 }
 
@@ -91,9 +92,9 @@ bool fleet_draw_price(struct curves *curves, struct err *err)
         plot_key_count(&key, price_title(curves, line, (enum estimate_method)method));
     }
     struct plot_panel panel = curves_begin(curves, &figure, "fleet-price", &key);
-    plot_axis_label(&figure, &panel, "events of the fleet");
+    plot_axis_label(&figure, &panel, "simulated events");
     curves_heading(&figure, price_finding(curves),
-                   "failures and repairs that an estimator has to simulate; lower is cheaper");
+                   "failures and repairs that each estimator must simulate; lower is better");
     const double low = pow(10, floor(log10(curves->price_low)));
     const double high = pow(10, ceil(log10(curves->price_high * 1.001)));
     text_printf(&figure.script, "set logscale y\nset yrange [%.9e:%.9e]\nset format y '10^{%%L}'\n",
@@ -101,11 +102,9 @@ bool fleet_draw_price(struct curves *curves, struct err *err)
     plot_decades_add(&figure.script, "y", low, high);
     add_prices(curves, &figure);
     return curves_end(
-        curves, &figure, "Price of an estimate",
-        "Events of the fleet (failures, repairs, shocks) that were simulated, times the "
-        "square of the relative half-width that they gave over 10%: what an interval of "
-        "10% would have needed, and never less than thirty outages take. Without a hit "
-        "there is no price: the line ends where an "
-        "estimator has seen nothing.",
+        curves, &figure, "Simulation effort by estimator",
+        "The number of failures and repairs needed for a confidence interval of 10% and at least "
+        "30 outages. It is extrapolated from the simulated events and the precision that they "
+        "reached. There is no value where an estimator observed no outage.",
         err);
 }

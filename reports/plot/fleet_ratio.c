@@ -33,14 +33,15 @@ static const char *ratio_finding(const struct curves *curves, const char **below
         count++;
     }
     if (is_code) {
-        *below = "1 is the exact chain of the machines, with the fail-over time that the scenario "
-                 "gives, if any; bars are intervals";
+        *below = "1 is the exact model, with the scenario's failover time if it has one; bars are "
+                 "confidence intervals";
     }
-    return is_code ? arena_printf(&data->arena,
-                                  "The real code is down %.2f to %.2f times as long as its model",
-                                  low, high)
-                   : arena_printf(&data->arena, "%u of %u intervals hold the exact value", inside,
-                                  count);
+    return is_code
+               ? arena_printf(&data->arena,
+                              "The real code has %.2f to %.2f times the downtime of its model", low,
+                              high)
+               : arena_printf(&data->arena, "%u of %u confidence intervals contain the exact value",
+                              inside, count);
 }
 
 static uint32_t ratios_of(const struct curve *line)
@@ -67,7 +68,7 @@ bool fleet_draw_ratio(struct curves *curves, struct err *err)
     const double span = fmin(fmax(plot_ceiling(reach), 0.02), 1);
     plot_axis_label(&figure, &panel, "estimate / exact");
     const char *below =
-        "1 is the exact model; of a hundred 95% intervals, about five should miss it";
+        "1 is the exact model; about 5 of 100 confidence intervals at 95% should miss it";
     const char *finding = ratio_finding(curves, &below);
     curves_heading(&figure, finding, below);
     if (curves->ratio_high > RATIO_LOG) {
@@ -100,10 +101,11 @@ bool fleet_draw_ratio(struct curves *curves, struct err *err)
     }
     curves_add_key(curves, &figure, false);
     text_add(script, "\n");
-    return curves_end(curves, &figure, "Estimates over the exact model",
-                      arena_printf(&curves->context->data->arena,
-                                   "Each estimate divided by the exact model of its cell, with its "
-                                   "interval; bars that reach the edge go on beyond it. %s",
-                                   curves_places(curves)),
-                      err);
+    return curves_end(
+        curves, &figure, "Ratio of the estimates to the exact model",
+        arena_printf(&curves->context->data->arena,
+                     "Each estimate divided by the exact model of its configuration, with its "
+                     "confidence interval. Bars that reach the edge continue beyond it. %s",
+                     curves_places(curves)),
+        err);
 }

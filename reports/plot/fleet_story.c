@@ -85,7 +85,7 @@ const char *fleet_place(const struct report_fleet *fleet, struct report_data *da
     if (fleet->has_codes) {
         return label;
     }
-    return fleet->counts_machines ? arena_printf(&data->arena, "%s machine%s", label,
+    return fleet->counts_machines ? arena_printf(&data->arena, "%s replica%s", label,
                                                  strcmp(label, "1") == 0 ? "" : "s")
                                   : arena_printf(&data->arena, "%s %s", fleet->first.title, label);
 }
@@ -102,9 +102,9 @@ static const char *tell_one(const struct report_fleet *fleet, struct report_data
         begin = fleet_value_at(fleet, series, ++first);
     }
     if (!end.is_known) {
-        return "no outage was seen";
+        return "No outage was observed";
     }
-    return arena_printf(&data->arena, "%s is down %s a year with %s, %s with %s",
+    return arena_printf(&data->arena, "%s is down %s per year with %s, %s with %s",
                         fleet->series[series].title, fleet_downtime(data, begin.downtime_s),
                         fleet_place(fleet, data, first), fleet_downtime(data, end.downtime_s),
                         fleet_place(fleet, data, last));
@@ -146,18 +146,18 @@ const char *fleet_finding(const struct report_fleet *fleet, struct report_data *
         }
     }
     if (best == UINT32_MAX) {
-        return count == 0 ? "no outage was seen" : tell_one(fleet, data, chosen[0]);
+        return count == 0 ? "No outage was observed" : tell_one(fleet, data, chosen[0]);
     }
     if (best == other || high.downtime_s < APART * low.downtime_s) {
         return tell_one(fleet, data, other);
     }
     if (by_variant) {
-        return arena_printf(&data->arena, "%s: %s is down %s a year with %s, %s with %s",
+        return arena_printf(&data->arena, "%s: %s is down %s per year with %s, %s with %s",
                             fleet_place(fleet, data, last), service,
                             fleet_downtime(data, low.downtime_s), fleet->series[best].variant,
                             fleet_downtime(data, high.downtime_s), fleet->series[other].variant);
     }
-    return arena_printf(&data->arena, "%s: %s is down %s a year, %s %s",
+    return arena_printf(&data->arena, "%s: %s is down %s per year, %s %s",
                         fleet_place(fleet, data, last), fleet->series[best].title,
                         fleet_downtime(data, low.downtime_s), fleet->series[other].title,
                         fleet_downtime(data, high.downtime_s));
@@ -175,7 +175,7 @@ const char *fleet_floor(const struct report_fleet *fleet, struct report_data *da
             from--;
         }
         if (end.is_measured && from < last && from > 0 && fleet->counts_machines) {
-            return arena_printf(&data->arena, "from %s machines on %s stays at %s",
+            return arena_printf(&data->arena, "with %s or more replicas, %s stays at %s",
                                 fleet->first.labels[from], fleet->series[chosen[i]].title,
                                 fleet_value_text(data, &end));
         }

@@ -164,6 +164,16 @@ static bool has_replicas(const struct curves *curves, int64_t replicas)
     return false;
 }
 
+/* Would a line pass through a replica count that was not run? */
+static bool has_gaps(const struct curves *curves)
+{
+    bool has_all = true;
+    for (int64_t n = curves->replicas_min; n <= curves->replicas_max; n++) {
+        has_all = has_all && has_replicas(curves, n);
+    }
+    return !has_all;
+}
+
 static bool write_textbook(const struct figure *figure, struct curves *curves, struct err *err)
 {
     struct text csv;
@@ -212,7 +222,7 @@ static void add_axes(struct figure *figure, const struct curves *curves)
     }
     text_printf(script,
                 ")\nset xrange [%.9g:%.9g]\nset xtics 1\nset format x '%%.0f'\n"
-                "set y2label 'downtime in a year of this' offset -1,0\n"
+                "set y2label 'downtime per year' offset -1,0\n"
                 "set xlabel 'replicas' offset 0,0.3\n",
                 (double)curves->replicas_min - 0.5, (double)curves->replicas_max + 0.7);
 }
@@ -231,9 +241,11 @@ static void add_series(struct figure *figure, const struct curves *curves, uint3
                     "title ",
                     figure->name, series + 1, shift, series + 1);
         gnuplot_quote(script, title, 26);
-        text_printf(script,
-                    ", \\\n'' using ($1 + %.3f):2 with lines linestyle %u linewidth 1 notitle",
-                    shift, series + 1);
+        if (points == curves->replicas_max - curves->replicas_min + 1) { /* no count is missing */
+            text_printf(script,
+                        ", \\\n'' using ($1 + %.3f):2 with lines linestyle %u linewidth 1 notitle",
+                        shift, series + 1);
+        }
         if (curves->series_count == 1) {
             text_add(script, ", \\\n'' using 1:2:9 with labels left offset 0.9,0.35 font ',11' "
                              "noenhanced notitle");
@@ -245,7 +257,7 @@ static void add_series(struct figure *figure, const struct curves *curves, uint3
             "%s'data/%s-%u-bound.csv' using ($1 + %.3f):4:(0):(-$4 * 0.6) with vectors head filled "
             "linestyle %u dashtype 1 title ",
             points > 0 ? ", \\\n" : "", figure->name, series + 1, shift, series + 1);
-        gnuplot_quote(script, "none seen: below this (95%)", 48);
+        gnuplot_quote(script, "no downtime: 95% upper bound", 48);
         if (curves->series_count == 1) {
             text_add(script, ", \\\n'' using 1:4:9 with labels left offset 0.9,0.35 font ',11' "
                              "noenhanced notitle");
@@ -257,9 +269,9 @@ static void add_explanation(struct figure *figure, struct report_data *data,
                             const struct curves *curves)
 {
     const char *const lines[] = {
-        "The textbook lines are for machines",
+        "The textbook values are for machines",
         "that fail independently and for a",
-        "service that fails over at no cost.",
+        "service with instant failover.",
         arena_printf(&data->arena, "One machine: down %.2g%% of the time,", 100 * curves->node),
         "as measured with one replica.",
     };
@@ -292,9 +304,8 @@ static const char *finding_of(const struct curves *curves, struct report_data *d
             100 * (interval->is_bound ? interval->high : interval->estimate));
     }
     return ends[0] == ends[1]
-               ? arena_printf(&data->arena, "%s of the time without service", texts[0])
-               : arena_printf(&data->arena, "%s of the time without service; %s", texts[0],
-                              texts[1]);
+               ? arena_printf(&data->arena, "%s unavailability", texts[0])
+               : arena_printf(&data->arena, "%s unavailability; %s", texts[0], texts[1]);
 }
 
 static bool add_all(struct figure *figure, struct report_data *data, struct curves *curves,
@@ -307,12 +318,13 @@ static bool add_all(struct figure *figure, struct report_data *data, struct curv
     }
     struct plot_panel panel = {92, 58, WIDTH - 330, HEIGHT - 64};
     plot_panel_add(figure, &panel);
-    plot_axis_label(figure, &panel, "share of time without service");
+    plot_axis_label(figure, &panel, "unavailability");
     plot_label_add(figure, 92, 20, 15, "left", finding_of(curves, data));
-    plot_label_add(figure, 92, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena,
-                                "%s: each line down is one nine more; bars are 95%% intervals",
-                                data->scenario));
+    plot_label_add(
+        figure, 92, 40, 12, "left textcolor rgb '#555555'",
+        arena_printf(&data->arena,
+                     "%s: each grid line down adds one nine; bars are 95%% confidence intervals",
+                     data->scenario));
     if (has_node) {
         add_explanation(figure, data, curves);
     }
@@ -336,12 +348,12 @@ static bool add_all(struct figure *figure, struct report_data *data, struct curv
         }
     }
     if (has_node) {
-        text_printf(
-            script,
-            ", \\\n'data/%s-textbook.csv' using 1:3 with linespoints linestyle %u title 'textbook: "
-            "majority of n "
-            "up', \\\n'' using 1:2 with linespoints linestyle %u title 'textbook: any one of n up'",
-            figure->name, GNUPLOT_MAJORITY, GNUPLOT_ANY);
+        const char *style = has_gaps(curves) ? "points" : "linespoints";
+        text_printf(script,
+                    ", \\\n'data/%s-textbook.csv' using 1:3 with %s linestyle %u title 'textbook: "
+                    "majority of n "
+                    "up', \\\n'' using 1:2 with %s linestyle %u title 'textbook: any one of n up'",
+                    figure->name, style, GNUPLOT_MAJORITY, style, GNUPLOT_ANY);
     }
     text_add(script, "\n");
     return true;
@@ -351,27 +363,21 @@ static const char *caption_of(struct report_data *data, const struct curves *cur
 {
     const char *node =
         isnan(curves->node)
-            ? "No cell has one replica with downtime, so the textbook formulas are not drawn: they "
-              "need a "
-              "machine's own unavailability."
-            : arena_printf(
-                  &data->arena,
-                  "The textbook lines assume that machines fail independently and that failing "
-                  "over costs nothing; their p = %.3g is the unavailability that the cell with "
-                  "one replica measured.",
-                  curves->node);
+            ? "The textbook formulas are not shown, because they need the measured unavailability "
+              "of a configuration with one replica."
+            : arena_printf(&data->arena,
+                           "The textbook values assume independent failures and instant failover. "
+                           "They use p = %.3g, the unavailability measured with one replica.",
+                           curves->node);
     return arena_printf(
         &data->arena,
-        "Points: share of measured time in availability windows that missed the scenario's "
-        "predicate, over all seeds. "
-        "Bars: 95%% intervals. Windows of one run depend on each other, so they are not counted as "
-        "trials: the spread "
-        "between seeds gives an effective number of trials, which goes into Wilson's interval with "
-        "Student's t.%s %s "
+        "Points show the fraction of the measured time that missed the scenario's availability "
+        "condition, over all seeds. Bars are 95%% confidence intervals (Wilson, with Student's t). "
+        "Windows of one run are not independent, so the effective number of trials comes from the "
+        "variation between seeds.%s %s "
         "The right axis is for the fault rates of this scenario, which may be accelerated.",
-        curves->has_bounds ? " Arrows: no downtime was seen, the unavailability is below the "
-                             "arrow's start with 95% "
-                             "confidence, counting trials as in the cell that had the fewest."
+        curves->has_bounds ? " An arrow starts at the 95% upper bound where no downtime was "
+                             "observed. It assumes the lowest rate of trials of any configuration."
                            : "",
         node);
 }

@@ -21,6 +21,7 @@
 
 #define WIDTH      960u
 #define HEIGHT     600u
+#define HEIGHT_FEW 400u /* of a chart with few points */
 #define PANEL_LEFT 104u
 
 const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT] = {
@@ -29,6 +30,13 @@ const struct curve_shape curve_shapes[ESTIMATE_METHOD_COUNT] = {
     [ESTIMATE_RESTART] = {5, 4},
     [ESTIMATE_DECOMPOSE] = {13, 12},
 };
+
+bool curves_have_gaps(const struct curves *curves)
+{
+    const struct fleet_axis *axis = &curves->fleet->first;
+    return curves->fleet->counts_machines &&
+           axis->positions[axis->count - 1] - axis->positions[0] >= axis->count;
+}
 
 static void add_x_axis(const struct curves *curves, struct figure *figure)
 {
@@ -40,13 +48,18 @@ static void add_x_axis(const struct curves *curves, struct figure *figure)
                 last + 0.5 + curves->x_room);
     gnuplot_quote(script, axis->title, 60);
     text_add(script, " noenhanced offset 0,0.3\n");
-    if (curves->fleet->counts_machines && !curves->fleet->has_codes) {
+    if (curves->fleet->counts_machines && !curves->fleet->has_codes && !curves_have_gaps(curves)) {
         text_printf(script, "set xtics %.9g,%d,%.9g\nset format x '%%.0f'\n",
                     last - first > 20 ? ceil(first / 5) * 5 : first, last - first > 20 ? 5 : 1,
                     last);
         return;
     }
     plot_tics_add(script, "x", axis->labels, axis->positions, axis->count, CURVES_WIDTH);
+}
+
+bool curves_are_few(const struct curves *curves)
+{
+    return curves->line_count <= 2 && curves->fleet->first.count <= 4;
 }
 
 void curves_heading(struct figure *figure, const char *finding, const char *below)
@@ -58,9 +71,10 @@ void curves_heading(struct figure *figure, const char *finding, const char *belo
 struct plot_panel curves_begin(struct curves *curves, struct figure *figure, const char *name,
                                const struct plot_key *key)
 {
-    const uint32_t height = HEIGHT + plot_key_height(key);
+    const uint32_t plot_height = curves_are_few(curves) ? HEIGHT_FEW : HEIGHT;
+    const uint32_t height = plot_height + plot_key_height(key);
     figure_init(figure, curves->context->folder, name, curves->context->format, WIDTH, height);
-    struct plot_panel panel = {PANEL_LEFT, 58, PANEL_LEFT + CURVES_WIDTH, HEIGHT - 76};
+    struct plot_panel panel = {PANEL_LEFT, 58, PANEL_LEFT + CURVES_WIDTH, plot_height - 76};
     plot_panel_add(figure, &panel);
     plot_key_add(figure, key, panel.left);
     add_x_axis(curves, figure);
@@ -78,9 +92,8 @@ bool curves_end(struct curves *curves, struct figure *figure, const char *title,
 
 const char *curves_places(const struct curves *curves)
 {
-    return curves->fleet->counts_machines
-               ? "Points beside each other belong to the same number of machines."
-               : "Points beside each other belong to the same cell.";
+    return curves->fleet->counts_machines ? "Adjacent points have the same number of replicas."
+                                          : "Adjacent points belong to the same configuration.";
 }
 
 /* ------------------------------------------- the legend */
@@ -145,11 +158,11 @@ static uint32_t key_items(const struct curves *curves, bool has_bounds,
         is_bound = is_bound || curves_have(curves, method, CURVE_BOUND);
     }
     if (is_hollow) {
-        items[count++] = (struct key_item){"hollow: less precise than asked for",
+        items[count++] = (struct key_item){"hollow: below the requested precision",
                                            "points pointtype 6 pointsize 0.9"};
     }
     if (is_bound && has_bounds) {
-        items[count++] = (struct key_item){"no outage seen: below this (95%)",
+        items[count++] = (struct key_item){"no outage observed: 95% upper bound",
                                            "points pointtype 11 pointsize 0.9"};
     }
     return count;
@@ -167,7 +180,7 @@ struct plot_key curves_key(const struct curves *curves, bool has_bounds, bool is
         plot_key_count(&key, items[i].title);
     }
     if (curves->clients > 0) {
-        plot_key_count(&key, "what clients saw in runs");
+        plot_key_count(&key, "observed by clients");
     }
     return key;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The chance that data is lost when many nodes are lost at once, against the number of nodes, a
+ * The probability of data loss when many nodes are lost at once, against the number of nodes, a
  * line for each way to place replicas. Points are drawn placements and losses with their intervals;
  * a line joins them. The closed form, which takes the sets of nodes that share a chunk as
  * independent, is dotted: where the two part, the sets overlap. Without any loss of data an arrow
@@ -114,17 +114,17 @@ static const char *finding_of(const struct losses *losses)
         }
     }
     if (best == NULL) {
-        return "nothing was drawn";
+        return "No trials were run";
     }
     const char *of_best =
         arena_printf(&data->arena, "%s%s with %s", best->estimate.is_bound ? "at most " : "",
                      percent(data, value_of(best)), title_of(losses, best));
-    return best == worst
-               ? arena_printf(&data->arena, "%u nodes: data is lost in %s", best->theory.machines,
-                              of_best)
-               : arena_printf(&data->arena, "%u nodes: data is lost in %s of the cases with %s, %s",
-                              best->theory.machines, percent(data, value_of(worst)),
-                              title_of(losses, worst), of_best);
+    return best == worst ? arena_printf(&data->arena, "%u nodes: data is lost in %s",
+                                        best->theory.machines, of_best)
+                         : arena_printf(&data->arena,
+                                        "%u nodes: data is lost in %s of the failures with %s, %s",
+                                        best->theory.machines, percent(data, value_of(worst)),
+                                        title_of(losses, worst), of_best);
 }
 
 static void add_axes(const struct losses *losses, struct figure *figure, double low, double high)
@@ -180,13 +180,14 @@ static bool draw(struct losses *losses, struct figure *figure, struct err *err)
     const double low = pow(10, floor(log10(100 * losses->low)));
     const double high = fmax(100 * losses->high * 1.3, low * 100);
     plot_panel_add(figure, &panel);
-    plot_axis_label(figure, &panel, "chance that data is lost");
+    plot_axis_label(figure, &panel, "probability of data loss");
     plot_label_add(figure, 40, 20, 15, "left", finding_of(losses));
-    plot_label_add(figure, 40, 40, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena,
-                                "%s: points are drawn, with intervals; dotted: the closed form for "
-                                "independent sets of nodes",
-                                data->scenario));
+    plot_label_add(
+        figure, 40, 40, 12, "left textcolor rgb '#555555'",
+        arena_printf(&data->arena,
+                     "%s: points: sampled, with confidence intervals; dotted: closed form for "
+                     "independent sets of nodes",
+                     data->scenario));
     add_axes(losses, figure, low, high);
     add_names(losses, figure, &panel, low, high);
     text_add(&figure->script, "unset key\nplot NaN notitle");
@@ -197,11 +198,11 @@ static bool draw(struct losses *losses, struct figure *figure, struct err *err)
     }
     text_add(&figure->script, "\n");
     const struct plot_figure about = {
-        .title = "Data lost when many nodes are lost at once",
-        .caption = "The share of losses after which some chunk has no replica left, by drawing "
-                   "placements and losses, with Clopper and Pearson's intervals; an arrow hangs "
-                   "from a bound where no data was lost. Dotted: 1 - (1 - q)^sets, with q the "
-                   "chance of one set of nodes, which takes sets as independent of each other."};
+        .title = "Data loss when many nodes fail simultaneously",
+        .caption = "The fraction of sampled failures after which some chunk has no replica left, "
+                   "with Clopper-Pearson confidence intervals. An arrow marks an upper bound where "
+                   "no data was lost. The dotted line is 1 - (1 - q)^sets, where q is the "
+                   "probability of losing one set of nodes. It treats the sets as independent."};
     return plot_finish(losses->context, figure, &about, err);
 }
 

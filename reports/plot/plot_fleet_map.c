@@ -115,13 +115,13 @@ static void add_script(const struct grid *grid, struct figure *figure, struct re
                    arena_printf(&data->arena, "%s has %.1f to %.1f nines", grid->service, grid->low,
                                 grid->high));
     plot_label_add(figure, LEFT, 42, 12, "left textcolor rgb '#555555'",
-                   arena_printf(&data->arena, "%s: more is better; 3.0 is up 99.9%% of the time",
+                   arena_printf(&data->arena,
+                                "%s: more is better; 3.0 nines are 99.9%% availability",
                                 data->scenario));
     /* By column: machines are not at even distances. */
     plot_tics_add(script, "x", fleet->first.labels, grid->places, fleet->first.count,
                   panel.right - panel.left);
-    plot_tics_add(script, "y", fleet->second.labels, grid->places, fleet->second.count,
-                  UINT32_MAX);
+    plot_tics_add(script, "y", fleet->second.labels, grid->places, fleet->second.count, UINT32_MAX);
     text_add(script, palette);
     text_printf(script,
                 "set cbrange [%.9e:%.9e]\nunset colorbox\nset tics scale 0\nunset grid\nunset "
@@ -150,12 +150,12 @@ static bool draw(struct plot_context *context, struct grid *grid, uint32_t numbe
                               fleet->first.title, fleet->second.title),
         .caption = arena_printf(
             &data->arena,
-            "The number in a cell is -log10 of the unavailability%s%s. Dark is down more often. "
-            "Rows and columns are in the order of the sweep, at even distances.",
-            grid->has_theory ? ": of the exact model" : "",
-            grid->has_estimates
-                ? (grid->has_theory ? " where there is one, else the estimate" : ", as estimated")
-                : ""),
+            "Each number is -log10 of the unavailability%s%s. Darker means more downtime. Rows and "
+            "columns are evenly spaced, in the order of the sweep.",
+            grid->has_theory ? " of the exact model" : "",
+            grid->has_estimates ? (grid->has_theory ? ", or of the estimate where there is no model"
+                                                    : ", as estimated")
+                                : ""),
     };
     const uint32_t width = LEFT + fleet->first.count * CELL_WIDTH + 30;
     figure_init(&figure, context->folder, arena_printf(&data->arena, "fleet-map-%u", number),
@@ -175,7 +175,8 @@ bool plot_fleet_map(struct plot_context *context, struct err *err)
         return true;
     }
     if (fleet->first.count > COLUMNS_MAX || fleet->second.count > ROWS_MAX) {
-        plot_note(context, "The map of nines has %u columns and %u rows: too many for a picture.",
+        plot_note(context,
+                  "The map of nines has %u columns and %u rows, which is too many for a chart.",
                   fleet->first.count, fleet->second.count);
         return true;
     }

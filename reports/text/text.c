@@ -630,8 +630,7 @@ bool text_has_symbols(void)
 static bool print_tables(const struct page *page, struct results *results, struct err *err)
 {
     return page->is_quiet ||
-           (text_estimates(results, page->asked, page->out, err) &&
-            text_clients(results, page->asked, page->outcome, page->out, err) &&
+           (text_clients(results, page->asked, page->outcome, page->out, err) &&
             (crashes_are_asked(page->asked) ||
              text_differences(results, page->asked, page->outcome, page->out, err)) &&
             text_same(results, page->asked, page->outcome, page->out, err));
@@ -643,6 +642,9 @@ static bool print_sections(const struct page *page, struct results *results, str
     const struct outcome *outcome = page->outcome;
     const bool is_quiet = page->is_quiet;
     FILE *out = page->out;
+    if (!is_quiet) {
+        text_estimates(asked, outcome, out);
+    }
     if (!outcome->is_estimate) {
         print_checks(page);
         print_cells(page);

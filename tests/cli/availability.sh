@@ -17,35 +17,37 @@ availability:
   estimator: is
 seeds: 1..40
 EOF
-expect 0 'any-copy +1e-06 +exact +31.56 s +exact +0.0263 +40$' 'writes +0.0003269 +exact +2.865 h +exact' '!RESULTS BY' '!CHECKS' '^PASS' -- \
+expect 0 'any-copy +31.56 s +exact +99.999900% +0.0263$' 'writes +2.865 h +exact +99.9673%' '^    exact: computed' \
+    '!RESULTS BY' '!CHECKS' '^PASS' -- \
     squall run fleet.yaml --set availability.estimator=exact --out f-exact
-expect 0 'writes +0.00032[67][0-9]* +0.000326[0-9]* .. 0.0003[0-9]+ +2.8[0-9]+ h +is .* 40  [0-9]+ hits' '!longest outage' '!wider' -- \
+holds 'every seed is run' [ "$(rows f-exact/results.sqlite 'SELECT count(*) FROM run')" = 40 ]
+expect 0 'writes +2.8[5-7][0-9] h +2.8[56][0-9] h .. 2.8[0-9]+ h ' 'writes: is, 40 runs, [0-9]+ samples' '!longest outage' '!wider' -- \
     squall run fleet.yaml --out f-is
 holds 'every number has what it was worked out from' [ "$(rows f-is/results.sqlite "SELECT estimator||method||interval_method||
     (events>1000)||(simulated_h>1000)||(hits>30)||(effective>30)||(weight_share<.05)||(abs(unavailability/3.27e-4-1)<.05)
     FROM v_estimate WHERE service='writes'")" = "isistwo means, t111111" ]
-expect 0 '[0-9]+ events, [0-9.e+]+ h simulated, largest weight [0-9.]+ %, outages a year [0-9.]+ .. [0-9.]+ \(Poisson\); interval: ratio' \
-    -- squall run fleet.yaml --set availability.estimator=crude --seed 1 --out f-crude
-expect 0 'interval: batch means, t' '!auto is' -- squall run fleet.yaml --seed 1..6 --out f-batch --set availability.estimator=crude \
+expect 0 '[0-9]+ events, [0-9.e+]+ h simulated, largest weight [0-9.]+%; CI method: ratio' \
+    '[0-9.]+ .. [0-9.]+ outages per year \(Poisson CI\)' -- squall run fleet.yaml --set availability.estimator=crude --seed 1 --out f-crude
+expect 0 'CI method: batch means, t' '!auto chose' -- squall run fleet.yaml --seed 1..6 --out f-batch --set availability.estimator=crude \
     --set 'availability.life={mean: 99h, distribution: weibull, shape: 0.7}'
-expect 0 "auto is 'restart': some laws are not exponential" -- squall run fleet.yaml --seed 1 --out f-auto \
+expect 0 "auto chose 'restart' because some times are not exponential" -- squall run fleet.yaml --seed 1 --out f-auto \
     --set availability.estimator=auto --set 'availability.life={mean: 99h, distribution: weibull, shape: 0.7}'
-expect 0 "auto is 'exact': all laws are exponential" 'exact +0.0263' -- squall run fleet.yaml --seed 1 --out f-auto2 \
+expect 0 "auto chose 'exact' because all times are exponential" 'exact .* 0.0263' -- squall run fleet.yaml --seed 1 --out f-auto2 \
     --set availability.estimator=auto
-expect 0 'any-copy .* 10  [0-9]+ hits' '!NONDETERMINISM' '^PASS' -- squall run fleet.yaml --quick --recheck 100% --out f-quick
-expect 0 'any-copy +none seen +<= [0-9.e-]+ +<= [0-9.]+ (s|min|h) +crude +- +1$' 'no outage was seen: only the bound' '!fs' -- \
+expect 0 'any-copy: is, 10 runs, [0-9]+ samples' '!NONDETERMINISM' '^PASS' -- squall run fleet.yaml --quick --recheck 100% --out f-quick
+expect 0 'any-copy +none observed +<= [0-9.]+ (s|min|h) +- +-$' 'any-copy: crude, 1 run$' 'only an upper bound is known' '!fs' -- \
     squall run fleet.yaml --set system.nodes=8 --set availability.estimator=crude --seed 1 --out f-bound
 # What an estimator cannot do is an error of the scenario, not of its runs.
-expect 2 "error: 'life' is for machines that are alike, and 'each' says that they are not" '1 error' -- \
+expect 2 "error: 'life' needs identical machines, so it cannot be used with 'each'" '1 error' -- \
     squall run fleet.yaml --set 'availability.each=[{life: 99h, repair: 1h}]'
-expect 2 'fleet.yaml:[0-9]+:14: error: importance sampling needs exponential laws and no maintenance' '1 error' -- \
+expect 2 'fleet.yaml:[0-9]+:14: error: importance sampling needs exponential times .* and no maintenance' '1 error' -- \
     squall check fleet.yaml --set 'availability.maintenance={every: 100h, duration: 1h}'
-expect 2 'error: a correlation is a still picture' -- squall run fleet.yaml --set availability.correlation=5% --out f-no
+expect 2 "error: 'correlation' is a static model" -- squall run fleet.yaml --set availability.correlation=5% --out f-no
 expect 2 '99th percentile of a lognormal distribution can be at most 14.96 times its mean, not 100 times' -- \
     squall check fleet.yaml --set 'availability.repair={mean: 1h, p99: 100h}'
 expect 2 '99th percentile of a lognormal distribution is 2h, which is below its mean, 2000h' -- \
     squall check fleet.yaml --set 'availability.life={mean: 2000h, p99: 2h}'
-expect 2 "correlation: '100%' makes one machine of all" -- squall check fleet.yaml --set availability.correlation=100%
+expect 2 "correlation: the value must be below 100%" -- squall check fleet.yaml --set availability.correlation=100%
 # The longest outage of a splitting comes with the path of its trajectory, which can be replayed from nothing.
 expect 0 'longest outage [0-9.]+ h: squall replay fleet.yaml' -- \
     squall run fleet.yaml --set availability.estimator=restart --seed 1..3 --out f-restart
@@ -58,8 +60,8 @@ for name in any-copy writes; do
 done
 expect 0 'digest [0-9a-f]{16}, [0-9]+ events, until' -- \
     squall replay fleet.yaml --set availability.estimator=restart --seed 0x2a/3 --trace text
-expect 2 'is no path of a trajectory' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/x
-expect 2 'branch 99999, number 2 of the path, is never made' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999
+expect 2 'is not a trajectory path' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/x
+expect 2 'branch 99999, at position 2 of the path, does not exist' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999
 expect 2 "no service 'reads'" -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3 --service reads
 expect 2 'has no availability estimate' -- squall replay tiny.yaml --seed 42/3
 expect 2 '18/1/9 is a trajectory path of the .restart. estimator' -- \
@@ -102,11 +104,11 @@ availability: {placement: {policy: copysets, nodes: 300, lost: 2%, scatter: 4, n
 sweep: {availability.placement.policy: [copysets, random]}
 seeds: 1..3
 END
-expect 0 'mine +-9[0-9.]+ points of loss' '!a year' -- squall run placement.yaml
+expect 0 'mine +probability of loss -9[0-9.]+ .* percentage points' '!per year|/year' -- squall run placement.yaml
 expect 0 'mine: fraction of failures that lose data 0.9' -- squall replay placement.yaml --cell policy=random
 expect 0 -- squall report placement
 holds 'the page speaks of loss' grep -q 'difference in loss probability' out/placement/report/index.html
-expect 0 'crews=1 +writes .* (6|8|12|18|26|39|58|87|130)  [0-9]+ hits' 'for that it is 14 % wider' '[0-9]+ runs were not needed' \
+expect 0 'crews=1 writes: restart, (6|8|12|18|26|39|58|87|130) runs, [0-9]+ samples' 'shown 14% wider' '[0-9]+ runs were not needed' \
     'DIFFERENCE +crews=1 minus crews=2' 'writes +[0-9.]+ (h|min|s) \+- .* downtime per year.*paired seeds' '!interrupted' -- \
     squall run crews.yaml -j1 --out p1
 precise_digest=$(digest_of "$log")
@@ -136,7 +138,7 @@ expect 3 'runs were not done \(time budget\)' -- squall run crews.yaml -j2 --tim
 expect 0 '!were not needed' -- squall run crews.yaml -j2 --seed 1..3 --out p2
 expect 0 "$precise_digest" '[0-9]+ runs were not needed' -- squall run crews.yaml -j2 --out p2
 expect 0 "$precise_digest" 'of the runs were done before' '[0-9]+ runs were not needed' -- squall run crews.yaml -j3 --out p2
-expect 0 'writes +0.000298 +exact .* 1$' '399 runs were not needed' -- \
+expect 0 'writes +2.612 h +exact +99.9702%' '399 runs were not needed' -- \
     squall run crews.yaml --set availability.crews=unlimited --set availability.estimator=exact --out p-exact
 expect 2 'minRuns' -- squall check crews.yaml --set availability.precision.minRuns=1
 
@@ -156,10 +158,10 @@ availability:
   episodes: {settle: 2s, phase: 500ms, window: 4s, pilot: 4, count: 40}
   validate: {life: 60s, repair: 10s, duration: 20m}
 EOF
-expect 0 'store +0\.0[01][0-9]* .* decompose .*  80 episodes' 'WHERE THE DOWNTIME COMES FROM' 'no quorum +[0-9.]+ %' \
-    'the quorum is back' '100 % of the downtime: the quorum is not there' 'nothing happens +none in 0\.[0-9]+ h' \
-    'validated, with a life of 1m and a repair of 10s' \
-    'what the decomposition says +0\.1[0-9]+' -- squall run parts.yaml --seed 1..2 -j1 --recheck 100 --out parts1
+expect 0 'store +8[78]\.[0-9]+ h ' 'store: decompose, 2 runs, 80 episodes' 'DOWNTIME BY EVENT' 'no quorum +87.66 h' \
+    'quorum is restored' 'largest cause is node failures \(100%\)' 'all nodes up +0 s +\(measured for 0\.[0-9]+ h' \
+    'validated, with MTTF 1m and MTTR 10s' \
+    'predicted by the decomposition +0\.1[0-9]+' -- squall run parts.yaml --seed 1..2 -j1 --recheck 100 --out parts1
 parts_digest=$(digest_of "$log")
 expect 0 "$parts_digest" -- squall run parts.yaml --seed 1..2 -j2 --out parts2
 expect 0 -- squall run parts.yaml --seed 1 --out parts3
@@ -176,8 +178,8 @@ expect 0 'digest is the stored one' 'NOT RECOVERED' -- sh -c "$line"
 expect 3 'NOT VALIDATED: too few failures' -- \
     squall run parts.yaml --seed 1 --set availability.validate.duration=1m --out parts-short
 # Who is not served while nothing is wrong does not fail to recover.
-expect 3 'metastable-candidate: requests fail even while all machines are up' '99 % of the downtime: clients miss it while' \
-    'nor are clients served' '!candidates for' -- squall run parts.yaml --seed 1 --set system.model=server --set load.steady.rate=40/s \
+expect 3 'metastable-candidate: requests fail even while all machines are up' 'steady-state errors \(99%\)' \
+    'Requests also' '!This may be' -- squall run parts.yaml --seed 1 --set system.model=server --set load.steady.rate=40/s \
     --set 'system.options={serviceTime: 100ms}' --set availability.validate=null --out parts-ill
 # A disagreement is planted: the sum is that of episodes whose clients wait for 1 s, the clients of the long run wait 300 ms;
 # and the other way round.
@@ -198,9 +200,9 @@ sys.exit(changed != 2)' "$1/results.sqlite" "$2/results.sqlite"
 }
 expect 0 -- plant parts-planted parts-patient
 expect 0 -- plant parts-patient parts1
-expect 99 'DISAGREES: clients saw what no sum of episodes explains' 'of the runs were done before' -- \
+expect 99 'DISAGREES with the episodes' 'of the runs were done before' -- \
     squall run parts.yaml --seed 1..2 --out parts-planted
-expect 99 'DISAGREES: ' -- squall run parts.yaml --seed 1..2 --out parts-patient \
+expect 99 'DISAGREES with' -- squall run parts.yaml --seed 1..2 --out parts-patient \
     --set client.deadline=1s --set client.retry.maxAttempts=9
 # A fleet that has to be simulated is simulated by each seed for itself.
 maintenance='availability.maintenance={every: 720h, duration: 30m}'
@@ -209,19 +211,19 @@ parts_digest=$(digest_of "$log")
 expect 0 "$parts_digest" -- squall run parts.yaml --seed 1..4 -j1 --out parts-maint1 --set "$maintenance"
 [ "$(rows parts-maint/results.sqlite "SELECT count(DISTINCT down) FROM estimate WHERE service='store'")" = 4 ] && good ||
     bad "four seeds have one fleet"
-expect 0 '!WHERE' '!validated' -- squall run -q parts.yaml --seed 1 --out parts-quiet
-expect 2 'has no such episode: its estimator' -- squall replay tiny.yaml --episode quorum-lost:1-0
-expect 2 'has no such episode: it has fewer machines' -- squall replay parts.yaml --episode leader-lost:3-2
-expect 2 'goes with neither' -- squall replay parts.yaml --episode quorum-lost:1-0 --stop-before-failure
+expect 0 '!DOWNTIME' '!validated' -- squall run -q parts.yaml --seed 1 --out parts-quiet
+expect 2 'has no such episode: .availability.estimator. is not decompose' -- squall replay tiny.yaml --episode quorum-lost:1-0
+expect 2 'has no such episode: it has too few nodes' -- squall replay parts.yaml --episode leader-lost:3-2
+expect 2 'cannot be combined with' -- squall replay parts.yaml --episode quorum-lost:1-0 --stop-before-failure
 expect 2 "not 'leader-lost:2-3'" -- squall replay parts.yaml --episode leader-lost:2-3
-expect 2 'goes with neither' -- squall replay parts.yaml --episode quorum-lost:1-0 --arm control
+expect 2 'cannot be combined with' -- squall replay parts.yaml --episode quorum-lost:1-0 --arm control
 for other in '--episode quorum-lost:1-0' '--arm control' --stop-before-failure '--until 1s' '--until 5' '--record r'; do
-    expect 2 "42/3/0/1 is the path of a trajectory of a fleet: ${other%% *} is about a run" -- \
+    expect 2 "42/3/0/1 selects a trajectory of an availability estimate, but ${other%% *} needs a simulated run" -- \
         squall replay parts.yaml --seed 42/3/0/1 $other
 done
 expect 2 'first group must have a node for each of the 2 machines.* there are 1 nodes on 1 hosts' '1 error' -- \
     squall check parts.yaml --set availability.machines=2
 sed 's/services: .*/services: [{name: a, needed: any}, {name: b, needed: all}]/' parts.yaml >two.yaml
-expect 2 'two.yaml:10:13: error: decompose asks the clients, and they see one service: .* not 2' '1 error' -- squall check two.yaml
+expect 2 'two.yaml:10:13: error: decompose measures one service, not 2' '1 error' -- squall check two.yaml
 
 finish

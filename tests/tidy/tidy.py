@@ -49,7 +49,8 @@ LAYERS = {
     'reports/text/': ['sim/base/', 'sim/spec/', 'analysis/', 'reports/text/'],
     'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
-                 'analysis/outcome/outcome.h', 'analysis/outcome/tally_load.h', 'analysis/story/', 'analysis/tally.h', 'reports/'],
+                 'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
+                 'analysis/story/', 'analysis/tally.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.
 LIBRARIES = {

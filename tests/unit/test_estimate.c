@@ -205,7 +205,7 @@ LONG_TEST(estimate, plain_simulation_takes_batches_where_all_is_never_whole)
     uint64_t digest = 0;
     uint64_t events = 0;
     CHECK(!estimate_run(&hasty, 1, &sums, &digest, &events, &err));
-    CHECK(strstr(err.text, "much faster than machines fail") != NULL);
+    CHECK(strstr(err.text, "more frequent than machine failures") != NULL);
 }
 
 TEST(estimate, maintenance_alone_is_its_share_of_the_time)
@@ -524,7 +524,7 @@ TEST(estimate, a_path_that_is_none_is_refused)
     for (uint32_t i = 0; i < ARRAY_COUNT(missing); i++) {
         CHECK(estimate_path_parse(missing[i], &path, &err));
         CHECK(!estimate_replay(&fleet, 0, &path, NULL, NULL, &trajectory, &err));
-        CHECK(strstr(err.text, "never made") != NULL);
+        CHECK(strstr(err.text, "does not exist") != NULL);
         err = (struct err){0};
     }
 }
@@ -576,9 +576,9 @@ TEST(estimate, what_cannot_be_estimated_is_known_before)
     struct spec_fleet fleet = fleet_of(&setting, SPEC_ESTIMATOR_EXACT);
     CHECK(estimate_check(&fleet, &err));
     REQUIRE(dist_weibull_of_mean(&fleet.life, 99 * HOUR, 700, &err));
-    CHECK(is_refused(&fleet, "exponential laws"));
+    CHECK(is_refused(&fleet, "exponential times"));
     fleet.estimator = SPEC_ESTIMATOR_IS;
-    CHECK(is_refused(&fleet, "importance sampling needs exponential laws"));
+    CHECK(is_refused(&fleet, "importance sampling needs exponential times"));
     fleet.estimator = SPEC_ESTIMATOR_AUTO;
     CHECK(estimate_check(&fleet, &err));
     fleet.crews = 0; /* the binomial law */
@@ -587,10 +587,10 @@ TEST(estimate, what_cannot_be_estimated_is_known_before)
     fleet.correlation = RNG_ALWAYS / 10;
     CHECK(estimate_check(&fleet, &err));
     fleet.estimator = SPEC_ESTIMATOR_DECOMPOSE;
-    CHECK(is_refused(&fleet, "still picture"));
+    CHECK(is_refused(&fleet, "static model"));
     fleet.estimator = SPEC_ESTIMATOR_AUTO;
     fleet.crews = 2;
-    CHECK(is_refused(&fleet, "goes with machines alone"));
+    CHECK(is_refused(&fleet, "cannot be used with crews"));
     struct setting large = {40, 21, 0, 12, 10, 10};
     fleet = fleet_of(&large, SPEC_ESTIMATOR_EXACT);
     CHECK(is_refused(&fleet, "more than 3000 states"));
@@ -605,17 +605,17 @@ TEST(estimate, auto_says_why)
     struct setting setting = {3, 2, 1, 0, 0, 0};
     struct spec_fleet fleet = fleet_of(&setting, SPEC_ESTIMATOR_AUTO);
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "all laws are exponential, and the chain has no more than 3000 states");
+    CHECK_TEXT(why, "all times are exponential and the chain has at most 3000 states");
     REQUIRE(dist_weibull_of_mean(&fleet.life, 99 * HOUR, 700, &err));
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_RESTART);
-    CHECK_TEXT(why, "some laws are not exponential, so it is no Markov chain");
+    CHECK_TEXT(why, "some times are not exponential, so there is no Markov chain");
     fleet.crews = 0;
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "machines are independent, so only the means of their laws matter");
+    CHECK_TEXT(why, "machines are independent, so only MTTF and MTTR matter");
     fleet.maintenance_every_ns = 100 * HOUR;
     fleet.maintenance_ns = HOUR;
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_RESTART);
-    CHECK_TEXT(why, "maintenance is planned, so it is no Markov chain");
+    CHECK_TEXT(why, "maintenance is planned, so there is no Markov chain");
     struct setting large = {40, 21, 0, 12, 10, 10};
     fleet = fleet_of(&large, SPEC_ESTIMATOR_AUTO);
     CHECK(estimate_choose(&fleet, why) == SPEC_ESTIMATOR_IS);

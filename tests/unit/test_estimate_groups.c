@@ -224,7 +224,7 @@ TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
     struct spec_fleet fleet = cross(&setting, 2, SPEC_ESTIMATOR_IS);
     CHECK(is_refused(&fleet, "several kinds of groups"));
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_EXACT);
-    CHECK_TEXT(why, "machines and groups are independent, so only the means of their laws matter");
+    CHECK_TEXT(why, "machines and groups are independent, so only MTTF and MTTR matter");
     fleet.estimator = SPEC_ESTIMATOR_EXACT;
     CHECK(estimate_check(&fleet, &err));
     fleet.crews = 1;
@@ -242,7 +242,7 @@ TEST(estimate_groups, what_several_kinds_are_not_for_is_said)
     CHECK_EQUAL(estimate_choose(&fleet, why), SPEC_ESTIMATOR_EXACT); /* one kind is a chain */
     fleet.correlation = RNG_ALWAYS / 10;
     fleet.estimator = SPEC_ESTIMATOR_EXACT;
-    CHECK(is_refused(&fleet, "goes with machines alone"));
+    CHECK(is_refused(&fleet, "cannot be used with crews"));
 }
 
 /* ------------------------------------------------------------------------------ decomposition */

@@ -1094,7 +1094,7 @@ TEST(report, textbook_lines_come_from_the_cell_with_one_replica)
     CHECK(file_has(lab.report, "data/availability-1.csv", "\n3,0.04,"));
     /* Nothing was down with five: a bound, never a zero. */
     CHECK(file_has(lab.report, "data/availability-1-bound.csv", "\n5,0,0,0.0"));
-    CHECK(file_has(lab.report, "index.html", "no downtime was seen"));
+    CHECK(file_has(lab.report, "index.html", "upper bound where no downtime was observed"));
     check_scripts(lab.report);
     lab_close(&lab);
 }
@@ -1282,7 +1282,7 @@ TEST(report, what_clients_saw_stands_beside_the_fleet)
     /* 4 of 100 s; from one seed there is no interval. */
     CHECK(file_has(lab.report, "data/fleet-clients.csv",
                    "3.000000000e+00,1.262304000e+06,1.262304000e+06,1.262304000e+06,"));
-    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "what clients saw in runs"));
+    CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "observed by clients"));
     CHECK(file_has(lab.report, "index.html", "id=\"cells\""));
     lab_close(&lab);
 }
@@ -1300,7 +1300,7 @@ TEST(report, fleets_have_curves_a_map_and_tables)
     CHECK(has_file(lab.report, "img/fleet-map-1.svg"));
     CHECK(has_file(lab.report, "img/fleet-map-2.svg"));
     CHECK(!has_file(lab.report, "img/availability.svg"));
-    CHECK(file_has(lab.report, "index.html", "Availability of the fleet"));
+    CHECK(file_has(lab.report, "index.html", "id=\"fleet\">Downtime per year"));
     CHECK(file_has(lab.report, "index.html", "importance sampling"));
     CHECK(file_has(lab.report, "index.html", "5.181 min"));
     CHECK(file_has(lab.report, "index.html", "31.56 s"));
@@ -1392,12 +1392,13 @@ TEST(report, stories_are_named_at_their_ends_and_the_heading_is_the_finding)
     CHECK(!file_has(lab.report, gp, "title 'any-copy"));
     CHECK(!file_has(lab.report, gp, "share"));
     CHECK(file_has(lab.report, gp,
-                   "'9 machines: any-copy is down 31.56 ps a year, real-code 15.78 min'"));
-    /* The line of what was measured goes through it, and its intervals are shown closely. */
-    CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with lines"));
-    CHECK(file_has(lab.report, gp, "closely: minutes a year, with intervals"));
-    CHECK(file_has(lab.report, gp, "from 7 machines on real-code stays at 15.78 min"));
-    CHECK(file_has(lab.report, "plot/fleet-ratio.gp", "times as long as its model"));
+                   "'9 replicas: any-copy is down 31.56 ps per year, real-code 15.78 min'"));
+    /* No line passes through the even counts, and an inset shows the confidence intervals. */
+    CHECK(file_has(lab.report, gp, "'data/fleet-3-measured.csv' using 1:($2 * 1) with points"));
+    CHECK(!file_has(lab.report, gp, "with lines"));
+    CHECK(file_has(lab.report, gp, "detail: minutes per year, with CI"));
+    CHECK(file_has(lab.report, gp, "with 7 or more replicas, real-code stays at 15.78 min"));
+    CHECK(file_has(lab.report, "plot/fleet-ratio.gp", "times the downtime of its model"));
     CHECK(!file_has(lab.report, "plot/fleet-ratio.gp", "title 'any-copy"));
     CHECK(!has_file(lab.report, "plot/fleet-price.gp"));
     CHECK(!has_file(lab.report, "plot/fleet-map-1.gp"));
@@ -1412,13 +1413,13 @@ TEST(report, variants_of_the_last_service_are_set_against_each_other)
     add_fleets(&lab);
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp",
-                   "'5 machines: majority is down 5.181 min a year with shocks.share=0%, "));
+                   "'5 replicas: majority is down 5.181 min per year with shocks.share=0%, "));
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp", " min with shocks.share=1%'"));
     CHECK(file_has(lab.report, "plot/fleet-map-1.gp", "'any-copy has 2.0 to 10.0 nines'"));
-    CHECK(file_has(lab.report, "plot/fleet-ratio.gp", " of 18 intervals hold the exact value'"));
-    CHECK(
-        file_has(lab.report, "plot/fleet-linear.gp", "'From 5 machines on there is nothing to be"));
-    CHECK(file_has(lab.report, "plot/fleet-price.gp", "'5 machines: ten per cent of precision"));
+    CHECK(file_has(lab.report, "plot/fleet-ratio.gp",
+                   " of 18 confidence intervals contain the exact value'"));
+    CHECK(file_has(lab.report, "plot/fleet-linear.gp", "'From 5 replicas on, the downtime is too"));
+    CHECK(file_has(lab.report, "plot/fleet-price.gp", "'5 replicas: a precision of 10%"));
     lab_close(&lab);
 }
 
@@ -1433,7 +1434,7 @@ TEST(report, codes_are_named_by_what_they_need)
     CHECK(write_to(&lab, lab.report, NULL));
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp", "'6 of 9' 9"));
     CHECK(file_has(lab.report, "plot/fleet-downtime.gp",
-                   "'data is down 10.28 min a year with 4 of 6, 38.20 s with 6 of 9'"));
+                   "'data is down 10.28 min per year with 4 of 6, 38.20 s with 6 of 9'"));
     lab_close(&lab);
 }
 
@@ -1515,7 +1516,7 @@ TEST(report, placements_have_a_picture_of_what_they_lose)
     CHECK(!has_file(lab.report, "img/fleet-downtime.svg")); /* there is no year in it */
     CHECK(file_has(lab.report, "plot/fleet-loss.gp", "set label '5000 nodes: data is lost in 1"));
     CHECK(file_has(lab.report, "plot/fleet-loss.gp", "set label 'ring: 1"));
-    CHECK(file_has(lab.report, "index.html", "Loss of data"));
+    CHECK(file_has(lab.report, "index.html", "id=\"fleet\">Data loss"));
     /* 400 trials with 500 nodes lose nothing in sets: a bound, 3 in 400, and the closed form. */
     CHECK(file_has(lab.report, "data/fleet-loss-2.csv", "500,NaN,NaN,NaN,7.461"));
     CHECK(file_has(lab.report, "data/fleet-loss-2.csv", ",4.0233"));
@@ -1610,8 +1611,9 @@ TEST(report, what_auto_took_is_said)
     add_fleet_cell(&lab, 3, "0%", SPEC_ESTIMATOR_AUTO);
     add_fleet_cell(&lab, 5, "0%", SPEC_ESTIMATOR_AUTO);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(file_has(lab.report, "index.html",
-                   "<em>auto</em> was <em>exact</em> in 2 cells: all laws are exponential"));
+    CHECK(
+        file_has(lab.report, "index.html",
+                 "<em>auto</em> chose <em>exact</em> for 2 configurations because all times are"));
     lab_close(&lab);
 }
 
@@ -1642,7 +1644,7 @@ TEST(report, a_fleet_without_an_exact_model_has_points_alone)
     CHECK(isnan(rows[0].service.year));
     CHECK(rows[0].service.half_width == 0.1);
     CHECK(write_to(&lab, lab.report, NULL));
-    CHECK(!file_has(lab.report, "index.html", "What the exact model says"));
+    CHECK(!file_has(lab.report, "index.html", "Values of the exact model"));
     CHECK(!has_file(lab.report, "img/fleet-downtime.svg"));
     lab_close(&lab);
 }

@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The confidence interval of a gain combines the distances from both estimates to the ends of their
+ * own intervals as a root sum of squares. It treats the estimates as independent. */
+#include "analysis/outcome/downtime.h"
+
+#include "analysis/fleet/estimate_store.h"
+#include "analysis/outcome/judging.h"
+#include "sim/base/base.h"
+
+#include <math.h>
+#include <string.h>
+
+#define REJOIN_SHARE 0.1 /* of the downtime; from here on there is advice */
+
+/* ---------------------------------------------------------------------------------- texts */
+
+const char *downtime_words(struct arena *arena, double seconds)
+{
+    static const struct {
+        double from_s;
+        double unit_s;
+        const char *name;
+    } units[] = {
+        {360000, 86400, "days"},     {7200, 3600, "hours"},         {60, 60, "minutes"},
+        {1, 1, "seconds"},           {1e-3, 1e-3, "milliseconds"},  {1e-6, 1e-6, "microseconds"},
+        {1e-9, 1e-9, "nanoseconds"}, {1e-12, 1e-12, "picoseconds"}, {1e-15, 1e-15, "femtoseconds"}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(units); i++) {
+        if (seconds >= units[i].from_s) {
+            const double count = seconds / units[i].unit_s;
+            return arena_printf(arena, "%.*f %s", count < 9.95 ? 1 : 0, count, units[i].name);
+        }
+    }
+    return arena_printf(arena, "%.2g seconds", seconds);
+}
+
+const char *downtime_cause_text(struct arena *arena, const struct outcome_downtime *row,
+                                const struct downtime_cause *cause)
+{
+    char time[32];
+    const double minutes = cause->seconds / 60;
+    if (row->seconds.value >= 6 && row->seconds.value < 600000) {
+        snprintf(time, sizeof(time), "%.*f min", minutes < 100 ? 2 : 0, minutes);
+    } else {
+        downtime_format(cause->seconds, time, sizeof(time));
+    }
+    return arena_printf(arena, "%s (%.0f%%)", time, 100 * cause->share);
+}
+
+const char *downtime_change_text(struct arena *arena, double gain_s)
+{
+    return arena_printf(arena, "%s %s", downtime_words(arena, fabs(gain_s)),
+                        gain_s < 0 ? "more" : "less");
+}
+
+const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row)
+{
+    const struct outcome_range *gain = &row->gain;
+    if (!(gain->low < gain->high)) {
+        return "";
+    }
+    return arena_printf(arena, "%s to %s", downtime_change_text(arena, gain->low),
+                        downtime_change_text(arena, gain->high));
+}
+
+const char *downtime_availability_text(struct arena *arena, double unavailability)
+{
+    const double nines = nines_of(unavailability);
+    if (!(unavailability > 0)) {
+        return "100%";
+    }
+    return nines > 9 ? arena_printf(arena, "%.1f nines", nines)
+                     : arena_printf(arena, "%.*f%%", nines < 1 ? 1 : (int)ceil(nines - 1e-9),
+                                    100 * (1 - unavailability));
+}
+
+/* ---------------------------------------------------------------------------------- causes */
+
+const struct downtime_cause *downtime_largest_cause(const struct outcome_downtime *row)
+{
+    const struct downtime_cause *largest = NULL;
+    for (uint32_t i = 0; i < row->cause_count; i++) {
+        if (largest == NULL || row->causes[i].share > largest->share) {
+            largest = &row->causes[i];
+        }
+    }
+    return largest;
+}
+
+const struct downtime_cause *downtime_find_cause(const struct outcome_downtime *row,
+                                                 const char *title)
+{
+    for (uint32_t i = 0; i < row->cause_count; i++) {
+        if (strcmp(row->causes[i].title, title) == 0) {
+            return &row->causes[i];
+        }
+    }
+    return NULL;
+}
+
+/* Appends the text unless it is empty or already in the list. */
+static void add_distinct(const char **texts, uint32_t *count, const char *text)
+{
+    bool is_new = *text != '\0';
+    for (uint32_t i = 0; i < *count && is_new; i++) {
+        is_new = strcmp(texts[i], text) != 0;
+    }
+    if (is_new) {
+        texts[(*count)++] = text;
+    }
+}
+
+const char **downtime_notes(const struct outcome *outcome, struct arena *arena, uint32_t *count)
+{
+    const char **notes = arena_alloc_array(arena, 2 * outcome->downtime_count + 1, sizeof(*notes));
+    *count = 0;
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        add_distinct(notes, count, outcome->downtimes[i].advice);
+        add_distinct(notes, count, outcome->downtimes[i].cause_note);
+    }
+    return notes;
+}
+
+const char **downtime_cause_titles(const struct outcome *outcome, struct arena *arena,
+                                   uint32_t *count)
+{
+    uint32_t room = 1;
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        room += outcome->downtimes[i].cause_count;
+    }
+    const char **titles = arena_alloc_array(arena, room, sizeof(*titles));
+    *count = 0;
+    for (uint32_t kind = 0; kind < CAUSE_KIND_COUNT; kind++) {
+        for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+            const struct outcome_downtime *row = &outcome->downtimes[i];
+            for (uint32_t c = 0; c < row->cause_count; c++) {
+                add_distinct(titles, count,
+                             (uint32_t)row->causes[c].kind == kind ? row->causes[c].title : "");
+            }
+        }
+    }
+    return titles;
+}
+
+static struct causes find_causes(const struct judging *judging, const struct spec_fleet *fleet,
+                                 uint32_t service, struct outcome_downtime *row)
+{
+    for (uint32_t i = 0; i < judging->decompositions.count; i++) {
+        const struct outcome_decomposition *part = vec_at(&judging->decompositions, i);
+        if (part->cell == row->cell) {
+            return causes_of_episodes(fleet, part->report);
+        }
+    }
+    if (row->estimate.is_bound || row->sums->method == ESTIMATE_DECOMPOSE) {
+        row->cause_note = "Causes are not computed where no outage was observed.";
+        return (struct causes){0};
+    }
+    const bool is_exact = estimate_is_exact(row->sums->method);
+    const struct causes causes =
+        causes_of_model(fleet, service, is_exact ? row->estimate.unavailability : (double)NAN);
+    if (causes.count == 0) {
+        row->cause_note = "Causes are not computed for a sampled estimate that has no exact model "
+                          "of at most 1,000 states.";
+    } else if (!is_exact && causes.count > 1) {
+        row->cause_note =
+            "A sampled estimate is split into causes in the proportions of its exact model.";
+    }
+    return causes;
+}
+
+/* Has the model a pre-vote option that is switched off? */
+static bool lacks_pre_vote(const struct spec_group *group)
+{
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        if (strcmp(group->model->options[i].name, "preVote") == 0) {
+            return group->options[i].number == 0;
+        }
+    }
+    return false;
+}
+
+static void add_causes(struct judging *judging, uint32_t service, struct outcome_downtime *row)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct run_spec *spec = judging->asked->cells[row->cell].spec;
+    const struct causes causes = find_causes(judging, &spec->fleet, service, row);
+    row->cause_count = causes.count;
+    row->causes = arena_alloc_array(arena, causes.count + 1, sizeof(*row->causes));
+    for (uint32_t i = 0; i < causes.count; i++) {
+        const struct cause *cause = &causes.items[i];
+        row->causes[i] =
+            (struct downtime_cause){cause->kind, cause->group, cause_title(cause, arena),
+                                    cause->share, cause->share * row->seconds.value};
+        if (cause->kind == CAUSE_REJOIN && cause->share >= REJOIN_SHARE &&
+            lacks_pre_vote(&spec->groups[0])) {
+            row->advice = arena_printf(
+                arena,
+                "Rejoining nodes cause %.0f%% of the downtime with %u replicas. Set the model "
+                "option 'preVote: true', so that they do not force an election.",
+                100 * cause->share, row->replicas);
+        }
+    }
+}
+
+/* ---------------------------------------------------------------------------------- rows */
+
+static bool has_downtime(const struct asked_cell *cell)
+{
+    return cell->spec->fleet.is_asked && !cell->spec->fleet.placement.is_asked;
+}
+
+/* Do cells with the same replica count differ in this axis of the sweep? */
+static bool is_variant_axis(const struct asked *asked, uint32_t axis)
+{
+    const char *first[FLEET_MACHINES + 1] = {NULL};
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        const struct asked_cell *cell = &asked->cells[i];
+        if (!has_downtime(cell) || axis >= cell->set_count) {
+            continue;
+        }
+        const char **known = &first[cell->spec->fleet.machines];
+        if (*known != NULL && strcmp(*known, cell->sets[axis]) != 0) {
+            return true;
+        }
+        *known = cell->sets[axis];
+    }
+    return false;
+}
+
+/* `is_variant` has one entry for each axis. */
+static const char *variant_of(struct arena *arena, const struct asked_cell *cell,
+                              const bool *is_variant)
+{
+    static const char prefix[] = "availability.";
+    const char *variant = "";
+    for (uint32_t axis = 0; axis < cell->set_count; axis++) {
+        const char *set = cell->sets[axis];
+        if (is_variant[axis]) {
+            set += strncmp(set, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0;
+            variant = arena_printf(arena, "%s%s%s", variant, *variant == '\0' ? "" : " ", set);
+        }
+    }
+    return variant;
+}
+
+static struct outcome_range seconds_of(const struct estimate *estimate)
+{
+    const double value = estimate->is_bound ? estimate->interval.high : estimate->unavailability;
+    const double high = estimate->interval.high;
+    return (struct outcome_range){downtime_s_per_year(value < 0 ? 0 : value),
+                                  downtime_s_per_year(estimate->interval.low),
+                                  downtime_s_per_year(high < 0 ? 0 : high), estimate->is_bound};
+}
+
+/* `row` has the members that all services of the cell share. */
+static void add_row(struct judging *judging, struct vec *rows, struct outcome_downtime row,
+                    uint32_t service, const struct estimate_sums *sums)
+{
+    row.sums = arena_memdup(&judging->outcome->arena, sums, sizeof(*sums));
+    row.estimate = estimate_of(sums, row.confidence);
+    if (isnan(row.estimate.unavailability)) {
+        return;
+    }
+    if (!row.is_loss) {
+        row.seconds = seconds_of(&row.estimate);
+        add_causes(judging, service, &row);
+    }
+    if (sums->method == ESTIMATE_DECOMPOSE) {
+        /* The cell's own run has no machine failures, so it says nothing about availability. */
+        const double year_s = downtime_s_per_year(1);
+        judging->outcome->cells[row.cell].availability = (struct outcome_range){
+            1 - row.seconds.value / year_s, fmax(0, 1 - row.seconds.high / year_s),
+            1 - row.seconds.low / year_s, false};
+    }
+    vec_append(rows, &row);
+}
+
+static void add_cell(struct judging *judging, struct vec *rows, uint32_t index,
+                     const bool *is_variant, struct estimate_sums *sums)
+{
+    const struct asked_cell *cell = &judging->asked->cells[index];
+    const struct spec_fleet *fleet = &cell->spec->fleet;
+    uint32_t count = 0;
+    judging->is_fine = estimate_load(judging->results, cell->id, NULL, sums, &count, judging->err);
+    struct outcome_downtime row = {
+        .cell = index,
+        .variant = variant_of(&judging->outcome->arena, cell, is_variant),
+        .replicas = fleet->machines,
+        .confidence = (double)fleet->confidence_millionths / 1e6,
+        .is_loss = fleet->placement.is_asked,
+        .cause_note = "",
+        .advice = "",
+        .gain = {NAN, NAN, NAN, false},
+    };
+    for (uint32_t service = 0; service < fleet->service_count && judging->is_fine; service++) {
+        row.service = fleet->services[service].name;
+        for (uint32_t i = 0; i < count; i++) {
+            /* The stored name may be truncated. */
+            if (strncmp(sums[i].service, row.service, sizeof(sums[i].service) - 1) == 0) {
+                add_row(judging, rows, row, service, &sums[i]);
+            }
+        }
+    }
+}
+
+static void add_gain(const struct outcome *outcome, struct outcome_downtime *row)
+{
+    for (uint32_t i = 0; i < outcome->downtime_count && !row->is_loss; i++) {
+        const struct outcome_downtime *other = &outcome->downtimes[i];
+        if (other->replicas < row->replicas && !other->is_loss &&
+            (row->fewer == NULL || other->replicas > row->fewer->replicas) &&
+            strcmp(other->variant, row->variant) == 0 &&
+            strcmp(other->service, row->service) == 0) {
+            row->fewer = other;
+        }
+    }
+    if (row->fewer == NULL || row->seconds.is_bound || row->fewer->seconds.is_bound) {
+        return;
+    }
+    const struct outcome_range *from = &row->fewer->seconds;
+    const struct outcome_range *to = &row->seconds;
+    row->gain.value = from->value - to->value;
+    row->gain.low = row->gain.value - hypot(from->value - from->low, to->high - to->value);
+    row->gain.high = row->gain.value + hypot(from->high - from->value, to->value - to->low);
+}
+
+void judge_downtime(struct judging *judging)
+{
+    const struct asked *asked = judging->asked;
+    struct outcome *outcome = judging->outcome;
+    uint32_t axes = 0;
+    bool has_fleet = false;
+    for (uint32_t i = 0; i < asked->cell_count; i++) {
+        axes = asked->cells[i].set_count > axes ? asked->cells[i].set_count : axes;
+        has_fleet = has_fleet || asked->cells[i].spec->fleet.is_asked;
+    }
+    if (!has_fleet) {
+        return;
+    }
+    bool *is_variant = arena_alloc_array(&outcome->arena, axes + 1, sizeof(*is_variant));
+    struct estimate_sums *sums =
+        arena_alloc_array(&outcome->arena, ESTIMATE_STORE_MAX, sizeof(*sums));
+    for (uint32_t axis = 0; axis < axes; axis++) {
+        is_variant[axis] = is_variant_axis(asked, axis);
+    }
+    struct vec rows;
+    vec_init(&rows, sizeof(struct outcome_downtime),
+             asked->cell_count * FLEET_SERVICES * ESTIMATE_METHOD_COUNT);
+    for (uint32_t i = 0; i < asked->cell_count && judging->is_fine; i++) {
+        if (asked->cells[i].spec->fleet.is_asked) {
+            add_cell(judging, &rows, i, is_variant, sums);
+        }
+    }
+    outcome->downtime_count = rows.count;
+    outcome->downtimes =
+        arena_memdup(&outcome->arena, rows.items, rows.count * sizeof(*outcome->downtimes));
+    vec_release(&rows);
+    for (uint32_t i = 0; i < outcome->downtime_count; i++) {
+        add_gain(outcome, &outcome->downtimes[i]);
+    }
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The availability estimates of an outcome, as every format shows them: downtime per year, its
+ * causes, and the gain over the next smaller replica count. Times are seconds per year. */
+#ifndef SQUALL_ANALYSIS_DOWNTIME_H
+#define SQUALL_ANALYSIS_DOWNTIME_H
+
+#include "analysis/fleet/causes.h"
+#include "analysis/outcome/outcome.h"
+
+struct downtime_cause {
+    enum cause_kind kind;
+    const char *group; /* "zone"; NULL unless the kind is CAUSE_GROUPS */
+    const char *title; /* "zone outages" */
+    double share;
+    double seconds;
+};
+
+/* One service in one cell. */
+struct outcome_downtime {
+    uint32_t cell;
+    const char *service;
+    /* The sweep's values apart from the replica count, "crews=1"; "": the sweep has no others */
+    const char *variant;
+    uint32_t replicas;
+    double confidence;
+    /* A placement: `estimate.unavailability` is the probability of data loss, and the members after
+     * it are unset. */
+    bool is_loss;
+    const struct estimate_sums *sums;
+    struct estimate estimate;
+    struct outcome_range seconds; /* never negative */
+    struct downtime_cause *causes;
+    uint32_t cause_count;   /* 0: `cause_note` gives the reason */
+    const char *cause_note; /* a sentence on the origin or absence of the causes; "": none */
+    const char *advice;     /* a sentence; "": none */
+    /* The same service and variant with the next smaller replica count; NULL: there is none */
+    const struct outcome_downtime *fewer;
+    /* Its downtime minus this one's. NaN: one of the two has only a bound. */
+    struct outcome_range gain;
+};
+
+/* The cause with the largest share; NULL: there are no causes. */
+const struct downtime_cause *downtime_largest_cause(const struct outcome_downtime *row);
+/* The row's cause with this title; NULL: it has none. */
+const struct downtime_cause *downtime_find_cause(const struct outcome_downtime *row,
+                                                 const char *title);
+/* The distinct titles of all causes, in the arena. */
+const char **downtime_cause_titles(const struct outcome *outcome, struct arena *arena,
+                                   uint32_t *count);
+/* The distinct `cause_note` and `advice` sentences of all rows, in the arena. */
+const char **downtime_notes(const struct outcome *outcome, struct arena *arena, uint32_t *count);
+
+/* Texts that all formats share. They are allocated in the arena. */
+/* "2.5 minutes" */
+const char *downtime_words(struct arena *arena, double seconds);
+/* "1.41 min (57%)". Minutes are used unless the row's total is far from that unit. */
+const char *downtime_cause_text(struct arena *arena, const struct outcome_downtime *row,
+                                const struct downtime_cause *cause);
+/* "4.9 minutes less" for a gain, "2.6 hours more" for a negative one. */
+const char *downtime_change_text(struct arena *arena, double gain_s);
+/* "3.6 minutes less to 5.2 minutes less"; "": the gain is exact or unknown. */
+const char *downtime_gain_interval(struct arena *arena, const struct outcome_downtime *row);
+/* "99.99852%", or "20.0 nines" where a percentage would be too long. */
+const char *downtime_availability_text(struct arena *arena, double unavailability);
+
+#endif
