@@ -91,7 +91,7 @@ MAIN := $(call OBJECTS,$(CLI_SOURCES)) $(TEXTS_CLI:%=$(OUT)/%.o)
 .DELETE_ON_ERROR:
 .SECONDARY:
 .PHONY: help deps deps-check deps-extra all demo quick check check-extra check-all check-fresh \
-  unit tidy golden bugs planted matrix bench bench-bare bench-base bench-peers calibrate replay format fuzz soak install uninstall deb clean
+  docs unit tidy golden bugs planted matrix bench bench-bare bench-base bench-peers calibrate replay format fuzz soak install uninstall deb clean
 
 all: $(SQUALL) $(OUT)/mine.so $(OUT)/squall-node.so $(SCHEMA) ## build the release binary (MODE=debug: with sanitizers)
 
@@ -300,6 +300,10 @@ fuzz: $(OUT)/fuzz ## mutate scenarios at the parser (N=iterations)
 soak: $(SQUALL) $(OUT)/bench ## longer campaigns: a thousand seeds of leader-crash and the real defects
 	$(Q)tests/soak.sh $(SQUALL)
 
+docs: $(SQUALL) ## regenerate the generated pages of docs/reference
+	$(Q)set -e; for page in $$($(SQUALL) list pages | cut -d ' ' -f 1); do \
+	  $(SQUALL) explain --page $$page >$(OUT)/page.md; mv $(OUT)/page.md docs/reference/$$page.md; done
+
 format: ## reformat all sources
 	$(Q)git ls-files '*.c' '*.h' | xargs clang-format -i
 
@@ -315,7 +319,7 @@ $(MANUAL): $(SQUALL)
 	$(Q)$(SQUALL) list commands | while read -r name summary; do \
 	  help2man -N --version-string=$(VERSION) -n "$$summary" "$(SQUALL) $$name" | \
 	  sed "s/^.TH [A-Z -]*/.TH \U\"squall-$$name\" /; s/^squall $$name /squall-$$name /" >$(@D)/squall-$$name.1; done
-	$(Q)help2man -N --version-string=$(VERSION) -n 'run storage and replication code against faults' $(SQUALL) >$@
+	$(Q)help2man -N --version-string=$(VERSION) -n 'deterministic fault-injecting simulator for distributed systems' $(SQUALL) >$@
 	$(Q)printf '%s\n' '.SH "SEE ALSO"' '.BR squall\-scenario (5),' >>$@
 	$(Q)$(SQUALL) list commands | sed 's/ .*//; s/-/\\-/g; s/.*/.BR squall\\-& (1),/; $$s/,$$//' >>$@
 

@@ -29,7 +29,7 @@ expect 2 'contains no matching run that failed' -- squall shrink lossy --seed 99
 
 # ---------------------------------------------------------------------------------------------- pinpoint
 # The power fails at 6s, whatever chance does: what it leaves of the disk is drawn then.
-expect 0 'breaks no-lost-acked-write at' '^  6s .* <- decided here' ' 100 %   8[0-9] \.\. 100 %' \
+expect 0 'violates no-lost-acked-write at' '^  6s .* <- decided here' ' 100 %   8[0-9] \.\. 100 %' \
     'fault    blackout: power-loss of n1 begins' -- squall pinpoint lossy.yaml --seed 2 -n 20 -j2
 cp "$log" pinpoint2
 expect 0 -- squall pinpoint lossy.yaml --seed 2 -n 20 -j1
@@ -37,20 +37,20 @@ cp "$log" pinpoint1
 expect 0 -- cmp pinpoint1 pinpoint2
 # Of a failure that is likely from the start the last power loss decides, and no rise by chance before it.
 sed 's/at: 6s, duration: [0-9a-z]*/every: 2s, between: [2s, 7s], duration: 500ms/; s/^name: .*/name: likely/' lossy.yaml >likely.yaml
-expect 0 'overlap: --continuations 100 tells more' 'fault    blackout: power-loss of n1 begins' -- \
+expect 0 'overlap; try --continuations 100' 'fault    blackout: power-loss of n1 begins' -- \
     squall pinpoint likely.yaml --seed 1 -j2
 expect 0 'inevitable from the start' '!decided' -- squall pinpoint echo.yaml --seed 1 -n 5
 expect 2 'seed 0x1 does not fail any check, so there is nothing to pinpoint' -- squall pinpoint tiny.yaml --seed 1
 
 # ---------------------------------------------------------------------------------------------- diff
-expect 1 'they part at event [0-9]+; before it:' '^tiny.yaml, seed 2:$' 'such as the bytes written' -- \
+expect 1 'the runs diverge at event [0-9]+; the events before it:' '^tiny.yaml, seed 2:$' 'such as the bytes written' -- \
     squall diff tiny.yaml --seed 1 --seed 2
-expect 0 'the same [0-9]+ records' -- squall diff tiny.yaml tiny.yaml --seed 3
+expect 0 'identical: [0-9]+ records' -- squall diff tiny.yaml tiny.yaml --seed 3
 expect 0 -- squall replay tiny.yaml --seed 3 --record tiny.record
-expect 0 'the same [0-9]+ records' -- squall diff tiny.record tiny.yaml --seed 3
+expect 0 'identical: [0-9]+ records' -- squall diff tiny.record tiny.yaml --seed 3
 expect 0 -- squall replay tiny.yaml --seed 3 --set load.steady.workload.updateProportion=100% --record other.record
 expect 1 'invoke +update key' 'invoke +read key' -- squall diff tiny.record other.record
-event=$(sed -n 's/^they part at event \([0-9]*\);.*/\1/p' "$log")
+event=$(sed -n 's/^the runs diverge at event \([0-9]*\);.*/\1/p' "$log")
 expect 0 " $event  steady   invoke " -- squall replay tiny.yaml --seed 3 --trace text --until "$event"
 expect 0 "! $event  steady   invoke " -- squall replay tiny.yaml --seed 3 --trace text --until $((event - 1))
 # What another build has recorded is no run of this one: the words are those of the other side.
@@ -58,12 +58,12 @@ python3 -c 'import sys
 data = bytearray(open("tiny.record", "rb").read())
 data[-32 * 100 + 16] ^= 1
 open("changed.record", "wb").write(data)'
-expect 1 'they part at event' '^changed.record, seed 3:' ' node [0-9]+: [a-z]+ [0-9a-f]{16} ' -- squall diff tiny.record changed.record
+expect 1 'the runs diverge at event' '^changed.record, seed 3:' ' node [0-9]+: [a-z]+ [0-9a-f]{16} ' -- squall diff tiny.record changed.record
 expect 0 -- squall run -q tiny.yaml --out diff1
-expect 0 'all runs that both results have are the same' -- squall diff diff1 out/tiny
+expect 0 'all runs that are in both results are identical' -- squall diff diff1 out/tiny
 expect 0 -- squall run -q tiny.yaml --set load.steady.rate=51/s --out diff2
-expect 1 'they part at event' -- squall diff diff1 diff2
-expect 2 'what with what' -- squall diff tiny.yaml --seed 1
+expect 1 'the runs diverge at event' -- squall diff diff1 diff2
+expect 2 'two runs are needed' -- squall diff tiny.yaml --seed 1
 
 # ---------------------------------------------------------------------------------------------- bisect
 expect 0 'pass' -- squall replay tiny.yaml --seed 1 --bisect

@@ -52,10 +52,10 @@ expect 0 'first violation: no-lost-acked-write' 'n1 +(deliver|send|cpu)' 'stoppe
 expect 0 ' complete ' '! of work$' '! goes on$' -- squall replay echo.yaml --seed 1 --stop-before-failure
 expect 0 'the violation: no-lost-acked-write' 'stopped' -- \
     squall replay echo.yaml --seed 1 --stop-before-failure=no-lost-acked-write
-expect 0 'nothing to stop before: no check fails' 'pass' -- squall replay tiny.yaml --stop-before-failure
-expect 0 'nothing to stop before: it holds' -- squall replay tiny.yaml --stop-before-failure=linearizable
-expect 0 "nothing to stop before: the run has no check 'linear'" -- squall replay tiny.yaml --stop-before-failure=linear
-expect 0 'nothing to stop before: no check fails' -- squall replay tiny.yaml --gdb
+expect 0 'no failure to stop before: no check fails' 'pass' -- squall replay tiny.yaml --stop-before-failure
+expect 0 'no failure to stop before: that check passes' -- squall replay tiny.yaml --stop-before-failure=linearizable
+expect 0 "no failure to stop before: the run has no check 'linear'" -- squall replay tiny.yaml --stop-before-failure=linear
+expect 0 'no failure to stop before: no check fails' -- squall replay tiny.yaml --gdb
 expect 5 'gdb is not installed. Install it with .apt-get install gdb' -- env PATH="$work/bin" squall replay echo.yaml --gdb
 if gdb -q -batch -ex run --args true 2>&1 | grep -q 'exited normally'; then
     expect 0 '^n1 at 1\.[0-9]*s, event [0-9]+: send to steady: answer: ok' '^#[0-9]+ .* request ' -- \
@@ -83,7 +83,7 @@ expect 0 '  n2       puts$' '  n2       log$' '!  n1  ' -- \
 expect 0 ' [0-9]+  n1       log      puts$' '!^   0.001000000  n1 ' -- squall replay prints.yaml --trace text
 expect 2 "takes 'node=n1,n2' or 'all', not 'n1'" -- squall replay prints.yaml --log n1
 expect 0 '!puts|printf|unended' -- squall run prints.yaml
-expect 0 'sweeps over 2 cells' 'pass' -- squall replay thresholds.yaml
+expect 0 'has 2 configurations' 'pass' -- squall replay thresholds.yaml
 expect 0 'digest is the stored one' -- squall replay thresholds.yaml --cell rate=60/s
 expect 2 "no cell 'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s
 
@@ -100,10 +100,10 @@ expect 0 ':type :ok' -- squall history echo --seed 1
 expect 2 'out/tiny/results.sqlite. contains no matching run' -- squall history tiny --seed 9
 expect 2 'contains no matching run' -- squall history thresholds --seed 1 --cell rate=1/s
 expect 2 "no operation has the key 'x'" -- squall history tiny --seed 2 --key x
-expect 2 'the model queue has no words' -- squall history tiny --seed 2 --model queue
+expect 2 'the model queue cannot express' -- squall history tiny --seed 2 --model queue
 expect 0 '^squall: seed 0x[0-9a-f]+$' ':type :ok' -- squall history tiny
 expect 2 'plug-ins are refused|--no-plugins' -- squall history echo --seed 1 --no-plugins
-expect 4 'NONDETERMINISM: .* stored one 00000000deadbeef' '!:type' -- squall history changed --seed 2
+expect 4 'NONDETERMINISM: .* stored digest is 00000000deadbeef' '!:type' -- squall history changed --seed 2
 expect 5 "cannot write 'nowhere/x'" -- squall history tiny --seed 2 -o nowhere/x
 
 # What goes out comes back to the same verdict, in every form.
@@ -178,11 +178,11 @@ for step in '0 write x 1' '0 write y 1' '1 read y 1' '1 read x null'; do
     printf '{"process":%s,"type":"ok","f":"%s","value":["%s",%s]}\n' "$1" "$2" "$3" "$4"
 done >causal.json
 for promise in causal causal-convergence causal-memory pram sequential; do
-    expect 1 "which breaks $promise|$promise: " '#6 must see that #0 wrote 1 to key "x"' -- \
+    expect 1 "which violates $promise|$promise: " '#6 must see that #0 wrote 1 to key "x"' -- \
         squall check-history causal.json -m register -c "$promise"
 done
 expect 3 'monotonic-writes: 0 comparisons' -- squall check-history causal.json -m register -c monotonic-writes
-expect 2 'not of a register' -- squall check-history causal.json -m register -c elements
+expect 2 'unique-ids, not register' -- squall check-history causal.json -m register -c elements
 cat >set.edn <<'END'
 {:process 0, :type :invoke, :f :add, :value 5}
 {:process 0, :type :ok, :f :add, :value 5}

@@ -53,7 +53,7 @@ holds 'in a line that never wraps' [ "$(grep -o '\[?7l' tty.log | wc -l)" -gt 0 
 holds 'and may wrap the others' [ "$(grep -o '\[?7l' tty.log | wc -l)" -eq "$(grep -o '\[?7h' tty.log | wc -l)" ]
 
 # ---------------------------------------------------------------------------------------------- one seed in the terminal
-expect 0 'as it is' 'goodput +[0-9]+/s' '!rate=' -- squall try tiny.yaml
+expect 0 'unchanged' 'goodput +[0-9]+/s' '!rate=' -- squall try tiny.yaml
 expect 0 'rate=10/s +rate=90/s' 'checks +pass +pass' -- squall try tiny.yaml --set load.steady.rate=10/s --set load.steady.rate=90/s
 expect 2 "unknown key 'lod'" -- squall try tiny.yaml --set lod.steady.rate=10/s
 expect 2 'runs no code' -- squall try the-talk
@@ -68,7 +68,7 @@ sweep: {faults.io.path: ["\x1b[31mRED\x1b[0m", "\x9b31m"]}
 seeds: 1..2
 END
 squall run steer.yaml >steer.log 2>&1
-expect 0 'steer.yaml: sound' -- squall check steer.yaml --set 'description="\x80 \x9f \ufffe \uffff"'
+expect 0 'steer.yaml: valid' -- squall check steer.yaml --set 'description="\x80 \x9f \ufffe \uffff"'
 holds 'a label is shown as text' grep -Fq '\x1b[31mRED' steer.log
 holds 'and no control character comes through' [ "$(tr -d '\11\12\40-\176\200-\377' <steer.log | wc -c)" -eq 0 ]
 

@@ -82,7 +82,7 @@ expect 0 'digest is the stored one' -- squall replay known.yaml --seed 3
 expect 3 '30 runs were not done' -- squall run known.yaml --time-budget 1ms
 expect 0 '30 of the runs were done before' -- ./rebuilt run known.yaml
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
-expect 0 'stored by other code, with the digest 00000000deadbeef' -- squall replay known.yaml --seed 3
+expect 0 'used different code and has the digest 00000000deadbeef' -- squall replay known.yaml --seed 3
 expect 4 'NONDETERMINISM' -- ./rebuilt replay known.yaml --seed 3
 expect 0 "the results of 'known' are from another build" 'had the digest 00000000deadbeef' '!done before' -- squall run known.yaml
 expect 0 '30 of the runs were done before' '!another build' -- squall run known.yaml
@@ -120,7 +120,7 @@ build value
 expect 0 '!done before' -- squall run built.yaml
 expect 0 '30 of the runs were done before' -- squall run built.yaml
 build 'value / 2'
-expect 1 'stored by other code' -- squall replay built.yaml
+expect 1 'the stored run used different code' -- squall replay built.yaml
 expect 1 '!done before' '✗ always +linearizable' -- squall run built.yaml
 expect 1 'digest is the stored one' -- squall replay built.yaml
 build value

@@ -35,7 +35,7 @@ echo 'sweep: {load.web.workload.type: [register, counter, queue]}' | sweep types
 replays types 3
 expect 0 'what led to|request' -- squall trace stored --seed 1 --cell type=queue
 expect 0 'operations, for --model' -- squall history stored --seed 1 --cell type=queue
-expect 0 'breaks linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
+expect 0 'violates linearizable' -- squall pinpoint stored --seed 1 --cell type=queue -j1 -n 2
 expect 0 'type: queue' '!recordCount: 1000' -- squall shrink stored --seed 1 --cell type=queue -j1 -q --max-runs 20
 echo 'sweep: {load.web.workload.updateProportion: [20%, 90%]}' | sweep proportions
 replays proportions 2
@@ -77,7 +77,7 @@ sed -i 's/"off"/full/' safe.yaml
 expect 1 -- squall run safe.yaml -j1 -q --set 'system.options.synchronous="off"'
 expect 0 'has different settings' 'still violates linearizable' -- squall shrink safe -j1 -q --max-runs 20
 expect 0 'has different settings' 'update key' -- squall trace safe
-expect 0 'has different settings' 'breaks linearizable' -- squall pinpoint safe -j1 -n 2
+expect 0 'has different settings' 'violates linearizable' -- squall pinpoint safe -j1 -n 2
 expect 0 'replay it with: squall replay out/safe/results.sqlite' -- squall replay safe.yaml
 expect 2 'does not fail any check' -- squall shrink safe --seed 1 -j1
 
@@ -92,6 +92,6 @@ done
 # Version 0.1.0 wrote recordings without a header.
 expect 0 -- squall replay tiny.yaml --seed 1 --record new.rec
 python3 -c 'import sys; sys.stdout.buffer.write(open("new.rec", "rb").read().split(b"\0", 4)[4])' >old.rec
-expect 0 'without a header' '^the same [0-9]+ records' -- squall diff old.rec tiny.yaml --seed 1
-expect 1 '^they part at' -- squall diff old.rec tiny.yaml --seed 2
+expect 0 'without a header' '^the runs are identical: [0-9]+ records' -- squall diff old.rec tiny.yaml --seed 1
+expect 1 '^the runs diverge at' -- squall diff old.rec tiny.yaml --seed 2
 finish
