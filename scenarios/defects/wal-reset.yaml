@@ -9,7 +9,7 @@ description: >
   gone. Acknowledged writes are missing or the database is corrupt, and no call
   fails when it happens. The control is the same
   database where only the writer checkpoints. No power is lost: the process is killed now and then because the model looks
-  at the whole database when it starts. With a repaired SQLite all seeds pass: models/README.md says how to try that.
+  at the whole database when it starts. With a repaired SQLite all seeds pass: docs/reference/model-notes.md shows how.
   Skipped where SQLite is of another series.
 labels: {class: defect, tier: pr, library: sqlite}
 time: {warmup: 1s, limit: 22s}
