@@ -116,7 +116,7 @@ static void add_theory(struct text *text, const struct hysteresis_branch *branch
                        const struct predict_request *request)
 {
     if (request == NULL) {
-        text_add(text, "    theory     says nothing of this scenario\n");
+        text_add(text, "    theory        no prediction for this scenario\n");
         return;
     }
     double hidden = mean_field_hidden_capacity(&request->system);
@@ -125,13 +125,15 @@ static void add_theory(struct text *text, const struct hysteresis_branch *branch
     char returns[32];
     text_printf(
         text,
-        "    theory     tips from %s on (saddle-node), returns at %s (hidden capacity %.6g/s)\n",
+        "    theory        collapses at %s (saddle-node: no trigger is needed from this load)\n"
+        "                  recovers at %s (the first level below the hidden capacity, %.6g/s)\n",
         format_load(mean_field_saddle_node(&request->system), saddle, sizeof(saddle)),
         format_load(level, returns, sizeof(returns)), hidden);
     if (level > 0 && branch->back_median > 0) {
         uint32_t apart = levels_between(branch->ramp, level, branch->back_median);
-        text_printf(text, "    difference %u level%s of the return\n", apart,
-                    apart == 1 ? "" : "s");
+        text_printf(
+            text, "    difference    %u level%s between the simulated and the predicted recovery\n",
+            apart, apart == 1 ? "" : "s");
     }
 }
 
@@ -141,7 +143,7 @@ static void add_load(struct text *text, const char *name, double load, struct in
     char here[32];
     char low[32];
     char high[32];
-    text_printf(text, "    %-10s %s", name, format_load(load, here, sizeof(here)));
+    text_printf(text, "    %-13s %s", name, format_load(load, here, sizeof(here)));
     if (range.low < range.high) {
         text_printf(text, " (%s to %s over %u seeds)", format_load(range.low, low, sizeof(low)),
                     format_load(range.high, high, sizeof(high)), seeds);
@@ -154,22 +156,23 @@ void hysteresis_add_branch(struct text *text, const struct hysteresis_branch *br
 {
     text_printf(text, "\n  %s\n", branch->label[0] == '\0' ? "all" : branch->label);
     if (branch->seeds > 0) {
-        add_load(text, "tips at", branch->tipping_median, branch->tipping, branch->seeds);
+        add_load(text, "collapses at", branch->tipping_median, branch->tipping, branch->seeds);
         if (branch->tipping.low < branch->tipping.high || !isinf(branch->tipping_median)) {
-            add_load(text, "returns at", branch->back_median, branch->back, branch->seeds);
+            add_load(text, "recovers at", branch->back_median, branch->back, branch->seeds);
         }
-        text_printf(text, "    loop area  %.6g (1/s)^2\n", branch->area);
+        text_printf(text, "    loop area     %.6g (1/s)^2\n", branch->area);
         add_theory(text, branch, request);
     }
     if (branch->left > 0) {
-        text_printf(text, "    %u of %u seeds were not back at the lowest level\n", branch->left,
-                    branch->seeds);
+        text_printf(text, "    %u of %u runs did not recover even at the lowest load\n",
+                    branch->left, branch->seeds);
     }
     if (branch->cut > 0) {
-        text_printf(text,
-                    "    %u run%s no whole series (cut by a limit, or half a dwell is shorter than "
-                    "a window of the series)\n",
-                    branch->cut, branch->cut == 1 ? " has" : "s have");
+        text_printf(
+            text,
+            "    %u run%s an incomplete time series: a limit was reached, or --dwell is shorter\n"
+            "    than 2 * time.window\n",
+            branch->cut, branch->cut == 1 ? " has" : "s have");
     }
 }
 
@@ -185,9 +188,10 @@ static void add_number(struct text *text, double value, int digits)
 void hysteresis_add_table(struct text *text, const struct hysteresis_branch *branch)
 {
     uint32_t last = hysteresis_steps(branch->ramp) - 1;
-    text_printf(text, "\n    %7s %21s %21s %21s\n", "", "answered/s", "sends", "in flight, up");
-    text_printf(text, "    %7s %10s %10s %10s %10s %10s %10s\n", "load/s", "up", "down", "up",
-                "down", "variance", "lag 1");
+    text_printf(text, "\n    %7s %21s %21s %21s\n", "", "goodput/s", "attempts per request",
+                "in flight, rising");
+    text_printf(text, "    %7s %10s %10s %10s %10s %10s %10s\n", "load/s", "rising", "falling",
+                "rising", "falling", "variance", "lag 1");
     for (uint32_t i = 0; i < branch->ramp->level_count && branch->seeds > 0; i++) {
         const struct hysteresis_step *up = &branch->steps[i];
         const struct hysteresis_step *down = &branch->steps[last - i];

@@ -81,7 +81,7 @@ static const char *difference_of(const struct beside_figure *figure, char *out, 
         snprintf(out, size, "%+.3gs", delta);
         break;
     case BESIDE_TIPS:
-        snprintf(out, size, "%+.2f%% of T", 100 * delta / figure->scale);
+        snprintf(out, size, "%+.2f%% of timeout", 100 * delta / figure->scale);
         break;
     case BESIDE_RATE:
     case BESIDE_NUMBER:
@@ -113,7 +113,7 @@ static void add_note(struct text *text, const char *note)
 
 void beside_add_head(struct text *text)
 {
-    add_line(text, "prediction beside", "predicted", "simulated", "over the seeds", "difference");
+    add_line(text, "quantity", "predicted", "simulated", "range over seeds", "difference");
 }
 
 void beside_add_figure(struct text *text, const struct beside_figure *figure)
@@ -154,33 +154,34 @@ const char *beside_limit(const struct predict_request *request, enum beside_line
     bool is_random = system->service == PREDICT_EXPONENTIAL;
     bool is_close = is_random && request->load_per_s > CLOSE * mean_field_saddle_node(system);
     if (system->budget >= 0 && system->is_budget_earned && line == BESIDE_RECOVERY) {
-        return "the fluid neglects the retries that are earned on the way back";
+        return "the fluid model ignores retries earned during recovery";
     }
     switch (line) {
     case BESIDE_HIDDEN:
         return is_service_long(system)
-                   ? "the service is not short against the time-out: chance helps it back"
+                   ? "service times are near the timeout, so random variation aids recovery"
                : is_random && system->capacity_per_s * system->timeout_s < SMALL
-                   ? "few requests fit into a time-out: chance helps a small system back"
+                   ? "few requests complete per timeout, so random variation aids recovery"
                    : "";
     case BESIDE_CLASS:
         return is_close && mean_field_class(system, request->load_per_s) == PREDICT_VULNERABLE
-                   ? "close to the saddle-node chance may tip it in a long run"
+                   ? "near the saddle-node, a long run may collapse at random"
                    : "";
     case BESIDE_TIPPING:
         if (is_service_long(system)) {
-            return "the service is not short against the time-out, which the fluid takes it to be";
+            return "the fluid model assumes service times far below the timeout";
         }
-        return is_close    ? "close to the saddle-node chance tips it after shorter triggers"
-               : is_random ? "the fluid knows no chance: seeds scatter around it"
+        return is_close    ? "near the saddle-node, shorter triggers may cause a collapse"
+               : is_random ? "the fluid model ignores randomness, so seeds vary around its value"
                            : "";
     case BESIDE_RECOVERY:
-        return is_random ? "the fluid knows no chance, which slows the end of a recovery" : "";
+        return is_random ? "the fluid model ignores randomness, which slows the end of a recovery"
+                         : "";
     case BESIDE_SADDLE:
-        return system->retry_delay_s > 0 ? "the mean field neglects the delay before a retry"
-               : is_random ? "a finite system tips below it by chance, in time; seen in 300 "
-                             "time-outs each"
-                           : "just above it the queue fills slowly; seen in 300 time-outs";
+        return system->retry_delay_s > 0 ? "the mean-field model ignores the retry delay"
+               : is_random
+                   ? "lower loads can collapse at random; each run lasts 300 timeouts"
+                   : "just above this load the queue fills slowly; each run lasts 300 timeouts";
     case BESIDE_SENDS:
         return "";
     }

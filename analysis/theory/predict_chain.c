@@ -134,7 +134,7 @@ bool chain_new(const struct chain_model *model, struct chain **result, struct er
         !is_positive(model->timeout_s) || model->servers < 1 || model->queue_states < 3 ||
         model->orbit_states < 1) {
         return err_set(err, ERR_INPUT,
-                       "a chain needs positive rates and three states of the queue");
+                       "the Markov chain needs positive rates and at least 3 queue states");
     }
     bool is_queue_minor = model->queue_states < model->orbit_states;
     uint32_t minor = is_queue_minor ? model->queue_states : model->orbit_states;

@@ -37,11 +37,11 @@ static void note_extras(const struct spec_group *group, struct text *notes)
     for (uint32_t i = 0; i < ARRAY_COUNT(extras); i++) {
         const struct sq_value *value = option_of(group, extras[i]);
         if (value != NULL && value->number != 0) {
-            text_printf(notes, "  - the server's %s is not considered\n", extras[i]);
+            text_printf(notes, "  - the server option %s is ignored\n", extras[i]);
         }
     }
     if (!is_choice(group, "target", "")) {
-        text_add(notes, "  - the group that the server itself calls is not considered\n");
+        text_add(notes, "  - the server's downstream group is ignored\n");
     }
 }
 
@@ -53,7 +53,7 @@ static void read_server(const struct spec_group *group, struct predict_system *s
     const struct sq_value *limit = option_of(group, "queueLimit");
     if (time == NULL) {
         text_printf(notes,
-                    "  - model %s states no service time: the capacity must come from --capacity\n",
+                    "  - model %s has no service time; specify the capacity with --capacity\n",
                     group->model_name);
         return;
     }
@@ -64,23 +64,24 @@ static void read_server(const struct spec_group *group, struct predict_system *s
     if (is_choice(group, "serviceLaw", "deterministic")) {
         system->service = PREDICT_CONSTANT;
     } else if (!is_choice(group, "serviceLaw", "exponential")) {
-        text_add(notes, "  - service times are taken to be exponential\n");
+        text_add(notes, "  - service times are assumed to be exponential\n");
     }
     if (group->count > 1) {
-        text_add(notes, "  - one node of the group is taken for all: no balancing is considered\n");
+        text_add(notes,
+                 "  - one node is assumed to receive all requests; load balancing is ignored\n");
     }
     if (!is_choice(group, "discipline", "fifo")) {
-        text_add(notes, "  - requests are taken to be served in order of arrival (fifo)\n");
+        text_add(notes, "  - requests are assumed to be served in FIFO order\n");
     }
     if (!is_choice(group, "cancellation", "none")) {
-        text_add(notes, "  - the server is taken not to cancel what clients gave up\n");
+        text_add(notes, "  - the server is assumed not to cancel abandoned requests\n");
     }
     if (!is_choice(group, "limiter", "none")) {
-        text_add(notes, "  - the concurrency limiter is not considered\n");
+        text_add(notes, "  - the concurrency limiter is ignored\n");
     }
     note_extras(group, notes);
     if (system->queue_limit > 0 && !is_choice(group, "onFull", "drop")) {
-        text_add(notes, "  - a full queue is taken to lose requests in silence, not to answer\n");
+        text_add(notes, "  - a full queue is assumed to drop requests without a response\n");
     }
 }
 
@@ -91,7 +92,7 @@ static void read_client(const struct spec_client *client, struct predict_request
     system->timeout_s = (double)client->timeout_ns / NS_IN_A_S;
     system->retries = client->attempts_max == 0 ? 0 : client->attempts_max - 1;
     if (system->retries > PREDICT_RETRIES_MAX) {
-        text_printf(notes, "  - retries are counted up to %d\n", PREDICT_RETRIES_MAX);
+        text_printf(notes, "  - at most %d retries are modeled\n", PREDICT_RETRIES_MAX);
         system->retries = PREDICT_RETRIES_MAX;
     }
     if (client->deadline_ns < INT64_MAX && client->timeout_ns > 0) {
@@ -107,11 +108,11 @@ static void read_client(const struct spec_client *client, struct predict_request
     if (client->backoff != SPEC_BACKOFF_NONE) {
         system->retry_delay_s = (double)client->backoff_initial_ns / NS_IN_A_S;
         if (client->backoff != SPEC_BACKOFF_FIXED || client->jitter != SPEC_JITTER_NONE) {
-            text_add(notes, "  - every retry is taken to wait for the initial back-off\n");
+            text_add(notes, "  - every retry is assumed to wait for the initial backoff\n");
         }
     }
     if (system->retries > 0 && !client->ignores_late) {
-        text_add(notes, "  - late answers are taken to be ignored (client.lateAnswers)\n");
+        text_add(notes, "  - late responses are assumed to be ignored (client.lateAnswers)\n");
     }
     uint32_t cost = client->budget_timeout_cost;
     if (client->budget == SPEC_BUDGET_TOKENS && cost > 0) {
@@ -122,15 +123,16 @@ static void read_client(const struct spec_client *client, struct predict_request
         system->is_budget_earned = is_earned;
         request->budget_burst = (double)client->budget_capacity / cost;
         if (!is_earned && client->budget_success_milli > 0) {
-            text_add(notes, "  - only calls are taken to fill the budget, not successes\n");
+            text_add(notes,
+                     "  - the retry budget is assumed to refill per request, not per success\n");
         }
     }
     bool is_other = client->budget != SPEC_BUDGET_NONE && client->budget != SPEC_BUDGET_TOKENS;
     if (is_other || client->hedging.is_enabled || client->breaker.is_enabled ||
         client->pacing.is_enabled || client->throttling.is_enabled || client->outlier.is_enabled ||
         client->limits.retries > 0 || client->concurrency_max > 0) {
-        text_add(notes, "  - of the client's policy only time-out, retries, back-off and a bucket "
-                        "of tokens are considered\n");
+        text_add(notes, "  - client policies other than timeout, retries, backoff and a token "
+                        "bucket are ignored\n");
     }
 }
 
@@ -165,7 +167,9 @@ static void read_trigger(const struct run_spec *spec, double load_per_s,
         }
     }
     if (spec->fault_count > 0) {
-        text_add(notes, "  - the scenario's faults are not of a kind the fluid knows\n");
+        text_add(
+            notes,
+            "  - the faults are ignored because the fluid model does not support their kinds\n");
     }
 }
 
@@ -177,17 +181,17 @@ bool predict_from_spec(const struct run_spec *spec, struct predict_request *requ
         load = spec->loads[i].is_trigger ? NULL : &spec->loads[i];
     }
     if (load == NULL) {
-        return err_set(err, ERR_INPUT, "the scenario has no load but triggers");
+        return err_set(err, ERR_INPUT, "the scenario has only trigger loads; add a steady load");
     }
     ASSERT(load->client.target_group < spec->group_count);
     if (load->rate_per_1000s > 0) {
         request->load_per_s = (double)load->rate_per_1000s / PER_1000S;
     }
     if (load->stage_count > 0) {
-        text_printf(notes, "  - the load '%s' changes; its first rate is taken\n", load->name);
+        text_printf(notes, "  - the load '%s' varies; its first rate is used\n", load->name);
     }
     if (load->rate_per_1000s == 0) {
-        text_printf(notes, "  - the load '%s' has no rate of its own: give --load\n", load->name);
+        text_printf(notes, "  - the load '%s' has no rate; specify one with --load\n", load->name);
     }
     read_server(&spec->groups[load->client.target_group], &request->system, notes);
     read_client(&load->client, request, notes);
@@ -195,7 +199,7 @@ bool predict_from_spec(const struct run_spec *spec, struct predict_request *requ
     if (load->client.copies > 1) {
         request->load_per_s /= load->client.copies;
         text_printf(notes,
-                    "  - the load '%s' is shared by %u copies of '%s': this is one of them\n",
+                    "  - the load '%s' is shared by %u copies of '%s'; one copy is modeled\n",
                     load->name, load->client.copies, load->client.target);
     }
     return true;

@@ -62,7 +62,7 @@ static void add_system(struct text *text, const struct predict_request *request)
     char service[32];
     char timeout[32];
     text_printf(
-        text, "%.6g/s by %u server%s (%s service of %s), time-out %s, %u retr%s",
+        text, "capacity %.6g/s, %u server%s, %s service time %s\ntimeout %s, %u retr%s",
         system->capacity_per_s, system->servers, system->servers == 1 ? "" : "s",
         system->service == PREDICT_CONSTANT ? "constant" : "exponential",
         predict_format_time(system->servers / system->capacity_per_s, service, sizeof(service)),
@@ -73,16 +73,16 @@ static void add_system(struct text *text, const struct predict_request *request)
                     predict_format_time(system->retry_delay_s, service, sizeof(service)));
     }
     if (system->budget >= 0) {
-        text_printf(text, ", budget %.4g%% of the %s", system->budget * 100,
-                    system->is_budget_earned ? "successes" : "calls");
+        text_printf(text, ", budget %.4g%% of %s", system->budget * 100,
+                    system->is_budget_earned ? "successes" : "requests");
         if (request->budget_burst > 0) {
             text_printf(text, " (burst %.6g)", request->budget_burst);
         }
     }
     if (system->queue_limit > 0) {
-        text_printf(text, ", queue of %.6g\n\n", system->queue_limit);
+        text_printf(text, ", queue limit %.6g\n\n", system->queue_limit);
     } else {
-        text_add(text, ", no limit of the queue\n\n");
+        text_add(text, ", no queue limit\n\n");
     }
 }
 
@@ -100,28 +100,28 @@ static bool is_queue_short(const struct predict_system *system)
 static void add_capacity(struct text *text, const struct predict_request *request)
 {
     const struct predict_system *system = &request->system;
-    char meaning[160];
     const char *why = !is_budget_binding(system) ? "capacity / (retries + 1)"
-                      : system->is_budget_earned ? "a stuck server earns no retries"
+                      : system->is_budget_earned ? "failed requests earn no retries"
                                                  : "capacity / (1 + budget)";
-    why = is_queue_short(system) ? "the queue is too short to be late" : why;
-    snprintf(meaning, sizeof(meaning), "below it every trigger is survived: %s", why);
-    add_number(text, "hidden capacity", mean_field_hidden_capacity(system), "/s", meaning);
+    why = is_queue_short(system) ? "the queue is too short to cause timeouts" : why;
+    add_number(text, "hidden capacity", mean_field_hidden_capacity(system), "/s",
+               "below this load, the server recovers from any trigger");
+    text_printf(text, "%-35s   (%s)\n", "", why);
     add_number(text, "saddle-node", mean_field_saddle_node(system), "/s",
-               "from it on the server collapses without any trigger");
+               "the load at which the server collapses without a trigger");
     add_number(text, "queue bound", law_queue_bound(system->capacity_per_s, system->timeout_s), "",
-               "a queue of at most this many cannot hold it stuck");
+               "largest queue limit that guarantees recovery");
 }
 
 static void add_roots(struct text *text, const struct predict_request *request)
 {
     struct mean_field_root roots[MEAN_FIELD_ROOTS_MAX];
     uint32_t count = mean_field_roots(&request->system, request->load_per_s, roots);
-    text_printf(text, "\n%-20s %14s %10s %14s\n", "fixed points", "attempts/s", "time out",
-                "answered/s");
+    text_printf(text, "\n%-20s %14s %10s %14s\n", "steady states", "attempts/s", "timed out",
+                "goodput/s");
     for (uint32_t i = 0; i < count; i++) {
-        const char *name = roots[i].is_stable ? "healthy" : "separatrix";
-        name = roots[i].is_stable && roots[i].timeout_share > 0.5 ? "stuck" : name;
+        const char *name = roots[i].is_stable ? "healthy" : "tipping point";
+        name = roots[i].is_stable && roots[i].timeout_share > 0.5 ? "overloaded" : name;
         char share[32];
         double percent = roots[i].timeout_share * 100;
         bool is_tiny = percent > 0 && percent < TINY_PERCENT;
@@ -158,8 +158,8 @@ static void add_corrected(struct text *text, const struct predict_request *reque
     system.retry_delay_s += service;
     double tipping = fluid_tipping_duration(&system, request->load_per_s, request->trigger,
                                             request->budget_burst);
-    add_time(text, "  with own service", tipping,
-             "the same, with one mean service in the time-out");
+    add_time(text, "  corrected", tipping,
+             "with the mean service time subtracted from the timeout");
 }
 
 static void add_trigger(struct text *text, const struct predict_request *request)
@@ -173,11 +173,12 @@ static void add_trigger(struct text *text, const struct predict_request *request
                                             request->budget_burst);
     text_printf(text, "\ntrigger              %14s\n", name);
     if (mean_field_class(&request->system, request->load_per_s) == PREDICT_UNSTABLE) {
-        text_add(text, "  none is needed: at this load the server collapses by itself\n");
+        text_add(text, "  at this load the server collapses without a trigger\n");
         return;
     }
     add_time(text, "  tipping duration", tipping,
-             isinf(tipping) ? "no such trigger sticks" : "the shortest that sticks");
+             isinf(tipping) ? "the server recovers after a trigger of any duration"
+                            : "shortest trigger after which the server does not recover");
     if (!isinf(tipping)) {
         add_corrected(text, request);
     }
@@ -189,22 +190,22 @@ static void add_trigger(struct text *text, const struct predict_request *request
     text_printf(text, "  after %-11s ", predict_format_time(trigger.duration_s, duration, 32));
     switch (run.end) {
     case FLUID_RECOVERED:
-        text_printf(text, "%14s   nothing is late or lost any more from %s after its end,\n",
-                    "recovers", predict_format_time(run.late_until_s, back, sizeof(back)));
-        text_printf(text, "%-35s   and the queue is empty from %s\n", "",
+        text_printf(text, "%14s   timeouts and drops stop %s after the trigger ends,\n", "recovers",
+                    predict_format_time(run.late_until_s, back, sizeof(back)));
+        text_printf(text, "%-35s   and the queue is empty after %s\n", "",
                     predict_format_time(run.empty_at_s, back, sizeof(back)));
         break;
     case FLUID_STUCK:
-        text_printf(text, "%14s   the retries alone keep it late for ever\n", "stuck");
+        text_printf(text, "%14s   retries alone sustain the overload\n", "no recovery");
         break;
     case FLUID_UNDECIDED:
-        text_printf(text, "%14s   it oscillates\n", "undecided");
+        text_printf(text, "%14s   the queue length oscillates\n", "undecided");
         break;
     }
     if (run.end != FLUID_STUCK) {
         add_number(text, "  longest queue", run.queue_max, "", "requests");
     }
-    add_number(text, "  most attempts", run.amplification_max, "", "for each fresh call");
+    add_number(text, "  peak amplification", run.amplification_max, "", "attempts per request");
 }
 
 /* Loads from half the hidden capacity to the saddle-node. */
@@ -215,8 +216,7 @@ static void add_loads(struct text *text, const struct predict_request *request)
     double low = mean_field_hidden_capacity(&request->system);
     double high = mean_field_saddle_node(&request->system);
     if (high <= 0) {
-        text_add(text,
-                 "\nno load is answered in time: the service takes longer than the time-out\n");
+        text_add(text, "\nno request can succeed: the service time exceeds the timeout\n");
         return;
     }
     bool has_duration = request->trigger.duration_s > 0;
@@ -224,7 +224,7 @@ static void add_loads(struct text *text, const struct predict_request *request)
     text_printf(text, "\n%12s  %-12s %18s", "load", "class", "tipping duration");
     if (has_duration) {
         text_printf(
-            text, "   back after %s",
+            text, "   recovery time after %s",
             predict_format_time(request->trigger.duration_s, numbers[0], sizeof(numbers[0])));
     }
     text_printf(text, "   (%s)\n", name);
@@ -263,11 +263,12 @@ static void solve_chain(struct text *text, const struct chain_model *model)
     uint32_t crowd = model->orbit_states - 1;
     chain_hitting_times(chain, (struct chain_set){full - full / 10, full, 0, crowd}, values);
     text_printf(text, "%u x %u states\n", model->queue_states, model->orbit_states);
-    add_time(text, "  healthy to full", values[0], "mean time to tip by chance alone");
+    add_time(text, "  time to collapse", values[0],
+             "mean time until random variation fills the queue");
     chain_hitting_times(chain, (struct chain_set){0, 0, 0, crowd}, values);
     double stuck = (model->retries + 1) * model->load_per_s * model->timeout_s;
-    add_time(text, "  full to empty", values[full * model->orbit_states + (uint32_t)stuck],
-             "mean time to come back by chance alone");
+    add_time(text, "  time to recover", values[full * model->orbit_states + (uint32_t)stuck],
+             "mean time until random variation empties a full queue");
     chain_stationary(chain, values);
     double late = 0;
     for (size_t i = 0; i < count; i++) {
@@ -275,13 +276,14 @@ static void solve_chain(struct text *text, const struct chain_model *model)
     }
     char share[32];
     snprintf(share, sizeof(share), "%.3g%%", late * 100);
-    text_printf(text, "%-20s %14s   in the long run, with the queue more than half full\n",
-                "  share of time", share);
+    text_printf(text, "%-20s %14s   long-run percentage of time with the queue over half full\n",
+                "  time overloaded", share);
     add_time(text, "  mixing time", log2(100) * chain_relaxation_time(chain),
-             "log2(100) relaxation times");
+             "time to reach the steady state (log2(100) relaxation times)");
     text_add(text,
-             "  The chain forgets how long a client has waited. Beside simulations, times below a "
-             "thousand\n  time-outs were right to a factor of three, longer ones to one of ten.\n");
+             "  The chain ignores how long a client has waited. Compared with simulations, times "
+             "below 1000\n"
+             "  timeouts were accurate to a factor of 3, and longer times to a factor of 10.\n");
     free(values);
     chain_free(chain);
 }
@@ -292,17 +294,17 @@ static void add_chain(struct text *text, const struct predict_request *request)
     double work = system->capacity_per_s * system->timeout_s;
     double queue = system->queue_limit > 0 ? system->queue_limit : ceil(2.5 * work);
     double orbit = ceil(1.5 * (system->retries + 1) * request->load_per_s * system->timeout_s);
-    text_add(text, "\nchain of queue and orbit   ");
+    text_add(text, "\nMarkov chain of queue and retries: ");
     if (is_budget_binding(system) || system->service != PREDICT_EXPONENTIAL) {
-        text_add(text, "not applicable: it knows no budget and only exponential service\n");
+        text_add(text, "needs exponential service times and no retry budget\n");
         return;
     }
     if (system->retries == 0 || is_queue_short(system)) {
-        text_add(text, "not applicable: there is no second state\n");
+        text_add(text, "not applicable: there is no overloaded steady state\n");
         return;
     }
     if (queue > 1e5 || orbit > 1e5) {
-        text_printf(text, "not solved: some %.6g x %.6g states are too many\n", queue, orbit);
+        text_printf(text, "not solved: about %.6g x %.6g states are too many\n", queue, orbit);
         return;
     }
     struct chain_model model = {
@@ -322,32 +324,34 @@ static void add_limits(struct text *text, const struct predict_request *request)
     const struct predict_system *system = &request->system;
     double service = system->servers / system->capacity_per_s;
     double load = request->load_per_s;
-    text_add(text, "\nwhere this does not hold\n");
+    text_add(text, "\nlimits of this prediction\n");
     if (service * SHORT >= system->timeout_s) {
-        text_printf(text,
-                    "  - the mean service is %.3g of the time-out, not short against it: attempts "
-                    "time out\n    while they are served, and the fluid's durations are off\n",
-                    service / system->timeout_s);
+        text_printf(
+            text,
+            "  - the mean service time is %.3g times the timeout, so attempts can time out during\n"
+            "    service and the predicted durations are inaccurate\n",
+            service / system->timeout_s);
     }
     if (system->queue_limit <= 0) {
-        text_add(text, "  - the queue has no limit: a stuck server's backlog grows for ever, and "
-                       "after the load\n    falls below the hidden capacity it must be worked off "
-                       "first, which can look stuck\n");
+        text_add(text, "  - the queue has no limit, so the backlog grows throughout an overload. "
+                       "Even below the\n"
+                       "    hidden capacity, draining it can take long enough to look like a "
+                       "failure to recover\n");
     }
     if (load > CLOSE * mean_field_saddle_node(system) && system->service == PREDICT_EXPONENTIAL &&
         mean_field_class(system, load) == PREDICT_VULNERABLE) {
-        text_add(text,
-                 "  - the load is close to the saddle-node: chance alone may tip it; triggers "
-                 "shorter than\n    the tipping duration then stick with some probability\n");
+        text_add(text, "  - the load is close to the saddle-node, so random variation or a trigger "
+                       "shorter than\n"
+                       "    the tipping duration may cause a collapse\n");
     }
     if (system->retry_delay_s > 0) {
-        text_add(text, "  - fixed points neglect the delay before a retry; it does not move the "
+        text_add(text, "  - the steady states ignore the retry delay, which does not affect the "
                        "hidden capacity\n");
     }
-    text_add(text,
-             "  - clients are open: calls arrive whatever becomes of earlier ones; the server "
-             "works on\n    attempts in order of arrival and does not learn that a client gave "
-             "up\n");
+    text_add(
+        text,
+        "  - the load is open-loop: new requests arrive regardless of earlier responses\n"
+        "  - the server processes attempts in FIFO order, including those that have timed out\n");
 }
 
 void predict_text_add(struct text *text, const struct predict_request *request)

@@ -130,7 +130,7 @@ static const char *format_difference(const struct recovery_point *point, char *o
 
 void recovery_add_head(struct text *text)
 {
-    text_printf(text, "  %12s  %10s  %-18s  %10s  %s\n", "back", "median", "95%", "theory",
+    text_printf(text, "  %12s  %10s  %-18s  %10s  %s\n", "recovered", "median", "95% CI", "theory",
                 "difference");
 }
 

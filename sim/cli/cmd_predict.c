@@ -15,46 +15,46 @@
 #include <string.h>
 
 static const char doc[] =
-    "Predicts from theory whether a server comes back by itself: hidden capacity, saddle-node, "
-    "fixed points, the shortest trigger that sticks, recovery time, and how long chance alone "
-    "needs.\v"
-    "The capacity is that of all servers together. Without --load: a table over all loads. The "
-    "chain of queue and orbit is solved when capacity times time-out is below some fifty.\n\n"
-    "A SCENARIO fills in load, clients, server (model server) and trigger, of its first cell; "
-    "options come on top of it, and --set chooses another cell.\n\n"
-    "--simulate runs what is predicted, the first cell of the scenario or a model server with "
-    "these numbers, and prints both and the difference: hidden capacity, saddle-node, class, the "
-    "shortest trigger that sticks, recovery time, sends. It takes seconds to a minute.\n\n"
-    "Laws with a closed form, as --law NAME KEY=VALUE... ([...]: may be left out):\n"
+    "Uses queueing theory to predict whether a server recovers from an overload, the shortest "
+    "trigger after which it does not, and the recovery time.\v"
+    "The hidden capacity is the load below which the server recovers from any trigger. The "
+    "saddle-node is the load at which it collapses without a trigger. Without --load, a table "
+    "covers a range of loads. If capacity times timeout is below about 50, a Markov chain also "
+    "gives the mean time to a random collapse.\n\n"
+    "A SCENARIO supplies the load, clients, server and trigger of its first configuration. Options "
+    "override these values. Use --set to select another configuration.\n\n"
+    "--simulate also runs the scenario, or the model 'server' with the given values, and compares "
+    "the results with the prediction. This can take a minute.\n\n"
+    "Closed-form formulas, used as --law NAME KEY=VALUE... ([...] is optional):\n"
     "  batch items=1200 service=10ms [workers=2] timeout=3s\n"
-    "              is a batch that times out and asks again ever done?\n"
+    "              whether a batch that retries on timeout ever completes\n"
     "  error-path capacity=300/s cost=300% load=150/s\n"
-    "              failures that cost so much of what a success costs\n"
+    "              goodput when errors cost this percentage of a success\n"
     "  gc heap=170 service=690us [pause=380ms pausePerRequest=530us] workers=100\n"
     "     load=220/s\n"
-    "              garbage collection that takes longer with more in memory\n"
+    "              capacity when GC pauses grow with in-flight requests\n"
     "  cache database=300/s hit=90% [fanOut=1]\n"
-    "              load that a flush survives\n"
+    "              highest load that recovers from a cache flush\n"
     "  refill keys=5000 [skew=99%] database=100/s load=300/s timeout=3s\n"
-    "              the same for keys by Zipf's law, hot ones being back first\n"
+    "              the same for Zipf-distributed keys (hot keys refill first)\n"
     "  resync size=8GB save=120MB/s send=200MB/s load=100MB/s\n"
     "         [hard=256MB soft=64MB softTime=60s]\n"
-    "              full copies that begin again\n"
+    "              write rate at which a full resync never completes\n"
     "  offered load=10100/s capacity=10000/s attempts=10\n"
-    "              an overload with retries\n"
+    "              attempts per second in an overload with retries\n"
     "  queue-bound capacity=300/s timeout=1s\n"
-    "              the queue that cannot stick\n"
+    "              largest queue limit that guarantees recovery\n"
     "  erlang capacity=300/s [servers=30] load=270/s\n"
-    "              waiting in M/M/c\n"
+    "              waiting probability and mean latency of an M/M/c queue\n"
     "  gossip nodes=64 [interval=1s apart=1]\n"
-    "              until all have heard of what one did, or so many that were cut off\n"
+    "              time for updates on 'apart' nodes to reach all nodes\n"
     "  fleet machines=5 needed=3 life=99h repair=1h [crews=1 shocks=1%\n"
     "        failover=10s]\n"
     "              downtime of machines that fail and are repaired\n"
     "  copysets nodes=5000 [lost=1% replicas=3 scatter=10 trials=100000 seed=1]\n"
-    "              data lost when many nodes are lost at once, with a simulation\n"
+    "              probability of data loss when many nodes fail together\n"
     "  runs numbers=6 [bits=32 loose=6 receivers=1]\n"
-    "              how many there are: what arrives, in which order\n\n"
+    "              number of possible runs, given message loss and reordering\n\n"
     "Examples:\n"
     "  squall predict --capacity 300/s --servers 30 --timeout 1s --retries 1\n"
     "  squall predict --capacity 300/s --timeout 1s --retries 1 --load 280/s \\\n"
@@ -67,7 +67,7 @@ static const char doc[] =
     "  squall predict hotos-retries --simulate --set client.retry.maxAttempts=2\n"
     "  squall predict --law batch items=1200 service=10ms workers=2 timeout=3s\n"
     "  squall predict --law fleet machines=5 needed=3 life=99h repair=1h\n\n"
-    "Exit status 0: the prediction was printed; 2: the command line is wrong.";
+    "Exit status: 0 the prediction was printed, 2 usage error.";
 
 enum {
     KEY_CAPACITY = 256,
@@ -92,34 +92,37 @@ enum {
 };
 
 static const struct argp_option options[] = {
-    {"capacity", KEY_CAPACITY, "RATE", 0, "requests served by all servers together, such as 300/s",
-     0},
-    {"servers", KEY_SERVERS, "N", 0, "servers that share one queue (default 1)", 0},
-    {"service", KEY_SERVICE, "LAW", 0, "law of the service time: exponential (default) or constant",
-     0},
+    {"capacity", KEY_CAPACITY, "RATE", 0, "total capacity of all servers, such as 300/s", 0},
+    {"servers", KEY_SERVERS, "N", 0, "number of servers that share one queue (default 1)", 0},
+    {"service", KEY_SERVICE, "KIND", 0,
+     "service time distribution: exponential (default) or constant", 0},
     {"queue", KEY_QUEUE, "N", 0,
-     "requests waiting and in service; the rest is lost (default no limit)", 0},
-    {"timeout", KEY_TIMEOUT, "TIME", 0, "time-out of one attempt", 0},
-    {"retries", KEY_RETRIES, "N", 0, "after the first attempt (default 0)", 0},
-    {"retry-delay", KEY_DELAY, "TIME", 0, "between a time-out and the next attempt (default 0)", 0},
-    {"budget", KEY_BUDGET, "SHARE", 0,
-     "retries for each fresh call, such as 10% (default no budget)", 0},
-    {"earned", KEY_EARNED, NULL, 0, "only calls that succeed fill the budget, as in AWS's SDKs", 0},
-    {"burst", KEY_BURST, "N", 0, "retries saved up in the budget at first, and at most (default 0)",
+     "maximum number of requests queued or in service; others are dropped (default no limit)", 0},
+    {"timeout", KEY_TIMEOUT, "TIME", 0, "timeout of one attempt", 0},
+    {"retries", KEY_RETRIES, "N", 0, "number of retries after the first attempt (default 0)", 0},
+    {"retry-delay", KEY_DELAY, "TIME", 0,
+     "delay between a timeout and the next attempt (default 0)", 0},
+    {"budget", KEY_BUDGET, "PERCENT", 0,
+     "retry budget as a percentage of new requests, such as 10% (default no budget)", 0},
+    {"earned", KEY_EARNED, NULL, 0,
+     "only successful requests refill the budget, as in the AWS SDKs", 0},
+    {"burst", KEY_BURST, "N", 0, "initial and maximum number of retries in the budget (default 0)",
      0},
-    {"load", KEY_LOAD, "RATE", 0, "fresh calls", 0},
+    {"load", KEY_LOAD, "RATE", 0, "offered load, excluding retries", 0},
     {"trigger", KEY_TRIGGER, "KIND", 0, "freeze (default), capacity or load", 0},
-    {"factor", KEY_FACTOR, "SHARE", 0,
-     "of the capacity or the load during the trigger, such as 20%", 0},
-    {"duration", KEY_DURATION, "TIME", 0, "of the trigger (default: only the tipping duration)", 0},
+    {"factor", KEY_FACTOR, "PERCENT", 0,
+     "relative capacity or load during the trigger, such as 20%", 0},
+    {"duration", KEY_DURATION, "TIME", 0,
+     "duration of the trigger (default: print only the tipping duration)", 0},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario, as `squall run` does", 0},
     {"simulate", KEY_SIMULATE, NULL, 0,
-     "run it as well: prediction and simulation side by side, and their difference", 0},
+     "also simulate the system, and compare the results with the prediction", 0},
     {"beside", KEY_SIMULATE, NULL, OPTION_ALIAS, NULL, 0},
-    {"seeds", KEY_SEEDS, "N", 0, "seeds of each question to the simulation (default 5)", 0},
+    {"seeds", KEY_SEEDS, "N", 0, "number of seeds for each simulated value (default 5)", 0},
     {"seed", KEY_SEEDS, NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 0},
     {"law", KEY_LAW, "NAME", 0,
-     "a closed form instead: batch, error-path, gc, cache, refill, resync, offered, queue-bound, "
+     "evaluate a formula instead: batch, error-path, gc, cache, refill, resync, offered, "
+     "queue-bound, "
      "erlang, gossip, fleet, copysets or runs",
      0},
     {0},
@@ -212,14 +215,14 @@ static bool read_kind(const char *text, enum trigger_kind *kind, struct err *err
             return true;
         }
     }
-    return err_set(err, ERR_INPUT, "'%s' is none of freeze, capacity, load", text);
+    return err_set(err, ERR_INPUT, "'%s' must be freeze, capacity or load", text);
 }
 
 static bool read_service(const char *text, enum predict_service *service, struct err *err)
 {
     bool is_constant = strcmp(text, "constant") == 0;
     if (!is_constant && strcmp(text, "exponential") != 0) {
-        return err_set(err, ERR_INPUT, "'%s' is none of exponential, constant", text);
+        return err_set(err, ERR_INPUT, "'%s' must be exponential or constant", text);
     }
     *service = is_constant ? PREDICT_CONSTANT : PREDICT_EXPONENTIAL;
     return true;
@@ -391,8 +394,8 @@ static int read_scenario(struct arguments *arguments, struct text *notes)
         return status;
     }
     if (opened.plan.cell_count > 1) {
-        text_printf(notes, "  - of %u cells the first: %s\n", opened.plan.cell_count,
-                    opened.plan.cells[0].label);
+        text_printf(notes, "  - the first of %u configurations is used: %s\n",
+                    opened.plan.cell_count, opened.plan.cells[0].label);
     }
     struct err err = {0};
     if (!predict_from_spec(&opened.plan.cells[0].spec, &arguments->request, notes, &err)) {
@@ -418,15 +421,15 @@ static bool check_simulated(const struct arguments *arguments, struct err *err)
             key == KEY_CAPACITY || key == KEY_SERVERS || key == KEY_SERVICE || key == KEY_QUEUE;
         if (!is_of_run && !(is_of_server && arguments->is_capacity_open)) {
             return err_set(err, ERR_INPUT,
-                           "with a scenario --simulate takes --load, --trigger, --factor and "
-                           "--duration (and --capacity of a model that states none); change the "
-                           "rest by --set");
+                           "with a scenario, --simulate accepts only --load, --trigger, --factor "
+                           "and --duration (and --capacity if the model has no service time); use "
+                           "--set to change other values");
         }
     }
     return predict_system_is_valid(&arguments->request.system) ||
            err_set(err, ERR_INPUT,
-                   "theory cannot read this system, so there is nothing beside "
-                   "which to simulate");
+                   "--simulate needs a prediction to compare with, but the theory does not cover "
+                   "this system");
 }
 
 static int simulate(struct arguments *arguments, struct text *text)
@@ -468,7 +471,7 @@ static int predict(struct arguments *arguments, struct text *text, struct text *
         }
     }
     if (text_of(notes)[0] != '\0') {
-        text_printf(text, "\nhow the scenario was read\n%s", text_of(notes));
+        text_printf(text, "\nassumptions about the scenario\n%s", text_of(notes));
     }
     return EXIT_HELD;
 }

@@ -45,22 +45,22 @@ static void add_time(struct text *text, const char *label, double seconds)
 static void print_batch(const double *values, struct text *text)
 {
     struct law_batch batch = {values[0], values[1], values[2], values[3]};
-    add_time(text, "work", law_batch_work(batch));
-    text_printf(text, "%-22s %12s\n", "in the end",
-                law_batch_collapses(batch) ? "collapses" : "all done");
-    text_printf(text, "%-22s %12.6g   items; one more never comes back\n", "largest batch",
+    add_time(text, "total work", law_batch_work(batch));
+    text_printf(text, "%-22s %12s\n", "outcome",
+                law_batch_collapses(batch) ? "collapses" : "completes");
+    text_printf(text, "%-22s %12.6g   items; a larger batch never completes\n", "largest batch",
                 law_batch_items_max(batch));
-    add_time(text, "full jitter above", law_batch_jitter(batch));
-    add_time(text, "spread the start over", law_batch_ramp(batch));
+    add_time(text, "full jitter needed", law_batch_jitter(batch));
+    add_time(text, "ramp-up needed", law_batch_ramp(batch));
 }
 
 static void print_error_path(const double *values, struct text *text)
 {
-    text_printf(text, "%-22s %12.6g/s\n", "hidden capacity",
-                law_error_path_hidden(values[0], values[1]));
-    text_printf(text, "%-22s %12.6g/s   %s\n", "answered well",
+    text_printf(text, "%-22s %12.6g/s   below this load, the server recovers from any trigger\n",
+                "hidden capacity", law_error_path_hidden(values[0], values[1]));
+    text_printf(text, "%-22s %12.6g/s   %s\n", "goodput",
                 law_error_path_goodput(values[0], values[1], values[2]),
-                values[1] > 1 ? "in the worse of the two states" : "in the only state");
+                values[1] > 1 ? "in the worse of two steady states" : "in the only steady state");
 }
 
 static void print_gc(const double *values, struct text *text)
@@ -70,14 +70,16 @@ static void print_gc(const double *values, struct text *text)
     double load = values[5];
     double live_max = law_gc_live_max(gc, load);
     double hidden = law_gc_capacity(gc, workers);
-    text_printf(text, "%-22s %12.6g/s   with all workers busy, %.0f%% of the time collecting\n",
+    text_printf(text,
+                "%-22s %12.6g/s   the capacity with all workers busy (%.0f%% of the time in GC)\n",
                 "hidden capacity", hidden, 100 * law_gc_share(gc, workers, hidden));
-    text_printf(text, "%-22s %12.6g/s   with an empty memory\n", "capacity",
+    text_printf(text, "%-22s %12.6g/s   with no requests in memory\n", "capacity",
                 law_gc_capacity(gc, 0));
     if (live_max < 0) {
-        text_printf(text, "%-22s %12s   at any time\n", "falls behind", "always");
+        text_printf(text, "%-22s %12s   even with no requests in memory\n", "falls behind",
+                    "always");
     } else if (live_max >= workers) {
-        text_printf(text, "%-22s %12s   whatever is in memory\n", "falls behind", "never");
+        text_printf(text, "%-22s %12s   even with all workers busy\n", "falls behind", "never");
     } else {
         text_printf(text, "%-22s %12.6g   requests in memory\n", "falls behind above", live_max);
     }
@@ -85,19 +87,20 @@ static void print_gc(const double *values, struct text *text)
 
 static void print_cache(const double *values, struct text *text)
 {
-    text_printf(text, "%-22s %12.6g/s   with the cache warm\n", "advertised capacity",
+    text_printf(text, "%-22s %12.6g/s   with a warm cache\n", "advertised capacity",
                 law_cache_advertised(values[0], values[1], values[2]));
-    text_printf(text, "%-22s %12.6g/s   after a flush of everything\n", "hidden capacity",
-                law_cache_hidden(values[0], values[2]));
+    text_printf(text, "%-22s %12.6g/s   highest load that recovers from a full cache flush\n",
+                "hidden capacity", law_cache_hidden(values[0], values[2]));
 }
 
 static void print_refill(const double *values, struct text *text)
 {
     struct refill refill = {(uint32_t)values[0], values[1], values[2], false};
     for (uint32_t i = 0; i < 2; i++) {
-        text_add(text, i == 0 ? "a query for each miss\n" : "one query for each key under way\n");
+        text_add(text, i == 0 ? "one query per cache miss\n" : "one in-flight query per key\n");
         add_time(text, "  longest wait", refill_wait_max(&refill, values[3]));
-        text_printf(text, "%-22s %12.6g/s   above it answers come too late to be kept\n",
+        text_printf(text,
+                    "%-22s %12.6g/s   above this load, responses arrive too late to be cached\n",
                     "  hidden capacity", refill_load_max(&refill, values[4]));
         refill.is_shared = true;
     }
@@ -107,21 +110,21 @@ static void print_resync(const double *values, struct text *text)
 {
     struct law_resync copy = {values[0], values[1], values[2], values[3],
                               values[4], values[5], values[6]};
-    add_time(text, "one copy", law_resync_time(copy));
-    text_printf(text, "%-22s %12.4gMB/s   above it the copy begins again for ever\n",
-                "writes at most", law_resync_writes_max(copy) / 1e6);
+    add_time(text, "resync time", law_resync_time(copy));
+    text_printf(text, "%-22s %12.4gMB/s   above this rate, the resync restarts indefinitely\n",
+                "max write rate", law_resync_writes_max(copy) / 1e6);
 }
 
 static void print_offered(const double *values, struct text *text)
 {
     double load = law_offered_load(values[0], values[1], (uint32_t)values[2]);
-    text_printf(text, "%-22s %12.6g/s   %.3g for each fresh call\n", "offered in equilibrium", load,
+    text_printf(text, "%-22s %12.6g/s   %.3g attempts per request\n", "steady-state attempts", load,
                 load / values[0]);
 }
 
 static void print_queue_bound(const double *values, struct text *text)
 {
-    text_printf(text, "%-22s %12.6g   longer ones can hold a server stuck\n", "queue bound",
+    text_printf(text, "%-22s %12.6g   a longer queue can sustain an overload\n", "queue bound",
                 law_queue_bound(values[0], values[1]));
 }
 
@@ -129,8 +132,8 @@ static void print_erlang(const double *values, struct text *text)
 {
     double load = values[2] / values[0];
     double wait = load < 1 ? mean_field_erlang_c((uint32_t)values[1], load) : 1;
-    text_printf(text, "%-22s %11.4g%%   of the arrivals (Erlang C)\n", "wait", 100 * wait);
-    add_time(text, "mean time",
+    text_printf(text, "%-22s %11.4g%%   (Erlang C)\n", "waiting probability", 100 * wait);
+    add_time(text, "mean latency",
              load < 1 ? values[1] / values[0] + wait / (values[0] - values[2]) : __builtin_inf());
 }
 
@@ -149,11 +152,11 @@ static bool check_fleet(const double *values, struct err *err)
 {
     const struct fleet_model model = fleet_of(values);
     if (values[2] <= 0 || values[3] <= 0) {
-        return err_set(err, ERR_INPUT, "life and repair must take more than no time");
+        return err_set(err, ERR_INPUT, "life and repair must be above 0");
     }
     return fleet_exact_states(&model) > 0 ||
            err_set(err, ERR_INPUT,
-                   "1 to %d machines, no more needed than there are, crews no more than machines",
+                   "machines must be 1 to %d; needed and crews must not exceed machines",
                    FLEET_MACHINES_MAX);
 }
 
@@ -169,15 +172,17 @@ static void print_fleet(const double *values, struct text *text)
     downtime_format(downtime_s_per_year(exact.unavailability), downtime, sizeof(downtime));
     text_printf(text, "%-22s %12.6e   %.2f nines\n", "unavailability", exact.unavailability,
                 nines_of(exact.unavailability));
-    text_printf(text, "%-22s %12s   in a year\n", "downtime", downtime);
-    text_printf(text, "%-22s %12.5g   in a year\n", "outages",
+    text_printf(text, "%-22s %12s   per year\n", "downtime", downtime);
+    text_printf(text, "%-22s %12.5g   per year\n", "outages",
                 exact.outages_per_h * HOURS_IN_A_YEAR);
     downtime_format(exact.outage_h * 3600, downtime, sizeof(downtime));
-    text_printf(text, "%-22s %12s   mean\n", "each of them", downtime);
-    text_printf(text, "%-22s %12.6g h   from all up to the first outage\n", "MTTF", exact.mttf_h);
-    text_printf(text, "%-22s", "an outage within");
+    text_printf(text, "%-22s %12s   mean\n", "outage duration", downtime);
+    text_printf(text,
+                "%-22s %12.6g h   mean time to the first outage, starting with all machines up\n",
+                "MTTF", exact.mttf_h);
+    text_printf(text, "%-22s", "outage probability");
     for (uint32_t i = 0; i < ARRAY_COUNT(years); i++) {
-        static const char *const names[] = {"a month", "a year", "ten years"};
+        static const char *const names[] = {"in a month", "in a year", "in 10 years"};
         struct fleet_transient transient;
         is_fine = fleet_exact_transient(&model, years[i] * HOURS_IN_A_YEAR, &transient, &err);
         ASSERT(is_fine);
@@ -187,7 +192,7 @@ static void print_fleet(const double *values, struct text *text)
     struct fleet_transient then;
     is_fine = fleet_exact_transient(&model, values[7] / 3600, &then, &err);
     ASSERT(is_fine);
-    text_printf(text, "%-22s %12.6e   %g h after all was up; an outage by then %.7g\n",
+    text_printf(text, "%-22s %12.6e   %g h after the start; outage probability by then %.7g\n",
                 "unavailable", then.unavailability, values[7] / 3600, then.outage_by_then);
 }
 
@@ -200,8 +205,9 @@ static struct copysets copysets_of(const double *values)
 static bool check_copysets(const double *values, struct err *err)
 {
     const struct copysets copysets = copysets_of(values);
-    return copysets_check(&copysets, err) && ((values[4] >= 1 && values[4] <= 1e7) ||
-                                              err_set(err, ERR_INPUT, "1 to ten million trials"));
+    return copysets_check(&copysets, err) &&
+           ((values[4] >= 1 && values[4] <= 1e7) ||
+            err_set(err, ERR_INPUT, "trials must be 1 to 10000000"));
 }
 
 static void add_placement(struct text *text, const char *label, double closed, uint32_t lost,
@@ -218,10 +224,11 @@ static void print_copysets(const double *values, struct text *text)
     struct copysets least = copysets;
     const struct copysets_trials trials = {(uint64_t)values[5], (uint32_t)values[4]};
     least.scatter = copysets.replicas - 1;
-    text_printf(text,
-                "data is lost when %u of %u nodes are lost at once, %u replicas, scatter %u\n",
-                copysets.lost, copysets.nodes, copysets.replicas, copysets.scatter);
-    text_printf(text, "%-22s %12s %12s   95%% interval of %u trials\n", "placement", "closed form",
+    text_printf(
+        text,
+        "probability of data loss when %u of %u nodes fail together (%u replicas, scatter %u)\n",
+        copysets.lost, copysets.nodes, copysets.replicas, copysets.scatter);
+    text_printf(text, "%-22s %12s %12s   95%% CI (%u trials)\n", "placement", "closed form",
                 "simulated", trials.trials);
     add_placement(text, "random in a window",
                   copysets_loss(&copysets, copysets_of_window(&copysets)),
@@ -231,25 +238,25 @@ static void print_copysets(const double *values, struct text *text)
                   copysets_simulate(&copysets, COPYSETS_PERMUTATIONS, trials), trials.trials);
     add_placement(text, "fewest copysets", copysets_loss(&least, copysets_of_permutations(&least)),
                   copysets_simulate(&least, COPYSETS_PERMUTATIONS, trials), trials.trials);
-    text_printf(text,
-                "The closed form takes sets as independent; those of a window overlap, so it says "
-                "too much there.\n");
+    text_printf(text, "The closed form assumes independent copysets. Those in a window overlap, so "
+                      "it overestimates.\n");
 }
 
 static bool check_gossip(const double *values, struct err *err)
 {
     if (values[0] < 2 || values[2] < 1 || values[2] >= values[0]) {
-        return err_set(err, ERR_INPUT, "nodes are at least 2, and apart is 1 or more of them");
+        return err_set(err, ERR_INPUT,
+                       "nodes must be at least 2, and apart must be 1 to nodes - 1");
     }
     return values[2] == 1 || values[2] * (values[0] - values[2]) <= GOSSIP_PAIRS_MAX ||
-           err_set(err, ERR_INPUT, "apart: not for so many nodes; 20000 in halves are possible");
+           err_set(err, ERR_INPUT, "apart: too many nodes; the limit is 20000 nodes split in half");
 }
 
 static void print_gossip(const double *values, struct text *text)
 {
     const uint32_t nodes = (uint32_t)values[0];
     const uint32_t apart = (uint32_t)values[2];
-    add_time(text, "until all know", law_gossip_rounds(nodes, apart) * values[1]);
+    add_time(text, "convergence time", law_gossip_rounds(nodes, apart) * values[1]);
     add_time(text, "with twice the nodes",
              law_gossip_rounds(2 * nodes, apart == 1 ? 1 : 2 * apart) * values[1]);
 }
@@ -263,7 +270,7 @@ static bool check_runs(const double *values, struct err *err)
 {
     return (values[0] >= 1 && values[1] >= 1 && values[2] <= values[0] && values[3] >= 1) ||
            err_set(err, ERR_INPUT,
-                   "numbers, bits and receivers are at least 1, loose no more than numbers");
+                   "numbers, bits and receivers must be at least 1; loose must not exceed numbers");
 }
 
 static void print_runs(const double *values, struct text *text)
@@ -281,14 +288,13 @@ static const struct law laws[] = {
      print_batch,
      NULL,
      "items=1200 service=10ms workers=2 timeout=3s",
-     "where work is done in order of arrival, stale work is not cancelled, and who timed out\n  "
-     "asks again at once; nothing is random"},
+     "FIFO order, no cancellation of abandoned work, immediate retries, no randomness"},
     {"error-path",
      {{"capacity", UNIT_RATE, NULL}, {"cost", UNIT_SHARE, NULL}, {"load", UNIT_RATE, NULL}},
      print_error_path,
      NULL,
      "capacity=300/s cost=300% load=150/s",
-     "where failures cost the time of the same workers, and nobody tries again"},
+     "errors and successes use the same workers, and clients do not retry"},
     {"gc",
      {{"heap", UNIT_NUMBER, NULL},
       {"service", UNIT_TIME, NULL},
@@ -299,14 +305,14 @@ static const struct law laws[] = {
      print_gc,
      NULL,
      "heap=170 service=690us pause=380ms workers=100 load=220/s",
-     "on the average: arrivals are even, and collections stop the processor that serves"},
+     "arrivals are uniform, and GC pauses the CPU that serves requests; values are means"},
     {"cache",
      {{"database", UNIT_RATE, NULL}, {"hit", UNIT_SHARE, NULL}, {"fanOut", UNIT_NUMBER, "1"}},
      print_cache,
      NULL,
      "database=300/s hit=90% fanOut=1",
-     "where keys are asked for alike and answers that are late fill nothing; with favourites the\n "
-     " hidden capacity is higher (the law `refill`)"},
+     "keys are equally popular, and late responses are not cached. Hot keys raise the\n"
+     "  hidden capacity (see --law refill)"},
     {"refill",
      {{"keys", UNIT_NUMBER, NULL},
       {"skew", UNIT_SHARE, "99%"},
@@ -316,7 +322,7 @@ static const struct law laws[] = {
      print_refill,
      NULL,
      "keys=5000 skew=99% database=100/s load=300/s timeout=3s",
-     "as a fluid: many arrivals, services short against the time-out"},
+     "a fluid model with many arrivals and service times far below the timeout"},
     {"resync",
      {{"size", UNIT_SIZE, NULL},
       {"save", UNIT_BANDWIDTH, NULL},
@@ -328,34 +334,33 @@ static const struct law laws[] = {
      print_resync,
      NULL,
      "size=8GB save=120MB/s send=200MB/s load=100MB/s",
-     "where writes come at a constant rate and one replica copies at a time"},
+     "the write rate is constant, and one replica resyncs at a time"},
     {"offered",
      {{"load", UNIT_RATE, NULL}, {"capacity", UNIT_RATE, NULL}, {"attempts", UNIT_NUMBER, NULL}},
      print_offered,
      NULL,
      "load=10100/s capacity=10000/s attempts=10",
-     "where refusals cost nothing, and retries come back long enough after them to find\n  another "
-     "queue (delays are random, or longer than the queue)"},
+     "rejections cost nothing, and each retry sees an independent queue length\n"
+     "  (retry delays are random, or longer than the queueing time)"},
     {"queue-bound",
      {{"capacity", UNIT_RATE, NULL}, {"timeout", UNIT_TIME, NULL}},
      print_queue_bound,
      NULL,
      "capacity=300/s timeout=1s",
-     "where the service is short against the time-out, and the queue is first come first served"},
+     "a FIFO queue, and service times far below the timeout"},
     {"erlang",
      {{"capacity", UNIT_RATE, NULL}, {"servers", UNIT_NUMBER, "1"}, {"load", UNIT_RATE, NULL}},
      print_erlang,
      NULL,
      "capacity=300/s servers=30 load=270/s",
-     "for random arrivals, exponential services, and callers that wait for ever"},
+     "Poisson arrivals, exponential service times, and no timeout"},
     {"gossip",
      {{"nodes", UNIT_NUMBER, NULL}, {"interval", UNIT_TIME, "1s"}, {"apart", UNIT_NUMBER, "1"}},
      print_gossip,
      check_gossip,
      "nodes=64 interval=1s",
-     "on the average, where greetings come at random times and messages take no time; with "
-     "clocks\n  "
-     "that tick evenly it takes less, a fifth where one node did something"},
+     "gossip at random times and no network latency; values are means. Fixed gossip\n"
+     "  intervals converge faster, by about 20% for an update on one node"},
     {"fleet",
      {{"machines", UNIT_NUMBER, NULL},
       {"needed", UNIT_NUMBER, NULL},
@@ -368,7 +373,7 @@ static const struct law laws[] = {
      print_fleet,
      check_fleet,
      "machines=5 needed=3 life=99h repair=1h",
-     "for exponential lives and repairs, and machines that are all alike"},
+     "identical machines with exponential times to failure and repair"},
     {"copysets",
      {{"nodes", UNIT_NUMBER, NULL},
       {"lost", UNIT_SHARE, "1%"},
@@ -388,7 +393,7 @@ static const struct law laws[] = {
      print_runs,
      check_runs,
      "numbers=6 bits=32 loose=6",
-     "where a loose number may be lost, which is a bit more, and loose ones come in any order"},
+     "loose numbers arrive in any order and may be lost, which adds one bit each"},
 };
 
 static bool read_value(enum unit unit, const char *text, double *value, struct err *err)
@@ -466,7 +471,7 @@ static const struct law *find_law(const char *name, struct err *err)
         }
         text_printf(&known, "%s%s", i == 0 ? "" : ", ", laws[i].name);
     }
-    err_set(err, ERR_INPUT, "unknown law '%s'; there are %s", name, text_of(&known));
+    err_set(err, ERR_INPUT, "unknown formula '%s'; use one of %s", name, text_of(&known));
     text_release(&known);
     return NULL;
 }
@@ -480,8 +485,8 @@ bool predict_law(const char *name, char *const *settings, uint32_t count, bool i
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!is_parameter(law, settings[i])) {
-            return err_set(err, ERR_INPUT, "'%s' is no parameter of the law '%s'", settings[i],
-                           name);
+            return err_set(err, ERR_INPUT, "'%s' is not a parameter of the formula '%s'",
+                           settings[i], name);
         }
     }
     double values[PARAMETERS_MAX] = {0};
@@ -490,19 +495,19 @@ bool predict_law(const char *name, char *const *settings, uint32_t count, bool i
         const char *given = find_setting(one->name, settings, count);
         given = given == NULL ? one->initial : given;
         if (given == NULL) {
-            return err_set(err, ERR_INPUT, "the law '%s' needs %s=..., such as: --law %s %s", name,
-                           one->name, name, law->example);
+            return err_set(err, ERR_INPUT, "the formula '%s' needs %s=..., such as: --law %s %s",
+                           name, one->name, name, law->example);
         }
         if (!read_value(one->unit, given, &values[i], err)) {
             return err_wrap(err, "%s", one->name);
         }
     }
     if (law->check != NULL && !law->check(values, err)) {
-        return err_wrap(err, "the law '%s'", name);
+        return err_wrap(err, "the formula '%s'", name);
     }
     law->print(values, text);
     if (law->holds != NULL) {
-        text_printf(text, "holds %s\n", law->holds);
+        text_printf(text, "assumptions: %s\n", law->holds);
     }
     return !is_simulated || predict_law_simulate(name, values, text, err);
 }

@@ -92,7 +92,8 @@ static bool simulate_queue_bound(const double *values, struct text *text, struct
     uint32_t low = (uint32_t)(bound / 2);
     uint32_t count = (uint32_t)bound + 2;
     if (bound < 4 || bound > 1e6) {
-        return err_set(err, ERR_INPUT, "--simulate: a queue of %.6g is not simulated", bound);
+        return err_set(err, ERR_INPUT,
+                       "--simulate: a queue limit of %.6g is outside the supported range", bound);
     }
     struct bisection bisection;
     uint32_t index;
@@ -101,7 +102,7 @@ static bool simulate_queue_bound(const double *values, struct text *text, struct
         bisection_tell(&bisection, ask_queue(values[0], values[1], low + index, err));
     }
     bool is_found = bisection.end == BISECTION_FOUND;
-    add(text, "longest that recovers", BESIDE_COUNT, (double)(uint64_t)bound,
+    add(text, "queue bound", BESIDE_COUNT, (double)(uint64_t)bound,
         is_found ? low + bisection.low : __builtin_nan(""));
     return bisection.end != BISECTION_FAILED;
 }
@@ -175,10 +176,10 @@ static bool simulate_erlang(const double *values, struct text *text, struct err 
     stand_close(&stand);
     double wait = mean_field_erlang_c(servers, values[2] / values[0]);
     struct beside_figure figure = {
-        .name = "share that waits", .unit = BESIDE_NUMBER, .predicted = wait, .note = ""};
+        .name = "waiting probability", .unit = BESIDE_NUMBER, .predicted = wait, .note = ""};
     beside_summarise(&figure, shares, SEEDS);
     beside_add_figure(text, &figure);
-    figure = (struct beside_figure){.name = "mean time",
+    figure = (struct beside_figure){.name = "mean latency",
                                     .unit = BESIDE_TIME,
                                     .predicted = service_s + wait / (values[0] - values[2]),
                                     .note = ""};
@@ -229,8 +230,7 @@ static bool simulate_batch(const double *values, struct text *text, struct err *
     double below = 0;
     double above = 0;
     if (batch.items > BATCH_MAX || most >= BATCH_MAX) {
-        return err_set(err, ERR_INPUT, "--simulate: more than %d items are not simulated",
-                       BATCH_MAX);
+        return err_set(err, ERR_INPUT, "--simulate: at most %d items are supported", BATCH_MAX);
     }
     if (!run_batch(batch, (uint32_t)batch.items, &given, err) ||
         !run_batch(batch, (uint32_t)most, &below, err) ||
@@ -239,12 +239,12 @@ static bool simulate_batch(const double *values, struct text *text, struct err *
     }
     char name[64];
     snprintf(name, sizeof(name), "batch of %.6g", batch.items);
-    beside_add_words(text, name, law_batch_collapses(batch) ? "collapses" : "all done",
-                     given >= batch.items ? "all done" : "collapses", "");
-    snprintf(name, sizeof(name), "done of %.6g", most);
+    beside_add_words(text, name, law_batch_collapses(batch) ? "collapses" : "completes",
+                     given >= batch.items ? "completes" : "collapses", "");
+    snprintf(name, sizeof(name), "completed of %.6g", most);
     add(text, name, BESIDE_COUNT, most, below);
     snprintf(name, sizeof(name), "batch of %.6g", most + 1);
-    beside_add_words(text, name, "collapses", above >= most + 1 ? "all done" : "collapses", "");
+    beside_add_words(text, name, "collapses", above >= most + 1 ? "completes" : "collapses", "");
     return true;
 }
 
@@ -272,7 +272,7 @@ static bool simulate_error_path(const double *values, struct text *text, struct 
     };
     bool is_whole = stand_run(&stand, &run);
     double share = stand_goodput(&stand, 50 * timeout_s, 100 * timeout_s);
-    add(text, "answered well", BESIDE_RATE, law_error_path_goodput(values[0], values[1], values[2]),
+    add(text, "goodput", BESIDE_RATE, law_error_path_goodput(values[0], values[1], values[2]),
         is_whole ? share * values[2] : __builtin_nan(""));
     stand_close(&stand);
     return true;
@@ -303,7 +303,7 @@ static bool simulate_offered(const double *values, struct text *text, struct err
     struct stand_run run = {.load_per_s = load, .limit_s = end_s, .is_jittered = true, .seed = 1};
     bool is_whole = stand_run(&stand, &run);
     double sends = stand_sends(&stand, end_s / 2, end_s);
-    add(text, "offered in equilibrium", BESIDE_RATE, predicted,
+    add(text, "steady-state attempts", BESIDE_RATE, predicted,
         is_whole ? sends * values[0] : __builtin_nan(""));
     stand_close(&stand);
     return true;
@@ -363,10 +363,11 @@ static bool simulate_resync(const double *values, struct text *text, struct err 
     double copy_s = law_resync_time(copy);
     double most = law_resync_writes_max(copy);
     if (!(copy_s >= 10 && copy_s <= COPY_LONGEST && most >= 1e3 && most <= 1e9)) {
-        return err_set(err, ERR_INPUT,
-                       "--simulate: copies of 10 s to %.0f s and 1 kB/s to 1 GB/s of writes, not "
-                       "%.4g s and %.4g kB/s",
-                       COPY_LONGEST, copy_s, most / 1e3);
+        return err_set(
+            err, ERR_INPUT,
+            "--simulate: the resync must take 10 s to %.0f s with 1 kB/s to 1 GB/s of writes, not "
+            "%.4g s and %.4g kB/s",
+            COPY_LONGEST, copy_s, most / 1e3);
     }
     double lowest = 1 - COPY_STEP * (COPY_STEPS / 2);
     struct bisection bisection;
@@ -377,7 +378,7 @@ static bool simulate_resync(const double *values, struct text *text, struct err 
         bisection_tell(&bisection, ask_copy(values, most, rate, err));
     }
     bool is_found = bisection.end == BISECTION_FOUND;
-    add(text, "writes at most, MB/s", BESIDE_NUMBER, most / 1e6,
+    add(text, "max write rate, MB/s", BESIDE_NUMBER, most / 1e6,
         is_found ? most / 1e6 * (lowest + COPY_STEP * (bisection.low + 0.5)) : __builtin_nan(""));
     return bisection.end != BISECTION_FAILED;
 }
@@ -394,7 +395,8 @@ static bool simulate_gossip(const double *values, struct text *text, struct err 
     struct text yaml;
     if (values[2] != 1) {
         return err_set(err, ERR_INPUT,
-                       "--simulate: with apart=1 alone; look at scenarios/merging/rounds.yaml");
+                       "--simulate: only apart=1 is supported; for other values, see "
+                       "scenarios/merging/rounds.yaml");
     }
     text_init(&yaml);
     text_printf(&yaml,
@@ -420,8 +422,10 @@ static bool simulate_gossip(const double *values, struct text *text, struct err 
         times[i] = is_whole ? metric->value / 1e6 * values[1] : __builtin_nan("");
     }
     stand_close(&stand);
-    struct beside_figure figure = {
-        .name = "until all know", .unit = BESIDE_TIME, .predicted = rounds * values[1], .note = ""};
+    struct beside_figure figure = {.name = "convergence time",
+                                   .unit = BESIDE_TIME,
+                                   .predicted = rounds * values[1],
+                                   .note = ""};
     beside_summarise(&figure, times, SEEDS);
     beside_add_figure(text, &figure);
     return true;
@@ -449,6 +453,8 @@ bool predict_law_simulate(const char *name, const double *values, struct text *t
             return laws[i].simulate(values, text, err);
         }
     }
-    return err_set(err, ERR_INPUT,
-                   "--simulate: the law '%s' is not of a single server; look for a scenario", name);
+    return err_set(
+        err, ERR_INPUT,
+        "--simulate: the formula '%s' has no built-in simulation; see `squall list scenarios`",
+        name);
 }

@@ -196,7 +196,7 @@ static void add_class(struct simulation *simulation, struct text *text)
     beside_add_words(text, name, predict_class_name(simulation->plan.class),
                      predict_class_name((enum predict_class)best),
                      beside_limit(request, BESIDE_CLASS));
-    struct beside_figure figure = {.name = "sends when stuck",
+    struct beside_figure figure = {.name = "attempts in overload",
                                    .unit = BESIDE_NUMBER,
                                    .predicted = simulation->plan.sends,
                                    .note = beside_limit(request, BESIDE_SENDS)};
@@ -209,7 +209,7 @@ static void add_class(struct simulation *simulation, struct text *text)
 static void add_tipping(struct simulation *simulation, struct text *text)
 {
     const struct predict_request *request = simulation->request;
-    struct beside_figure figure = {.name = "tipping trigger",
+    struct beside_figure figure = {.name = "tipping duration",
                                    .unit = BESIDE_TIPS,
                                    .predicted = simulation->plan.tipping_s,
                                    .scale = simulation->timeout_s,
@@ -229,7 +229,7 @@ static void add_recovery(struct simulation *simulation, struct text *text)
     const struct predict_request *request = simulation->request;
     char name[64];
     char duration[32];
-    snprintf(name, sizeof(name), "back after %s",
+    snprintf(name, sizeof(name), "recovery after %s",
              predict_format_time(request->trigger.duration_s, duration, sizeof(duration)));
     struct beside_figure figure = {.name = name,
                                    .unit = BESIDE_TIME,
@@ -289,11 +289,10 @@ static void compare(struct simulation *simulation, struct text *text)
         add_recovery(simulation, text);
     }
     text_printf(text, "%u runs, %s\n", simulation->stand.runs,
-                simulation->is_clockwork ? "nothing in them is left to chance, so one seed is all"
-                                         : "the median over the seeds beside their range");
+                simulation->is_clockwork ? "one seed, because the system has no randomness"
+                                         : "simulated values are medians over the seeds");
     if (simulation->is_cut) {
-        text_add(text, "some runs were cut by a limit of the scenario (time.eventLimit, "
-                       "time.cpuLimit) and told nothing\n");
+        text_add(text, "some runs reached time.eventLimit or time.cpuLimit and gave no result\n");
     }
 }
 

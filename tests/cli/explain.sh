@@ -32,7 +32,7 @@ expect 0 'failed fsync: .*ATC 2020' '!ext4:' -- squall explain filesystem.btrfs
 expect 2 "unknown file system 'fat'" -- squall explain filesystem.fat
 expect 2 "unknown preset 'naiv'; did you mean 'naive'" -- squall explain preset.naiv
 expect 0 'any order .* 6! = 2\.9 × 10\^62$' -- squall explain runs
-expect 2 'loose no more than numbers' -- squall predict --law runs numbers=5 loose=6
+expect 2 'loose must not exceed numbers' -- squall predict --law runs numbers=5 loose=6
 expect 0 '^sqlite-single ' '^primary-backup ' '^proxy ' '^cache ' -- squall list models
 expect 0 '^linearizable ' '^no-lost-acked-write ' '^recovers ' -- squall list checks
 expect 0 'raft.leader-changed' '^client.breaker-opened ' '^client.operation-dropped ' -- squall list probes

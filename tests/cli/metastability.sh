@@ -209,8 +209,8 @@ expect 0 'seed 1 +1\.2[12]' -- squall tip "$root/scenarios/metastable/dd1-retrie
 
 # A loop: beyond the capacity it goes, below half of it or a third of it it comes back.
 loop=$root/scenarios/metastable/hysteresis.yaml
-expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 cells × 1 seed' '^ +tips at +310/s$' '^ +returns at 135/s$' '^ +returns at 85/s$' \
-    'returns at 135/s \(hidden capacity 150/s\)' 'difference 0 levels' '^ +135 +135 +135 +1 +1 +0 +-$' -- \
+expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 cells × 1 seed' '^ +collapses at +310/s$' '^ +recovers at +135/s$' '^ +recovers at +85/s$' \
+    'recovers at 135/s .*hidden capacity, 150/s\)' 'difference +0 levels' '^ +135 +135 +135 +1 +1 +0 +-$' -- \
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 --table
 loop_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 loop_run=$(sed -n 's/^  a run     //p' "$log")
@@ -224,12 +224,12 @@ expect 0 'index.html' -- squall report out/hysteresis-hysteresis
 holds 'hysteresis: the report is the same again' diff -r first-loop out/hysteresis-hysteresis/report
 expect 0 'warning: in half a dwell of 10s' '--dwell 65s is enough' -- \
     squall hysteresis "$loop" --load 100/s,310/s --seeds 1 --dwell 10s --out loop1
-expect 0 'warning: the queue has no limit' 'returns at none' '1 of 1 seeds were not back' -- \
+expect 0 'warning: the queue has no limit' 'recovers at +none' '1 of 1 runs did not recover' -- \
     squall hysteresis clock.yaml --load 100/s,310/s --seeds 1 --out loop2
-expect 0 'theory     says nothing of this scenario' 'tips at +none' '!returns at' -- \
+expect 0 'theory +no prediction for this scenario' 'collapses at +none' '!recovers at' -- \
     squall hysteresis storm.yaml --set system.model=sqlite-single --set system.options={} --set system.nodes=1 \
     --load 5/s,10/s --seeds 1 --set client.retry.maxAttempts=1 --out loop3
-expect 3 '1 run has no whole series' -- \
+expect 3 '1 run has an incomplete time series' -- \
     squall hysteresis clock.yaml --load 100/s,310/s --seeds 1 --dwell 20s --set time.eventLimit=1000 --out loop4
 expect 2 'give --load FROM' -- squall hysteresis tiny.yaml
 expect 2 'rates, such as 50/s' -- squall hysteresis clock.yaml --load 50/s

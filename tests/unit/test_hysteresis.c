@@ -244,17 +244,18 @@ TEST(hysteresis, the_text_has_theory_beside_it)
     struct text text;
     text_init(&text);
     hysteresis_add_branch(&text, &branch, &request);
-    CHECK(strstr(text_of(&text), "tips at    40/s\n") != NULL);
-    CHECK(strstr(text_of(&text), "returns at 10/s (10/s to 20/s over 2 seeds)") != NULL);
-    CHECK(strstr(text_of(&text), "returns at 10/s (hidden capacity 19.5/s)") != NULL);
-    CHECK(strstr(text_of(&text), "0 levels of the return") != NULL);
+    CHECK(strstr(text_of(&text), "collapses at  40/s\n") != NULL);
+    CHECK(strstr(text_of(&text), "recovers at   10/s (10/s to 20/s over 2 seeds)") != NULL);
+    CHECK(strstr(text_of(&text), "at 10/s (the first level below the hidden capacity, 19.5/s)") !=
+          NULL);
+    CHECK(strstr(text_of(&text), "0 levels between") != NULL);
     text_clear(&text);
     branch.cut = 1;
     branch.left = 1;
     hysteresis_add_branch(&text, &branch, NULL);
-    CHECK(strstr(text_of(&text), "says nothing") != NULL);
-    CHECK(strstr(text_of(&text), "1 of 2 seeds were not back") != NULL);
-    CHECK(strstr(text_of(&text), "1 run has no whole series") != NULL);
+    CHECK(strstr(text_of(&text), "no prediction") != NULL);
+    CHECK(strstr(text_of(&text), "1 of 2 runs did not recover") != NULL);
+    CHECK(strstr(text_of(&text), "1 run has an incomplete time series") != NULL);
     text_clear(&text);
     hysteresis_add_table(&text, &branch);
     CHECK(strstr(text_of(&text), "variance") != NULL);

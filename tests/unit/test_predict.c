@@ -716,12 +716,12 @@ TEST(predict, the_text_names_class_limits_and_what_does_not_hold)
     CHECK(strstr(text_of(&text), "2.50/s") != NULL);
     CHECK(strstr(text_of(&text), "6.94/s") != NULL);
     CHECK(strstr(text_of(&text), "vulnerable") != NULL);
-    CHECK(strstr(text_of(&text), "separatrix") != NULL);
-    CHECK(strstr(text_of(&text), "stuck") != NULL);
-    CHECK(strstr(text_of(&text), "healthy to full") != NULL);
-    CHECK(strstr(text_of(&text), "not short against it") != NULL);
+    CHECK(strstr(text_of(&text), "tipping point") != NULL);
+    CHECK(strstr(text_of(&text), "  overloaded") != NULL);
+    CHECK(strstr(text_of(&text), "time to collapse") != NULL);
+    CHECK(strstr(text_of(&text), "can time out during") != NULL);
     CHECK(strstr(text_of(&text), "the queue has no limit") != NULL);
-    CHECK(strstr(text_of(&text), "with own service") != NULL);
+    CHECK(strstr(text_of(&text), "  corrected") != NULL);
     text_clear(&text);
     request.load_per_s = 0;
     predict_text_add(&text, &request);
