@@ -454,7 +454,7 @@ struct judge *judge_new(void)
 {
     struct judge *judge = calloc(1, sizeof(*judge));
     if (judge == NULL) {
-        fprintf(stderr, "squall: out of memory (judge)\n");
+        fprintf(stderr, "squall: out of memory (checker)\n");
         abort();
     }
     judge->keep = JUDGE_WINDOWS_FAILING;

@@ -1,9 +1,10 @@
 squall: 2
 name: applied-index
 description: >
-  etcd 3.5.0 to 3.5.2 could store the index of an entry as applied without the entry (etcd-io/etcd issue 13766). A process that is
-  killed at such a moment comes back without an acknowledged write, and nothing ever puts that right. A dozen kills find it in a
-  fifth of the seeds; with `atomic`, the fix, in none.
+  etcd 3.5.0 to 3.5.2 could persist the applied index without the entry it refers to (etcd-io/etcd
+  issue 13766). A process that is killed at that moment restarts without an acknowledged write, and
+  the write is never restored. About 12 kills per run expose the bug in about 20% of the seeds. With
+  the fix (`atomic`), no seed fails.
 labels: {class: defect}
 time: {warmup: 1s, limit: 20s}
 system: {model: ./applied-index.so, nodes: 1}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
  * A model of your own, in one file: a single node that holds numbers in memory. Build it as
- * README.md next to this file says, then write `model: ./mine.so` in a scenario.
+ * docs/guides/plugins.md describes, then write `model: ./mine.so` in a scenario.
  *
  * It is wrong on purpose in one way: it answers before anything is on the disk, so a crash loses
  * acknowledged writes. Run it with a NodeChaos `kill` and the check `no-lost-acked-write` and see

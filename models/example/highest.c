@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Example of a custom merge type for `model: branch`: a value that only grows, such as a high score
- * or the latest version number. Its merges never conflict, unlike those of a register. README.md in
- * this directory explains how to build it. highest.yaml compares it with a register. */
+ * or the latest version number. Its merges never conflict, unlike those of a register.
+ * docs/guides/plugins.md explains how to build it. highest.yaml compares it with a register. */
 #include "../merging/merge/merge.h"
 #include "../models.h"
 

@@ -1,8 +1,8 @@
 squall: 2
 name: highest
 description: >
-  Four nodes keep high scores through a cut. As registers, scores that both sides have written are in conflict; as a type that knows that
-  the higher one counts, none is.
+  4 nodes store high scores during a network partition. With registers, scores written on both sides
+  conflict. With a custom type that keeps the higher value, there are no conflicts.
 labels: {class: merging}
 time: {warmup: 1s, limit: 10s}
 system: {model: ./highest.so, nodes: 4}

@@ -1,8 +1,9 @@
 squall: 2
 name: transactions
 description: >
-  Transactions run one at a time, and one in ten is undone at its end. With `dirtyReads` those that only read do not wait for their
-  turn, and see what was never there: `G1a` in Elle's words, in every seed.
+  Transactions run one at a time, and 10% are rolled back. With `dirtyReads`, read-only transactions
+  do not wait and can read writes that are later rolled back. Every seed then shows an aborted read
+  (Elle's anomaly `G1a`).
 labels: {class: defect}
 time: {warmup: 1s, limit: 5s}
 system: {model: ./transactions.so, nodes: 1}

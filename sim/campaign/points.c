@@ -526,7 +526,7 @@ static void print_example(const struct experiment *experiment)
     while (cell > 0 && experiment->outcome.cell_ids[cell] == 0) {
         cell--; /* a search did not need it */
     }
-    printf("  a point   ");
+    printf("  replay    ");
     replay_line(stdout, &plan->cells[cell], options->sets, options->set_count, folder,
                 plan_seed(plan, 0));
     printf("\n");

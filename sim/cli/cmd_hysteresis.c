@@ -28,29 +28,30 @@
 #define PER_1000S   1000.0
 
 static const char doc[] =
-    "Shows how far a load must fall before a system comes back: goodput while the load climbs a "
-    "staircase and comes down again.\v"
-    "Faults, loads that are triggers, and checks are left out; the load is replaced by the ramp. "
-    "Each level lasts --dwell and is measured in its second half. Tips: the first level on the way "
-    "up at which the share of operations that are answered within one time-out is below --ratio. "
-    "Returns: the first level on the way down at which it is back. Without --load, where theory "
-    "can read the scenario: 27 levels from a third of the hidden capacity to a little above the "
-    "capacity. Without --dwell: twice what theory says that the queue needs to fill and to drain, "
-    "at least 20s.\n\n"
+    "Shows how far the load must fall before an overloaded system recovers. It measures goodput "
+    "while the load rises in steps and falls again.\v"
+    "A ramp replaces the scenario's load. Faults, trigger loads and checks are omitted. Each load "
+    "level lasts --dwell and is measured in its second half. The system collapses at the first "
+    "rising level where the percentage of requests that succeed within one timeout is below "
+    "--ratio. It recovers at the first falling level that reaches --ratio again.\n\n"
+    "If the theory covers the scenario, --load defaults to 27 levels, from a third of the hidden "
+    "capacity (the load below which the system always recovers) to just above the capacity. "
+    "--dwell defaults to twice the predicted time to fill and drain the queue, and at least "
+    "20s.\n\n"
     "Examples:\n"
     "  squall hysteresis hysteresis --load 50/s..310/s/27\n"
     "  squall hysteresis mine.yaml --load load.web.rate=10/s..90/s/17 --dwell 60s\n\n"
-    "Results and report are in out/NAME-hysteresis. Exit status: 0 done, 2 usage or scenario "
-    "error, "
-    "3 a run was cut short, 4 nondeterminism, 5 squall's own failure, 130 interrupted.";
+    "The results and the report are written to out/NAME-hysteresis.\n\n"
+    "Exit status: 0 done, 2 usage or scenario error, 3 a run was incomplete, 4 nondeterminism, 5 "
+    "internal error, 130 interrupted.";
 
 enum { KEY_DWELL = EXPERIMENT_KEY_OWN, KEY_RATIO, KEY_TABLE };
 
 static const struct argp_option options[] = {
-    EXPERIMENT_LOAD("levels, such as 50/s..310/s/27"),
+    EXPERIMENT_LOAD("load levels, such as 50/s..310/s/27"),
     {"dwell", KEY_DWELL, "TIME", 0, "time at each level", 0},
-    {"ratio", KEY_RATIO, "SHARE", 0, "of good operations, below which it has tipped (default 90%)",
-     0},
+    {"ratio", KEY_RATIO, "PERCENT", 0,
+     "success rate below which the system counts as collapsed (default 90%)", 0},
     {"table", KEY_TABLE, NULL, 0, "print every level", 0},
     {0},
 };
@@ -94,7 +95,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
             argp_error(state, "--ratio: %s", err.text);
         }
         if (arguments->ratio_millionths < 1 || arguments->ratio_millionths > (int64_t)MILLION) {
-            argp_error(state, "--ratio: '%s' is not above 0%% and at most 100%%", argument);
+            argp_error(state, "--ratio: '%s' must be above 0%% and at most 100%%", argument);
         }
         return 0;
     case KEY_TABLE:
@@ -126,14 +127,14 @@ static bool read_levels(struct staircase *stairs, struct err *err)
     struct arena *arena = &stairs->experiment->arena;
     const struct spec_load *load = staircase_load(stairs->experiment->spec);
     if (load == NULL) {
-        return err_set(err, ERR_INPUT, "the scenario has no load but triggers");
+        return err_set(err, ERR_INPUT, "the scenario has only trigger loads; add a steady load");
     }
     struct experiment_default usual = levels_of_theory(stairs);
     struct axis axis = {0};
     const char *text = stairs->arguments->options.load;
     if (text == NULL && usual.to == 0) {
         return err_set(err, ERR_INPUT,
-                       "theory cannot read this scenario's capacity: give --load FROM..TO[/COUNT]");
+                       "the capacity of this scenario is unknown; specify --load FROM..TO[/COUNT]");
     }
     bool is_read =
         text != NULL ? axis_parse(text, LEVELS, arena, &axis, err)
@@ -143,10 +144,11 @@ static bool read_levels(struct staircase *stairs, struct err *err)
     }
     const char *path = arena_printf(arena, "load.%s.rate", load->name);
     if (axis.path != NULL && strcmp(axis.path, path) != 0) {
-        return err_set(err, ERR_INPUT, "--load: the ramp is of '%s', not of '%s'", path, axis.path);
+        return err_set(err, ERR_INPUT, "--load: the ramp must vary '%s', not '%s'", path,
+                       axis.path);
     }
     if (axis.unit != AXIS_RATE || axis.count < 2 || axis.count > HYSTERESIS_LEVELS_MAX) {
-        return err_set(err, ERR_INPUT, "--load: 2 to %d rates, such as 50/s..310/s/27",
+        return err_set(err, ERR_INPUT, "--load: specify 2 to %d rates, such as 50/s..310/s/27",
                        HYSTERESIS_LEVELS_MAX);
     }
     stairs->ramp.levels = axis.steps;
@@ -191,15 +193,15 @@ static void settle(struct staircase *stairs)
     whole = whole > DWELL_LEAST ? whole : DWELL_LEAST;
     stairs->ramp.dwell_ns = stairs->arguments->dwell_ns > 0 ? stairs->arguments->dwell_ns : whole;
     if (stairs->ramp.dwell_ns < needed_ns) {
-        printf("  warning: in half a dwell of %s the queue cannot fill and drain as theory says it "
-               "must; --dwell %s is enough\n",
+        printf("  warning: a dwell of %s is too short for the queue to fill and drain; use --dwell "
+               "%s\n",
                units_format_duration(stairs->ramp.dwell_ns, dwell, sizeof(dwell)),
                units_format_duration(whole, enough, sizeof(enough)));
     }
     if (is_endless) {
-        printf("  warning: the queue has no limit; the backlog of the way up must be worked off on "
-               "the way down, which hides the load of return. --set system.options.queueLimit=N "
-               "with N above capacity times time-out shows it\n");
+        printf("  warning: the queue has no limit, so its backlog hides the load at which the "
+               "system recovers.\n"
+               "  Use --set system.options.queueLimit=N, with N above capacity times timeout.\n");
     }
 }
 
@@ -353,8 +355,8 @@ static int climb(struct staircase *stairs, struct experiment_options *given)
                stairs->ramp.level_count, (double)stairs->ramp.levels[0] / PER_1000S,
                (double)stairs->ramp.levels[stairs->ramp.level_count - 1] / PER_1000S,
                units_format_duration(stairs->ramp.dwell_ns, dwell, sizeof(dwell)), plan->cell_count,
-               plan->cell_count == 1 ? "cell" : "cells", (unsigned long long)plan->seed_count,
-               plan->seed_count == 1 ? "seed" : "seeds");
+               plan->cell_count == 1 ? "configuration" : "configurations",
+               (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
         fflush(stdout);
     }
     return status == EXIT_HELD ? experiment_run(experiment, NULL) : status;
@@ -372,7 +374,7 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
     }
     struct cell cell = plan->cells[0];
     cell.spec.file = path;
-    printf("  a run     ");
+    printf("  replay    ");
     replay_line(stdout, &cell, NULL, 0, experiment->folder.name, plan_seed(plan, 0));
     printf("\n");
     return true;

@@ -16,33 +16,35 @@
 #define COLUMNS  80 /* more sizes than this are not shown as characters */
 
 static const char doc[] =
-    "Draws which triggers stick at which load: the share of seeds that do not come back, over the "
-    "load and the size of the trigger.\v"
-    "SCENARIO needs a 'metastability' block. Each point is a cell that all seeds are run in; runs "
-    "of the same load and seed share their control arm. The axes are keys of the scenario: by "
-    "default the rate of the first load that is no trigger, and the duration of the first trigger. "
-    "Ranges that are not given come from theory, where it can read the scenario: from below the "
-    "hidden capacity to the capacity, and up to three times the longest trigger that it expects to "
-    "tip. COUNT is 20 when not given. With --points edge most points are not run: in each seed, "
-    "those that lie between two triggers after which the load came out alike count as they did.\n\n"
+    "Charts the percentage of runs that do not recover from an overload, by load and trigger "
+    "size.\v"
+    "SCENARIO needs a 'metastability' block. Each point is a configuration that runs with all "
+    "seeds. Runs with the same load and seed share one control run. The axes are scenario keys. "
+    "They default to the rate of the first steady load and the duration of the first trigger.\n\n"
+    "If the theory covers the scenario, it supplies the default ranges. Loads go from below the "
+    "hidden capacity (the load below which the system always recovers) to the capacity. Triggers "
+    "go up to 3 times the longest predicted tipping duration. COUNT defaults to 20.\n\n"
+    "--points edge skips most points. If two triggers give the same result for a load and seed, "
+    "the triggers between them are assumed to give that result too.\n\n"
     "Examples:\n"
     "  squall map mm30-retries --load 130/s..300/s/12 --trigger 0.2s..4s/12\n"
     "  squall map dd1-retries --points edge\n"
     "  squall map hotos-retries --set client.retry.maxAttempts=2 --set time.limit=60s\n"
     "  squall map mine.yaml --load load.web.rate=10/s..90/s/9 \\\n"
     "                       --trigger faults.slow.factor=2..20/10\n\n"
-    "Results and report are in out/NAME-map; `squall report out/NAME-map` draws it again. Exit "
-    "status: 0 done, 2 usage or scenario error, 3 not every point told anything, 4 "
-    "nondeterminism, 5 squall's own failure, 130 interrupted.";
+    "The results and the report are written to out/NAME-map. `squall report out/NAME-map` "
+    "regenerates the report.\n\n"
+    "Exit status: 0 done, 2 usage or scenario error, 3 some points have no result, 4 "
+    "nondeterminism, 5 internal error, 130 interrupted.";
 
 enum { KEY_POINTS = EXPERIMENT_KEY_OWN };
 
 static const struct argp_option options[] = {
     EXPERIMENT_LOAD("loads, such as 150/s..290/s/20"),
-    EXPERIMENT_TRIGGER("[PATH=]FROM..TO[/COUNT]", "sizes of the trigger, such as 0.5s..5s/20"),
+    EXPERIMENT_TRIGGER("[PATH=]FROM..TO[/COUNT]", "trigger sizes, such as 0.5s..5s/20"),
     {"points", KEY_POINTS, "all|edge", 0,
-     "edge: run only those that show where sticking begins (a third of the time or less; default "
-     "all)",
+     "edge: run only the points needed to find where recovery starts to fail, which is about 3 "
+     "times faster (default all)",
      0},
     EXPERIMENT_ARMS,
     {0},
@@ -209,7 +211,7 @@ static void print_theory(double predicted, const char *unit)
     } else if (predicted == predicted) {
         snprintf(text, sizeof(text), "%.3f%s", predicted, unit);
     }
-    printf("  %-8s", text);
+    printf("  %-9s", text);
 }
 
 static void print_tipping(const struct row *row, const char *unit)
@@ -262,8 +264,8 @@ static void print_head(const struct map_view *map, bool has_cells, int width)
         printf("  %*s  %-*s", width, "load", room, "P");
     }
     bool has_theory = map->experiment->has_theory;
-    printf("  %-24s  %-8s  %-8s  %s\n", "P = 0.5 at", has_theory ? "theory" : "",
-           has_theory ? "-service" : "", "class");
+    printf("  %-24s  %-9s  %-9s  %s\n", "P = 0.5 at", has_theory ? "theory" : "",
+           has_theory ? "corrected" : "", "class");
 }
 
 static void print_rows(const struct map_view *map)
@@ -281,17 +283,21 @@ static void print_rows(const struct map_view *map)
         }
         print_tipping(&map->rows[i - 1], unit);
     }
-    printf("\n  P = 0.5 at: by logistic regression with its 95%% interval where the runs of a load "
-           "overlap, else between\n  the two neighbouring sizes that differ\n");
+    printf(
+        "\n  P = 0.5 at: the trigger size at which 50%% of runs do not recover. The range is the "
+        "95%% CI of\n"
+        "    a logistic regression, or the two adjacent sizes between which the result changes\n");
     if (map->experiment->has_theory) {
-        printf("  theory: the fluid; -service: with one mean service taken off the time-out\n");
+        printf("  theory: fluid model; corrected: with the mean service time subtracted from the "
+               "timeout\n");
     }
     if (has_cells) {
-        printf("  share of seeds that stick: . none, 1-9 tenths, # all; u: fails without the "
-               "trigger, ?: not told\n");
+        printf("  runs that did not recover: . none, 1-9 tenths, # all; u: fails without a "
+               "trigger; ?: unknown\n");
     }
     if (map->alike > 0) {
-        printf("  %llu runs were not made: in the same seed, those on either side came out alike\n",
+        printf("  %llu runs were skipped: a smaller and a larger trigger gave the same result for "
+               "their seed\n",
                (unsigned long long)map->alike);
     }
 }
@@ -310,7 +316,7 @@ static void format_bracket(const struct map_view *map, struct bracket bracket, c
     } else if (has_high) {
         snprintf(out, size, "below %.6g%s", bracket.high, unit);
     } else {
-        snprintf(out, size, "not seen");
+        snprintf(out, size, "not observed");
     }
 }
 
@@ -323,13 +329,14 @@ static void print_difference(struct bracket bracket, double theory)
     } else if (bracket.high == bracket.high && theory > bracket.high) {
         printf("  theory is %.2g%% above", 100 * (theory / bracket.high - 1));
     } else {
-        printf("  %s", has_both ? "theory lies between" : "theory agrees");
+        printf("  %s", has_both ? "theory is within the range" : "theory agrees");
     }
 }
 
 struct capacity {
     const char *series;
     const char *title;
+    const char *meaning;
     enum region least;
     double theory;
 };
@@ -347,7 +354,8 @@ static void print_capacity(const struct map_view *map, const struct capacity *ca
         printf("  theory %.6g/s", capacity->theory);
         print_difference(bracket, capacity->theory);
     }
-    printf("%s\n", is_monotone ? "" : "  (not monotone: a load above it is better again)");
+    printf("%s\n", is_monotone ? "" : "\n    not monotonic: a higher load gave a better result");
+    printf("    (%s)\n", capacity->meaning);
     experiment_point(map->experiment, capacity->series, __builtin_nan(""),
                      has_theory ? capacity->theory : __builtin_nan(""),
                      (struct interval){bracket.low, bracket.high},
@@ -370,8 +378,8 @@ static void warn_of_slow(const struct map_view *map, uint32_t load)
     double limit_s = 2 * (double)spec->limit_ns / 1e9;
     if (run.end == FLUID_RECOVERED && run.late_until_s > 0.25 * limit_s) {
         text_printf(&map->experiment->theory,
-                    "  - at %s goodput should be back %.0f s after the longest trigger, which runs "
-                    "of %.0f s may not show: raise time.limit\n",
+                    "  - at %s the predicted recovery time after the longest trigger is %.0f s.\n"
+                    "    Runs of %.0f s may be too short to show it; increase time.limit\n",
                     map->loads->values[load], run.late_until_s, limit_s);
     }
 }
@@ -379,10 +387,12 @@ static void warn_of_slow(const struct map_view *map, uint32_t load)
 static void print_capacities(const struct map_view *map)
 {
     const struct experiment *experiment = map->experiment;
-    struct capacity hidden = {"hidden-capacity", "hidden capacity", REGION_VULNERABLE,
-                              __builtin_nan("")};
-    struct capacity advertised = {"advertised-capacity", "advertised capacity", REGION_UNSTABLE,
-                                  __builtin_nan("")};
+    struct capacity hidden = {"hidden-capacity", "hidden capacity",
+                              "below this load, the system recovers from any trigger",
+                              REGION_VULNERABLE, __builtin_nan("")};
+    struct capacity advertised = {"advertised-capacity", "advertised capacity",
+                                  "above this load, the system fails without a trigger",
+                                  REGION_UNSTABLE, __builtin_nan("")};
     struct predict_request request;
     if (experiment->has_theory && experiment_request(experiment, 0, &request)) {
         hidden.theory = mean_field_hidden_capacity(&request.system);
@@ -395,7 +405,7 @@ static void print_capacities(const struct map_view *map)
         warn_of_slow(map, i);
     }
     if (experiment->theory.length > 0) {
-        printf("  %s:\n%s", experiment->has_theory ? "what theory is about" : "theory says nothing",
+        printf("  %s:\n%s", experiment->has_theory ? "assumptions of the theory" : "no prediction",
                text_of(&experiment->theory));
     }
     printf("\n");
@@ -412,7 +422,7 @@ static int judge_map(const struct map_view *map)
         silent += tally_told(tally) + tally->unstable == 0 ? 1 : 0;
     }
     if (silent > 0) {
-        printf("  %u points tell nothing: no run of theirs was decided\n", silent);
+        printf("  %u points have no result: none of their runs reached a verdict\n", silent);
     }
     return silent > 0 ? EXIT_UNKNOWN : EXIT_HELD;
 }

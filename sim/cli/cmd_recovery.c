@@ -23,25 +23,27 @@
 #define PER_1000S  1000.0
 
 static const char doc[] =
-    "Shows how long a system takes to come back from a trigger, over the load: it grows without "
-    "bound towards the hidden capacity.\v"
-    "SCENARIO needs a 'metastability' block. Time counts from the end of the trigger to the first "
-    "healthy stretch ('for' of the block). What is not back in twice the run is censored: it takes "
-    "longer. Median: Kaplan-Meier over the seeds, with its 95% interval. Without --load, where "
-    "theory can read the scenario: 26 loads from an eighth of the hidden capacity to a tenth above "
-    "it. --trigger: another duration of the scenario's first trigger, or several.\n\n"
+    "Measures the recovery time after a trigger at a range of loads.\v"
+    "The recovery time grows without bound as the load approaches the hidden capacity, which is "
+    "the load below which the system always recovers.\n\n"
+    "SCENARIO needs a 'metastability' block. The recovery time is measured from the end of the "
+    "trigger to the start of the first healthy period (metastability.for). A run that does not "
+    "recover in twice the run length gives only a lower bound. The median over the seeds is a "
+    "Kaplan-Meier estimate with a 95% confidence interval.\n\n"
+    "If the theory covers the scenario, --load defaults to 26 loads, from 12.5% to 110% of the "
+    "hidden capacity. --trigger sets one or more durations for the first trigger.\n\n"
     "Examples:\n"
     "  squall recovery hotos-retries --set client.retry.maxAttempts=2 \\\n"
     "                  --load 20/s..145/s/26 --trigger 10s\n"
     "  squall recovery mm30-retries --trigger 2s,5s,10s --set time.limit=200s\n\n"
-    "Results and report are in out/NAME-recovery. Exit status: 0 done, 2 usage or scenario error, "
-    "3 "
-    "a run told nothing, 4 nondeterminism, 5 squall's own failure, 130 interrupted.";
+    "The results and the report are written to out/NAME-recovery.\n\n"
+    "Exit status: 0 done, 2 usage or scenario error, 3 a run had no result, 4 nondeterminism, 5 "
+    "internal error, 130 interrupted.";
 
 static const struct argp_option options[] = {
     EXPERIMENT_LOAD("loads, such as 20/s..145/s/26"),
     EXPERIMENT_TRIGGER("[PATH=]VALUE[,VALUE...]",
-                       "sizes of the trigger, such as 10s (default: as the scenario has it)"),
+                       "trigger sizes, such as 10s (default: the scenario's)"),
     {0},
 };
 
@@ -154,11 +156,12 @@ static void print_all(const struct recovery *recovery)
     printf("\n%s", text_of(&text));
     text_release(&text);
     if (compared > 0) {
-        printf("\n  largest difference to theory %.4gs, over %u points that are back\n", worst,
+        printf("\n  largest difference from theory %.4gs, over %u points that recovered\n", worst,
                compared);
     }
     if (experiment->has_theory) {
-        printf("  hidden capacity %.6g/s, where theory has it take for ever\n",
+        printf("  hidden capacity %.6g/s (the load at which the predicted recovery time becomes "
+               "infinite)\n",
                mean_field_hidden_capacity(&experiment->request.system));
     }
 }
@@ -246,7 +249,7 @@ static bool add_axes(struct experiment *experiment, const struct experiment_opti
         return false;
     }
     return experiment->axes[1].count <= SERIES_MAX ||
-           err_set(err, ERR_INPUT, "--trigger: at most %d sizes, each is a curve", SERIES_MAX);
+           err_set(err, ERR_INPUT, "--trigger: at most %d sizes fit in the chart", SERIES_MAX);
 }
 
 static int conclude(struct recovery *recovery, int status)

@@ -343,7 +343,7 @@ static void print_missing(const struct campaign_outcome *outcome, unsigned long 
                 why_spared(plan));
     }
     if (outcome->skipped > 0 && !arguments->is_quiet) {
-        fprintf(out, "  %llu of the runs were done before; use --restart to discard them\n",
+        fprintf(out, "  %llu of the runs were reused; use --restart to discard them\n",
                 (unsigned long long)outcome->skipped);
     }
 }

@@ -20,28 +20,31 @@
 #define SHOWN_MAX 40 /* seeds in a list */
 
 static const char doc[] =
-    "Finds the smallest trigger that sticks, in each seed by bisection, and sets it beside what "
-    "theory expects. A trigger sticks when goodput is back neither in the run nor in one twice as "
-    "long, and the load is served without it.\v"
-    "SCENARIO needs a 'metastability' block. The size of the trigger is the duration of the first "
-    "one unless PATH names another key. FROM must not stick and TO must; without them the range "
-    "comes from theory. With --load it is done at each load, else at that of the scenario.\n\n"
+    "Finds the tipping point: the smallest trigger after which the system does not recover from an "
+    "overload.\v"
+    "The search uses bisection in each seed and compares the result with the theory. A run does "
+    "not recover if goodput stays low even in a run twice as long, while the control run is "
+    "healthy.\n\n"
+    "SCENARIO needs a 'metastability' block. The trigger size is the duration of the first "
+    "trigger, unless PATH names another key. The system must recover at FROM but not at TO. The "
+    "theory supplies the default range. With --load, the search is repeated at each load.\n\n"
     "Examples:\n"
     "  squall tip mm30-retries --trigger 0.5s..2s\n"
     "  squall tip hotos-retries --set client.retry.maxAttempts=2 \\\n"
     "       --set time.limit=60s --load 156/s..285/s/10 \\\n"
     "       --trigger 0.9s..1.6s --tolerance 2ms --seeds 1\n\n"
-    "Results and report are in out/NAME-tip; `squall report out/NAME-tip` draws it again. Exit "
-    "status: 0 done, 2 usage or scenario error, 3 not found in every seed, 4 nondeterminism, 5 "
-    "squall's own failure, 130 interrupted.";
+    "The results and the report are written to out/NAME-tip. `squall report out/NAME-tip` "
+    "regenerates the report.\n\n"
+    "Exit status: 0 done, 2 usage or scenario error, 3 no tipping point was found for some seeds, "
+    "4 nondeterminism, 5 internal error, 130 interrupted.";
 
 enum { KEY_TOLERANCE = EXPERIMENT_KEY_OWN };
 
 static const struct argp_option options[] = {
-    EXPERIMENT_LOAD("loads (default: that of the scenario)"),
-    EXPERIMENT_TRIGGER("[PATH=]FROM..TO", "sizes to search, such as 0.5s..5s"),
-    {"tolerance", KEY_TOLERANCE, "SHARE|SIZE", 0,
-     "distance of the sizes: of the range, such as 1% (the default), or as it is, such as 5ms", 0},
+    EXPERIMENT_LOAD("loads (default: the scenario's)"),
+    EXPERIMENT_TRIGGER("[PATH=]FROM..TO", "trigger sizes to search, such as 0.5s..5s"),
+    {"tolerance", KEY_TOLERANCE, "PERCENT|SIZE", 0,
+     "resolution of the search: a percentage of the range (default 1%) or a size, such as 5ms", 0},
     EXPERIMENT_ARMS,
     {0},
 };
@@ -165,6 +168,16 @@ static const char *note_of(const struct search *search)
     return search->is_unstable ? "fails without the trigger" : "undecided";
 }
 
+/* For the terminal. The notes of note_of() are stored in the results, so they cannot change. */
+static const char *explanation_of(const struct search *search)
+{
+    if (search->bisection.end == BISECTION_BELOW) {
+        return "does not recover even from the smallest trigger";
+    }
+    return search->bisection.end == BISECTION_ABOVE ? "recovers even from the largest trigger"
+                                                    : note_of(search);
+}
+
 /* What all seeds of a load say. */
 struct summary {
     uint64_t told;  /* searches that found it, or that it lies beyond an end */
@@ -283,7 +296,9 @@ static void print_summary(const struct tip *tip, uint32_t load, const struct sum
     double value = summary->told > 0 ? summary->median.mean : __builtin_inf();
     print_theory(summary->predicted, value, unit);
     print_theory(summary->with_service, value, unit);
-    printf("%s\n", summary->contradicted > 0 ? " not monotone in some seeds" : "");
+    printf("%s\n", summary->contradicted > 0
+                       ? "\n    not monotonic: some seeds recovered from a larger trigger"
+                       : "");
 }
 
 static void print_seeds(const struct tip *tip)
@@ -293,7 +308,7 @@ static void print_seeds(const struct tip *tip)
     for (uint64_t i = 0; i < tip->search_count && i < SHOWN_MAX; i++) {
         const struct search *search = &tip->searches[i];
         printf("  seed %-20llu %-10s %s\n", (unsigned long long)plan_seed(plan, search->seed_index),
-               format_size(tip, size_of(tip, search), size, sizeof(size)), note_of(search));
+               format_size(tip, size_of(tip, search), size, sizeof(size)), explanation_of(search));
     }
     if (tip->search_count > SHOWN_MAX) {
         printf("  ... and %llu more, in report/data/tip.csv\n",
@@ -338,8 +353,10 @@ static int show(const struct tip *tip)
     const struct experiment *experiment = tip->experiment;
     const struct plan *plan = &experiment->opened.plan;
     bool has_theory = experiment->has_theory;
-    printf("%s: smallest %s that sticks, between %s and %s within %.4g%s\n\n", plan->name,
-           tip->sizes->path, tip->sizes->values[0], tip->sizes->values[tip->sizes->count - 1],
+    printf("%s: smallest %s that prevents recovery\n"
+           "searched from %s to %s, accurate to %.4g%s\n\n",
+           plan->name, tip->sizes->path, tip->sizes->values[0],
+           tip->sizes->values[tip->sizes->count - 1],
            scale_of(tip->sizes) *
                (tip->sizes->numbers[tip->sizes->count - 1] - tip->sizes->numbers[0]) /
                (tip->sizes->count - 1) / 2,
@@ -349,8 +366,8 @@ static int show(const struct tip *tip)
     }
     int width = tip->loads != NULL ? 9 : 1;
     printf("  %*s  %-14s  %-9s  %-20s  %-18s  %-18s\n", width, tip->loads != NULL ? "load" : "",
-           "  found", "median", "95%", has_theory ? "theory" : "",
-           has_theory ? "less one service" : "");
+           "  found", "median", "95% CI", has_theory ? "theory" : "",
+           has_theory ? "corrected theory" : "");
     uint64_t silent = 0;
     for (uint32_t i = 0; i < tip->load_count; i++) {
         struct summary summary = summarise(tip, i);
@@ -359,7 +376,7 @@ static int show(const struct tip *tip)
         silent += tip->seed_count - summary.found;
     }
     if (experiment->theory.length > 0) {
-        printf("\n  %s:\n%s", has_theory ? "what theory is about" : "theory says nothing",
+        printf("\n  %s:\n%s", has_theory ? "assumptions of the theory" : "no prediction",
                text_of(&experiment->theory));
     }
     printf("\n");
@@ -381,7 +398,7 @@ static bool count_sizes(struct experiment *experiment, const struct arguments *a
         return err_wrap(err, "--tolerance");
     }
     if (tolerance.count != 1 || tolerance.path != NULL || tolerance.steps[0] <= 0) {
-        return err_set(err, ERR_INPUT, "--tolerance: '%s' is no share or size above 0",
+        return err_set(err, ERR_INPUT, "--tolerance: '%s' must be a percentage or a size above 0",
                        arguments->tolerance);
     }
     int64_t range = 1000000;
@@ -396,13 +413,14 @@ static bool count_sizes(struct experiment *experiment, const struct arguments *a
             range = axis.steps[axis.count - 1] - axis.steps[0];
         }
         if (axis.unit != tolerance.unit) {
-            return err_set(err, ERR_INPUT, "--tolerance: '%s' has another unit than the trigger",
+            return err_set(err, ERR_INPUT,
+                           "--tolerance: '%s' must have the same unit as the trigger",
                            arguments->tolerance);
         }
     }
     int64_t steps = (range + tolerance.steps[0] - 1) / tolerance.steps[0];
     if (steps > STEPS_MAX) {
-        return err_set(err, ERR_INPUT, "--tolerance: '%s' is too fine: more than %d sizes",
+        return err_set(err, ERR_INPUT, "--tolerance: '%s' is too fine: it gives more than %d sizes",
                        arguments->tolerance, STEPS_MAX + 1);
     }
     *count = (uint32_t)(steps < 1 ? 1 : steps) + 1;

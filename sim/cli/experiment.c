@@ -9,15 +9,16 @@
 enum { KEY_SET = 512, KEY_BUDGET, KEY_RESTART, KEY_QUICK };
 
 static const struct argp_option options_of_all[] = {
-    {"seeds", 's', "SEEDS", 0, "seeds of each point, instead of the scenario's", 1},
+    {"seeds", 's', "SEEDS", 0, "seeds to run at each point (default: the scenario's)", 1},
     {"seed", 's', NULL, OPTION_ALIAS | OPTION_HIDDEN, NULL, 1},
-    {"jobs", 'j', "N", 0, "worker processes (default: one a processor)", 1},
+    {"jobs", 'j', "N", 0, "number of worker processes (default: one per CPU)", 1},
     {"set", KEY_SET, "PATH=VALUE", 0, "override a key of the scenario", 1},
-    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this real time", 1},
-    {"restart", KEY_RESTART, NULL, 0, "throw the old results away", 1},
-    {"out", 'o', "DIR", 0, "folder for results and report (default out/NAME-COMMAND)", 1},
-    {"quick", KEY_QUICK, NULL, 0, "only the first ten seeds", 1},
-    {"quiet", 'q', NULL, 0, "no progress", 1},
+    {"time-budget", KEY_BUDGET, "DURATION", 0, "stop after this wall-clock time", 1},
+    {"restart", KEY_RESTART, NULL, 0, "discard earlier results", 1},
+    {"out", 'o', "DIR", 0, "directory for the results and the report (default out/NAME-COMMAND)",
+     1},
+    {"quick", KEY_QUICK, NULL, 0, "run only the first 10 seeds", 1},
+    {"quiet", 'q', NULL, 0, "do not show progress", 1},
     {0},
 };
 

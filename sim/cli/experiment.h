@@ -24,7 +24,9 @@ enum { EXPERIMENT_KEY_LOAD = 256, EXPERIMENT_KEY_TRIGGER, EXPERIMENT_KEY_ARMS, E
 #define EXPERIMENT_ARMS                                                                            \
     {                                                                                              \
         "arms", EXPERIMENT_KEY_ARMS, "all|stuck", 0,                                               \
-            "stuck: no probe, so that metastable and permanent stay one (faster; default all)", 0  \
+            "stuck: skip the mitigation run; faster, but metastable and permanent failures are "   \
+            "not distinguished (default all)",                                                     \
+            0                                                                                      \
     }
 /* Parses the shared options. A command with its own options calls it for all other keys. The
  * parser's input is the command's arguments, which begin with a struct experiment_options. */

@@ -78,11 +78,11 @@ bool find_results(const char *name, struct text *path, struct err *err)
     if (is_file(text_of(path))) {
         return true;
     }
-    return err_set(err, ERR_INPUT,
-                   "no results for '%.200s': it is no file, no folder with a results.sqlite, and "
-                   "there is no '%.200s'; "
-                   "`squall run` makes one",
-                   name, text_of(path));
+    return err_set(
+        err, ERR_INPUT,
+        "no results for '%.200s': it is not a file or a directory with a results.sqlite, and "
+        "'%.200s' does not exist. Use `squall run` to create results",
+        name, text_of(path));
 }
 
 const char *find_origin(const char *path, const char *file, struct arena *arena)

@@ -137,7 +137,7 @@ expect 0 "$precise_digest" -- squall run crews.yaml -j4 --out p4
 expect 3 'runs were not done \(time budget\)' -- squall run crews.yaml -j2 --time-budget 0s --out p2
 expect 0 '!were not needed' -- squall run crews.yaml -j2 --seed 1..3 --out p2
 expect 0 "$precise_digest" '[0-9]+ runs were not needed' -- squall run crews.yaml -j2 --out p2
-expect 0 "$precise_digest" 'of the runs were done before' '[0-9]+ runs were not needed' -- squall run crews.yaml -j3 --out p2
+expect 0 "$precise_digest" 'of the runs were reused' '[0-9]+ runs were not needed' -- squall run crews.yaml -j3 --out p2
 expect 0 'writes +2.612 h +exact +99.9702%' '399 runs were not needed' -- \
     squall run crews.yaml --set availability.crews=unlimited --set availability.estimator=exact --out p-exact
 expect 2 'minRuns' -- squall check crews.yaml --set availability.precision.minRuns=1
@@ -165,7 +165,7 @@ expect 0 'store +8[78]\.[0-9]+ h ' 'store: decompose, 2 runs, 80 episodes' 'DOWN
 parts_digest=$(digest_of "$log")
 expect 0 "$parts_digest" -- squall run parts.yaml --seed 1..2 -j2 --out parts2
 expect 0 -- squall run parts.yaml --seed 1 --out parts3
-expect 0 "$parts_digest" '1 of the runs were done before' -- squall run parts.yaml --seed 1..2 --out parts3
+expect 0 "$parts_digest" '1 of the runs were reused' -- squall run parts.yaml --seed 1..2 --out parts3
 for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
     expect 0 'digest is the stored one' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
         squall replay parts.yaml --out parts1 --seed 2 --episode $episode
@@ -200,7 +200,7 @@ sys.exit(changed != 2)' "$1/results.sqlite" "$2/results.sqlite"
 }
 expect 0 -- plant parts-planted parts-patient
 expect 0 -- plant parts-patient parts1
-expect 99 'DISAGREES with the episodes' 'of the runs were done before' -- \
+expect 99 'DISAGREES with the episodes' 'of the runs were reused' -- \
     squall run parts.yaml --seed 1..2 --out parts-planted
 expect 99 'DISAGREES with' -- squall run parts.yaml --seed 1..2 --out parts-patient \
     --set client.deadline=1s --set client.retry.maxAttempts=9

@@ -40,7 +40,7 @@ expect 5 "cannot write 'full/results.sqlite': (I/O error|the disk is full)" 'rer
     sh -c 'ulimit -f 400; squall run tiny.yaml --out full --seed 1..3000'
 holds 'what was done before is kept' [ "$(rows full/results.sqlite 'SELECT count(*) FROM run')" -ge 4 ]
 holds 'and sound' [ "$(rows full/results.sqlite 'PRAGMA integrity_check')" = ok ]
-expect 0 'of the runs were done before' '^PASS' -- squall run tiny.yaml --out full --seed 1..300
+expect 0 'of the runs were reused' '^PASS' -- squall run tiny.yaml --out full --seed 1..300
 mkdir tight
 if mount -t tmpfs -o size=400k none tight 2>/dev/null; then
     squall run tiny.yaml --out tight/out --seed 1..100 -q >/dev/null
@@ -88,7 +88,7 @@ for how in KILL TERM XCPU; do
 done
 expect 5 "cannot run seed 0x0*[1-4] of 'tiny' after 2 attempts: out of memory" '!PASS|FAIL' -- \
     sh -c 'ulimit -v 150000; squall run tiny.yaml --set system.model=raft-sqlite --out m-memory'
-expect 0 '4 of 4' '!done before' -- squall run tiny.yaml --set system.model=raft-sqlite --out m-memory
+expect 0 '4 of 4' '!were reused' -- squall run tiny.yaml --set system.model=raft-sqlite --out m-memory
 expect 0 '40 of 40' '^PASS' -- sh -c 'ulimit -n 10; squall run tiny.yaml --seed 1..40 --jobs 12 --out m-files'
 stand m-parent
 kill -KILL $pid
@@ -114,7 +114,7 @@ holds 'out/latest is the last campaign' [ "$(readlink out/latest)" = tiny ]
 expect 0 '^PASS' '4 of 4' -- squall run latest.yaml --restart
 holds "a scenario named latest leaves the last campaign's results" \
     [ "$(rows out/tiny/results.sqlite "SELECT group_concat(name) FROM scenario")" = tiny ]
-expect 0 '4 of the runs were done before' -- squall run latest.yaml
+expect 0 '4 of the runs were reused' -- squall run latest.yaml
 rm -rf out/latest
 python3 -c 'data = bytearray(open("j1/results.sqlite", "rb").read())
 data[len(data) // 2 // 4096 * 4096] ^= 255  # the kind of a page
@@ -173,7 +173,7 @@ holds 'Ctrl-C: it says so' grep -Eq 'interrupted: [0-9]+ runs are missing; rerun
 done_before=$(rows halves/results.sqlite 'SELECT count(*) FROM run')
 holds 'Ctrl-C: results are kept' [ "$done_before" -gt 0 ]
 holds 'Ctrl-C: it was in the middle' [ "$done_before" -lt 1500 ]
-expect 0 "$done_before of the runs were done before" '1500 of 1500' '^PASS' -- \
+expect 0 "$done_before of the runs were reused" '1500 of 1500' '^PASS' -- \
     squall run tiny.yaml --seed 1..1500 --set load.steady.rate=200/s --recheck 0 --out halves
 holds 'Ctrl-C: the whole is the same' [ "$(digest_of whole.log)" = "$(digest_of "$log")" ]
 dump='import sqlite3, sys
@@ -203,7 +203,7 @@ for enough in 1 400 900; do
     kill -KILL $pid
     wait $pid 2>/dev/null
 done
-expect 0 'of the runs were done before' '1500 of 1500' '^PASS' -- \
+expect 0 'of the runs were reused' '1500 of 1500' '^PASS' -- \
     squall run tiny.yaml --seed 1..1500 --set load.steady.rate=200/s --recheck 0 --out killed
 holds 'kill -9: the whole is the same' [ "$(digest_of whole.log)" = "$(digest_of "$log")" ]
 

@@ -53,7 +53,7 @@ checked()
     expect "$1" "$2" -- squall run sql.yaml --set "checks=[{always: {plugin: $3}}]" --out checked
 }
 checked 0 '✓ always +late \.+ passed in 2 of 2 runs?, 1[0-9]+ comparisons' './late.so, options: 250'
-checked 0 '2 of the runs were done before' './late.so, options: 250'
+checked 0 '2 of the runs were reused' './late.so, options: 250'
 checked 1 'late: the response for key [0-9]+ took [0-9]+ ms' './late.so, options: 1'
 checked 2 'late.so.: specify the maximum latency in milliseconds' './late.so'
 checked 2 'mine.so. does not export squall_checker_v1' './mine.so'
@@ -64,7 +64,7 @@ expect 0 'digest is the expected one' -- squall replay sql.yaml --seed 1 --out n
     --set 'checks=[{always: {plugin: ./late.so, options: 250}}]'
 # With other bytes it judges anew.
 plugin -O0 -o late.so "$root/models/example/late.c"
-checked 0 '!done before' './late.so, options: 250'
+checked 0 '!were reused' './late.so, options: 250'
 sed 's/late->judge->compare.*/*(volatile int *)8 = 0;/' "$root/models/example/late.c" >dies.c
 plugin -o dies.so dies.c
 checked 1 'crash:dies: the checker died of SIGSEGV: on_complete in dies.so' './dies.so, options: 250'

@@ -89,20 +89,20 @@ expect 2 "'load.web.rate' is the axis --load; give it one value" -- squall map c
 expect 2 "--arms takes 'all' or 'stuck', not 'some'" -- squall map clock.yaml --arms some
 sed 's/^name: .*/name: c2/; s/limit: 40s/limit: 60s/; s/{name: freeze, .*/{name: freeze, kind: LoadChaos, action: scale, factor: 250%, at: 20s, duration: 5s}/' \
     clock.yaml >factor.yaml
-expect 0 'c2: smallest faults.freeze.factor that sticks, between 110% and 250% within [0-9.]+%' 'seed 1 +[0-9]+\.[0-9]+%' -- \
+expect 0 'c2: smallest faults.freeze.factor that prevents recovery' 'from 110% to 250%, accurate to [0-9.]+%' 'seed 1 +[0-9]+\.[0-9]+%' -- \
     squall tip factor.yaml --trigger faults.freeze.factor=110%..250% --tolerance 10% --seed 1 --out tip-factor
 expect 2 'a search needs a range' -- squall tip clock.yaml --trigger 1s
 expect 2 'is too fine' -- squall tip clock.yaml --trigger 1s..2s --tolerance 1us
-expect 2 "has another unit than the trigger" -- squall tip clock.yaml --trigger 1s..2s --tolerance 1/s
+expect 2 "must have the same unit as the trigger" -- squall tip clock.yaml --trigger 1s..2s --tolerance 1/s
 expect 2 'more than one scenario' -- squall tip clock.yaml tiny.yaml
 
 expect 0 '^clock: 3 loads \(load.web.rate\) . 4 triggers \(faults.freeze.duration\), 2 seeds each' \
     '^ +140/s +\.\.\.\. +- +never +never +stable$' '^ +200/s +\.\.## +1.250s \[1.000, 1.500\] +1.222s +1.219s +vulnerable$' \
-    '^  hidden capacity +simulated 140/s \.\. 200/s +theory 150/s  theory lies between' \
+    '^  hidden capacity +simulated 140/s \.\. 200/s +theory 150/s  theory is within the range' \
     '^  advertised capacity +simulated above 260/s' '^  report +out/clock-map/report/index.html' -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 -j2
 map_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
-line=$(sed -n 's/^  a point   //p' "$log" | sed 's/duration=[^ ]*/duration=2s/')
+line=$(sed -n 's/^  replay    //p' "$log" | sed 's/duration=[^ ]*/duration=2s/')
 for arm in trigger control doubled probe; do
     expect 0 "arm $arm: pass" 'digest is the stored one' -- sh -c "$line --arm $arm"
 done
@@ -114,13 +114,13 @@ holds 'map: the report is the same again' diff -r first-report out/clock-map/rep
 expect 0 '24 runs were reused' "digest $map_digest" -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 -j1
 expect 0 "digest $map_digest" -- squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 -j1 --out map1
-expect 0 '^  [1-9][0-9]* runs were not made' -- \
+expect 0 '^  [1-9][0-9]* runs were skipped' -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --points edge --out edge
 holds 'map, its edge alone: the rows of the whole one' diff first-report/data/map-rows.csv edge/report/data/map-rows.csv
 holds 'map, its edge alone: what was not run is marked' grep -q '^140,1,.*,2$' edge/report/data/map.csv
-expect 0 "digest $map_digest" '!were not made' -- squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --out edge
+expect 0 "digest $map_digest" '!were skipped' -- squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --out edge
 expect 2 "--points takes 'all' or 'edge', not 'some'" -- squall map clock.yaml --points some
-expect 3 'the time budget is exhausted' 'points tell nothing' -- \
+expect 3 'the time budget is exhausted' 'points have no result' -- \
     squall map clock.yaml --load 140/s..260/s/3 --trigger 0.5s..2s/4 --time-budget 0s --out map0
 expect 0 '200/s +\.# ' 'has no probe arm' -- sh -c 'squall map clock.yaml --load 200/s --trigger 1s,2s --arms stuck --out maps &&
     squall replay clock.yaml --set metastability.probe=none --arm probe 2>&1 | grep "has no probe arm"'
@@ -157,8 +157,8 @@ runs_before=$(rows out/clock-tip/results.sqlite 'SELECT count(*) FROM run')
 expect 0 'runs were reused' "digest $tip_digest" -- squall tip clock.yaml --trigger 0.9s..1.6s -j1
 holds 'tip: nothing is run again' [ "$(rows out/clock-tip/results.sqlite 'SELECT count(*) FROM run')" = "$runs_before" ]
 holds 'tip: a search is short' [ "$runs_before" -le 22 ]
-expect 3 'sticks at the smallest' -- squall tip clock.yaml --trigger 1.5s..2s --seeds 1 --out tip1
-expect 3 'does not stick at the largest' -- squall tip clock.yaml --trigger 0.5s..1s --seeds 1 --out tip2
+expect 3 'does not recover even from the smallest' -- squall tip clock.yaml --trigger 1.5s..2s --seeds 1 --out tip1
+expect 3 'recovers even from the largest' -- squall tip clock.yaml --trigger 0.5s..1s --seeds 1 --out tip2
 expect 3 'fails without the trigger' -- squall tip clock.yaml --trigger 0.5s..2s --set load.web.rate=320/s --seeds 1 --out tip3
 
 # A gate asks for seeds until the share of stuck runs is known to be small, or large.
@@ -168,7 +168,7 @@ expect 0 'gate accepted: 0 of 49 runs did not recover' '151 runs were not needed
 gate_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\) .*/\1/p' "$log")
 expect 3 'gate open, 29 more seeds: 0 of 20 runs did not recover' '!not needed' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..20 --out gate2
-expect 0 "digest $gate_digest" '20 of the runs were done before' -- \
+expect 0 "digest $gate_digest" '20 of the runs were reused' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..200 --out gate2 -j1
 { cat clock.yaml; echo 'sweep: {metastability.gate.accept: [1%, 2%]}'; } | sed 's/^name: .*/name: gates/' >gates.yaml
 expect 1 "each configuration's own metastability.gate" '!at most 1% against' -- \
@@ -209,11 +209,11 @@ expect 0 'seed 1 +1\.2[12]' -- squall tip "$root/scenarios/metastable/dd1-retrie
 
 # A loop: beyond the capacity it goes, below half of it or a third of it it comes back.
 loop=$root/scenarios/metastable/hysteresis.yaml
-expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 cells × 1 seed' '^ +collapses at +310/s$' '^ +recovers at +135/s$' '^ +recovers at +85/s$' \
+expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 configurations × 1 seed' '^ +collapses at +310/s$' '^ +recovers at +135/s$' '^ +recovers at +85/s$' \
     'recovers at 135/s .*hidden capacity, 150/s\)' 'difference +0 levels' '^ +135 +135 +135 +1 +1 +0 +-$' -- \
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 --table
 loop_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
-loop_run=$(sed -n 's/^  a run     //p' "$log")
+loop_run=$(sed -n 's/^  replay    //p' "$log")
 expect 0 'digest is the stored one' -- sh -c "$loop_run"
 expect 0 '2 runs were reused' "digest $loop_digest" -- \
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 -j1
@@ -222,7 +222,7 @@ holds 'hysteresis: its data' grep -q '^310,0,0,' out/hysteresis-hysteresis/repor
 cp -r out/hysteresis-hysteresis/report first-loop
 expect 0 'index.html' -- squall report out/hysteresis-hysteresis
 holds 'hysteresis: the report is the same again' diff -r first-loop out/hysteresis-hysteresis/report
-expect 0 'warning: in half a dwell of 10s' '--dwell 65s is enough' -- \
+expect 0 'warning: a dwell of 10s is too short' 'use --dwell 65s' -- \
     squall hysteresis "$loop" --load 100/s,310/s --seeds 1 --dwell 10s --out loop1
 expect 0 'warning: the queue has no limit' 'recovers at +none' '1 of 1 runs did not recover' -- \
     squall hysteresis clock.yaml --load 100/s,310/s --seeds 1 --out loop2
@@ -231,18 +231,18 @@ expect 0 'theory +no prediction for this scenario' 'collapses at +none' '!recove
     --load 5/s,10/s --seeds 1 --set client.retry.maxAttempts=1 --out loop3
 expect 3 '1 run has an incomplete time series' -- \
     squall hysteresis clock.yaml --load 100/s,310/s --seeds 1 --dwell 20s --set time.eventLimit=1000 --out loop4
-expect 2 'give --load FROM' -- squall hysteresis tiny.yaml
+expect 2 'specify --load FROM' -- squall hysteresis tiny.yaml
 expect 2 'rates, such as 50/s' -- squall hysteresis clock.yaml --load 50/s
 expect 2 'rates, such as 50/s' -- squall hysteresis clock.yaml --load 5s..10s
-expect 2 "the ramp is of 'load.web.rate', not of 'load.app.rate'" -- squall hysteresis clock.yaml --load load.app.rate=5/s..9/s
+expect 2 "the ramp must vary 'load.web.rate', not 'load.app.rate'" -- squall hysteresis clock.yaml --load load.app.rate=5/s..9/s
 expect 2 '--dwell: duration .5. has no unit' -- squall hysteresis clock.yaml --dwell 5
 expect 2 'is shorter than 1ms' -- squall hysteresis clock.yaml --dwell 5us
-expect 2 'is not above 0% and at most 100%' -- squall hysteresis clock.yaml --ratio 101%
+expect 2 'must be above 0% and at most 100%' -- squall hysteresis clock.yaml --ratio 101%
 expect 2 'more than one scenario' -- squall hysteresis clock.yaml tiny.yaml
 
 # Recovery takes [rho (2D - T) - T] / (1 - 2 rho), and a window or two.
 expect 0 '^ +120/s +1 of 1 +3[3-5][.5]*s +33s +\+[012]\.' '^ +135/s +1 of 1 +7[5-7][.5]*s +75.5s +\+[012]\.' \
-    '^ +160/s +0 of 1 +> 250s +never +as expected' 'largest difference to theory [0-2]\.?[0-9]*s, over 2 points' -- \
+    '^ +160/s +0 of 1 +> 250s +never +as expected' 'largest difference from theory [0-2]\.?[0-9]*s, over 2 points' -- \
     squall recovery clock.yaml --load 120/s,135/s,160/s --trigger 10s --seeds 1 --set time.limit=135s
 recovery_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 expect 0 '3 runs were reused' "digest $recovery_digest" -- \

@@ -51,12 +51,12 @@ db = sqlite3.connect("out/known/results.sqlite")
 print(*[row[0] for row in db.execute(sys.argv[1])][:1])
 db.commit()' "$1"
 }
-expect 0 '2 configurations × 10 seeds' '!done before' -- squall run known.yaml
+expect 0 '2 configurations × 10 seeds' '!were reused' -- squall run known.yaml
 # What only describes or judges repeats nothing, and is shown as it is now.
 printf 'description: other\nthresholds: {latency: "p(99) < 250ms"}\n' >>known.yaml
-expect 0 '20 of the runs were done before' -- squall run known.yaml
+expect 0 '20 of the runs were reused' -- squall run known.yaml
 sed -i 's/250ms/240ms/; s/60/60\/s, 80/' known.yaml
-expect 0 '3 configurations × 10 seeds' '20 of the runs were done before' '✓ latency' -- squall run known.yaml
+expect 0 '3 configurations × 10 seeds' '20 of the runs were reused' '✓ latency' -- squall run known.yaml
 digest=$(digest_of "$log")
 expect 0 "digest $digest" -- squall run known.yaml --out anew
 expect 0 '^3$' -- sql 'SELECT count(*) FROM v_cell'
@@ -65,27 +65,27 @@ expect 0 'index.html' -- squall report known
 expect 0 'in 3 configurations: 30 runs' -- cat out/known/report/index.html
 # A limit on what was not stored needs other runs; once they are there, no limit needs others.
 sed -i 's/^thresholds.*/thresholds: {"mcr{window:300ms}": "min > 0%"}/' known.yaml
-expect 0 '!done before' -- squall run known.yaml --seed 1..2
+expect 0 '!were reused' -- squall run known.yaml --seed 1..2
 sed -i 's/> 0%/> 1%/' known.yaml
-expect 0 '6 of the runs were done before' -- squall run known.yaml --seed 1..2
+expect 0 '6 of the runs were reused' -- squall run known.yaml --seed 1..2
 sed -i '/^thresholds/d' known.yaml
-expect 0 '30 of the runs were done before' -- squall run known.yaml
+expect 0 '30 of the runs were reused' -- squall run known.yaml
 # A fault, an option or the engine's number decides runs.
-expect 0 '!done before' -- squall run known.yaml --seed 1..2 --set system.options.synchronous=off
+expect 0 '!were reused' -- squall run known.yaml --seed 1..2 --set system.options.synchronous=off
 sql 'UPDATE cell_identity SET engine=engine+1' >/dev/null
-expect 0 '!done before' -- squall run known.yaml
+expect 0 '!were reused' -- squall run known.yaml
 # Another build repeats some of the runs; one other digest, and all are made anew.
 cp "$squall_path" rebuilt
 printf 'x' >>rebuilt
-expect 0 '30 of the runs were done before' '!another build' -- ./rebuilt run known.yaml
+expect 0 '30 of the runs were reused' '!another build' -- ./rebuilt run known.yaml
 expect 0 'digest is the stored one' -- squall replay known.yaml --seed 3
 expect 3 '30 runs were not done' -- squall run known.yaml --time-budget 1ms
-expect 0 '30 of the runs were done before' -- ./rebuilt run known.yaml
+expect 0 '30 of the runs were reused' -- ./rebuilt run known.yaml
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
 expect 0 'used different code and has the digest 00000000deadbeef' -- squall replay known.yaml --seed 3
 expect 4 'NONDETERMINISM' -- ./rebuilt replay known.yaml --seed 3
-expect 0 "the results of 'known' are from another build" 'had the digest 00000000deadbeef' '!done before' -- squall run known.yaml
-expect 0 '30 of the runs were done before' '!another build' -- squall run known.yaml
+expect 0 "the results of 'known' are from another build" 'had the digest 00000000deadbeef' '!were reused' -- squall run known.yaml
+expect 0 '30 of the runs were reused' '!another build' -- squall run known.yaml
 # Results from before there were identities, as commit 12339da has written them. Runs were judged in another way then, and
 # stay by themselves; what a fleet of machines comes to was not.
 rm -r out/known
@@ -100,12 +100,12 @@ squall run known.yaml --seed 1..5 >"$log" 2>&1
 aged
 expect 0 'digest is the stored one' -- squall replay known.yaml --seed 3
 expect 0 'report/index.html' -- squall report known
-expect 0 '!done before' -- squall run known.yaml
+expect 0 '!were reused' -- squall run known.yaml
 expect 0 '^6$' -- sql 'SELECT count(*) FROM v_cell'
 rm -r out/known
 squall run known.yaml --seed 1..5 --set "$fleet" --set 'checks=[]' >"$log" 2>&1
 aged
-expect 0 '5 of the runs were done before' -- squall run known.yaml --set "$fleet" --set 'checks=[]'
+expect 0 '5 of the runs were reused' -- squall run known.yaml --set "$fleet" --set 'checks=[]'
 # A rebuilt plug-in, or a library that it brings with it, is other code.
 sed 's/known/built/; s/sqlite-single/.\/built.so/' known.yaml >built.yaml
 sed 's/= operation.value;/= kept(operation.value);/; s/^#define KEYS.*/&\nuint64_t kept(uint64_t value);/' \
@@ -117,13 +117,13 @@ build()
     plugin -o built.so built.c -L. -lkept -Wl,-rpath,"$work"
 }
 build value
-expect 0 '!done before' -- squall run built.yaml
-expect 0 '30 of the runs were done before' -- squall run built.yaml
+expect 0 '!were reused' -- squall run built.yaml
+expect 0 '30 of the runs were reused' -- squall run built.yaml
 build 'value / 2'
 expect 1 'the stored run used different code' -- squall replay built.yaml
-expect 1 '!done before' '✗ always +linearizable' -- squall run built.yaml
+expect 1 '!were reused' '✗ always +linearizable' -- squall run built.yaml
 expect 1 'digest is the stored one' -- squall replay built.yaml
 build value
-expect 0 '30 of the runs were done before' -- squall run built.yaml
+expect 0 '30 of the runs were reused' -- squall run built.yaml
 
 finish

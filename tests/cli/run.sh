@@ -8,10 +8,10 @@
 expect 0 'tiny  sqlite-single \(sqlite [0-9.]+\)  1 configuration × 4 seeds' '✓ always +linearizable \.+ passed in 4 of 4 ' \
     'results  out/tiny/results.sqlite  digest [0-9a-f]{16} ' '^PASS \(exit 0\)$' -- squall run tiny.yaml
 cp out/tiny/results.sqlite before.sqlite
-expect 0 '4 of the runs were done before' '✓ always +linearizable \.+ passed in 4 of 4 ' '^PASS' -- squall run tiny
+expect 0 '4 of the runs were reused' '✓ always +linearizable \.+ passed in 4 of 4 ' '^PASS' -- squall run tiny
 holds 'a second call runs nothing' [ "$(rows out/tiny/results.sqlite 'SELECT sum(runs) FROM shard')" = 4 ]
-expect 0 '4 of 4' '!done before' -- squall run tiny --restart
-expect 0 '6 of 6' '4 of the runs were done before' -- squall run tiny --seed 1..6
+expect 0 '4 of 4' '!were reused' -- squall run tiny --restart
+expect 0 '6 of 6' '4 of the runs were reused' -- squall run tiny --seed 1..6
 expect 0 '3 of 3' -- squall run tiny --seed 3@10 --out o1
 expect 0 '3 of 3' -- squall run tiny --seed 0x2a,7,9 --out o2
 expect 0 '1 of 1' -- squall run tiny -s 18446744073709551615 --out o3

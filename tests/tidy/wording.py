@@ -41,6 +41,12 @@ READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*'] + [
 # Text that must stay: it is part of a run's digest, or other programs read it.
 KEPT: dict[str, str] = {
     'sim/input/build_host.c': r'uses: processor',  # the value of an option
+    'models/server/options.c': r'uses:? processor|\(processor\)',  # the value of an option
+    'analysis/results/results.c': r'ADD COLUMN judge',  # an SQL column
+    'reports/formats.c': r'^"something was judged"$',  # the name of a check in JSON and JUnit
+    'reports/html/run_draw.c': r'class=\\"strike',  # a CSS class
+    'sim/cli/new/templates.def': r'Will it come back',  # an old name that is still accepted
+    'sim/cli/synonyms.def': r'\|utilisation\|',  # a search term
 }
 
 

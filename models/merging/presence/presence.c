@@ -226,7 +226,7 @@ static uint64_t look_up(const struct node *node, uint64_t who)
                            entry->dot.actor == gossip_actor(node->gossip) ||
                                replica_of(node, entry->dot.actor)->process == entry->dot.actor,
                            "presence.no-ghost-of-old-process",
-                           "somebody is known who was connected to a process that has a successor");
+                           "a user is still listed although their node has restarted");
     }
     return latest;
 }
