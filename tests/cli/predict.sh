@@ -26,7 +26,7 @@ expect 0 'unavailable +1\.207652e-04   1 h after the start' -- \
 expect 0 'unavailable +8\.384301e-06   24 h after' -- squall predict --law fleet machines=7 needed=4 life=99h repair=1h crews=1
 expect 2 'needed and crews must not exceed machines' -- squall predict --law fleet machines=5 needed=6 life=99h repair=1h
 expect 0 'random in a window +19\.09%' 'copyset replication +0\.7814%' -- squall predict --law copysets nodes=5000 trials=1000
-expect 2 'at least as many as replicas' -- squall predict --law copysets nodes=100
+expect 2 'must be between .replicas. and .nodes.' -- squall predict --law copysets nodes=100
 expect 0 '27051' -- squall predict --law offered load=10100/s capacity=10000/s attempts=10
 expect 0 'no request can succeed' -- squall predict --capacity 10/s --servers 30 --timeout 1s --service constant
 expect 2 "unknown formula 'bath'; use one of batch, " -- squall predict --law bath
