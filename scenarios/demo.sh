@@ -1,6 +1,6 @@
 #!/bin/sh
-# The main job, as a stranger sees it: a five-node replicated SQL store under faults, a metastable failure in a shipped
-# library, availability against replicas; a report for each; one seed replayed bit for bit.
+# Runs example scenarios on durability, retry storms and availability, writes a report for each,
+# and replays one seed.
 set -eu
 cd "$(dirname "$0")/.."
 squall=$1
@@ -14,10 +14,10 @@ for name in leader-crash sync-off libraft-commit-stall retry-storm retry-presets
     "$squall" report "$name"
 done
 echo
-echo 'One failing seed again, bit for bit:'
+echo 'Replaying one failing seed:'
 status=0
 "$squall" replay scenarios/storage/sync-off.yaml --seed 2 || status=$?
 [ "$status" -eq 1 ] || [ "$status" -eq 0 ]
 echo
-echo 'Open out/libraft-commit-stall/report/index.html, out/retry-presets-small/report/index.html and'
+echo 'Open the reports: out/libraft-commit-stall/report/index.html, out/retry-presets-small/report/index.html and'
 echo 'out/replicas/report/index.html.'

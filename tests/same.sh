@@ -68,7 +68,8 @@ one()
 
 scenarios()
 {
-    { grep -l -e '^labels:.*tier: pr' -e 'model: process' scenarios/*/*.yaml && ls tests/process/*.yaml; } | grep -e "$1"
+    { grep -l -e '^labels:.*tier: pr' -e 'model: process' scenarios/*/*.yaml && ls tests/process/*.yaml; } | grep -e "$1" |
+        while read -r file; do [ -L "$file" ] || echo "$file"; done # a link is the former name of another file
 }
 
 # record SQUALL FOLDER PATTERN

@@ -27,18 +27,18 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
     scenarios/metastable/* | tests/released/hotos-retries.yaml) seeds=1 ;; # four arms each
     scenarios/availability/pbs-ssd.yaml) seeds=1 ;;
     # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds: `make soak` has them.
-    scenarios/availability/four-stories.yaml | scenarios/availability/pbs-disk.yaml | scenarios/availability/pbs-ymmr.yaml | scenarios/availability/pbs-wan.yaml | \
+    scenarios/availability/downtime-by-replica-count.yaml | scenarios/availability/pbs-disk.yaml | scenarios/availability/pbs-ymmr.yaml | scenarios/availability/pbs-wan.yaml | \
         scenarios/availability/election-timeouts.yaml) continue ;;
     scenarios/availability/pbs-sweeps.yaml | scenarios/availability/election-after-crash.yaml) seeds='' ;;
     scenarios/availability/replicas.yaml) seeds=1..3 ;;
     # Fewer seeds do for the same thresholds.
-    scenarios/availability/the-talk.yaml | scenarios/availability/racks.yaml) seeds=1..8 ;;
-    scenarios/availability/weibull.yaml) seeds=1..5 ;;
+    scenarios/availability/any-replica-downtime.yaml | scenarios/availability/racks.yaml) seeds=1..8 ;;
+    scenarios/availability/weibull-lifetimes.yaml) seeds=1..5 ;;
     scenarios/availability/maintenance.yaml) seeds=1..100 ;;
     scenarios/availability/*) seeds='' ;;
     scenarios/defects/wal-reset.yaml) seeds=1..10 ;;
     scenarios/replication/redis-loses-writes.yaml | scenarios/storage/redis-appendfsync.yaml) seeds=1..4 ;;
-    scenarios/merging/each-type.yaml) seeds=1..4 ;; # of seven types
+    scenarios/merging/mergeable-types-under-faults.yaml) seeds=1..4 ;; # of seven types
     tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml | tests/released/rack-and-power.yaml) seeds='' ;;
     *) seeds=1..10 ;;
     esac

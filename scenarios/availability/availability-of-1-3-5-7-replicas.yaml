@@ -1,15 +1,13 @@
 squall: 2
 name: availability-of-1-3-5-7-replicas
+summary: Downtime per year of 1 to 7 Raft replicas, including failover
 description: >
-  What replication buys, with the real code: SQLite on libraft on 1, 3, 5 and 7 machines that live 99 h and are repaired
-  in 1 h. The Markov chain alone says that a majority is missing for 87.66 h, 2.612 h, 5.181 min and 10.78 s a year
-  (1e-2, 2.98e-4, 9.8506e-6, 3.4167e-7: the binomial tail). Whoever asks the clients gets the same for 1 and 3 and
-  another curve from 5 on: whenever the leader's machine is lost, somebody has to notice and to be elected, and that
-  costs minutes a year whatever the number of replicas. The rates of all transitions are exact; what each costs is
-  measured in episodes of the real code, seconds long, where simulating the years would take months of CPU. All this with
-  pre-votes, as dqlite has them. Without (preVote: false) each machine that comes back unseats the leader: 24 min a year with
-  five machines, and no less with seven.
-labels: {class: availability, tier: pr}
+  How much availability does replication add? SQLite on libraft runs on 1, 3, 5 and 7 machines (MTTF
+  99 h, MTTR 1 h). The Markov chain gives 87.66 h, 2.612 h, 5.181 min and 10.78 s per year without a
+  majority. From 5 replicas on, clients see more: leader elections, measured in short episodes of
+  the real code, cost minutes per year at any size. With `preVote: false`, each rejoining node
+  deposes the leader: 24 min per year with 5 replicas, and no less with 7.
+labels: {class: availability, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 15s, cpuLimit: 60s, window: 1s}
 system:
   model: raft-sqlite

@@ -1,11 +1,12 @@
 squall: 2
 name: client-side-throttling
+summary: Client-side throttling raises the goodput of an overloaded server
 description: >
-  Google's SRE book, chapter 21: to turn a request away costs a server something too, so a client that hears no too often should not ask. A
-  request takes 5 ms, to refuse one takes 2 ms, and 400 a second come. Law: of x answered a second 5 x + 2 (400 - x) ms are a second, so
-  67 are answered, of 200 that could be. Throttled clients send twice what is accepted, 5 x + 2 x, and 143 are answered; with K = 1.1 it
-  is 5 x + 0.2 x, and 192. The price is time: with K = 1.1 clients grow by a tenth in each window while the server has room, which takes
-  minutes. So the window is 20 s here, and not the two minutes of the book.
+  Adaptive throttling from the Google SRE book, chapter 21. A request costs the server 5 ms, a
+  rejection costs 2 ms, and the offered load is 400/s. Without throttling, goodput is 67/s of a
+  possible 200/s. Clients that send K times the accepted rate reach 143/s with K = 2 and 192/s with
+  K = 1.1. With K = 1.1 the rate grows by only 10% per window, so the window here is 20 s instead of
+  the book's 2 min.
 labels: {class: availability, tier: pr}
 time: {warmup: 4m, limit: 6m, window: 1s}
 system:

@@ -1,12 +1,12 @@
 squall: 2
 name: common-cause
+summary: Correlated failures limit the availability that replicas can add
 description: >
-  The floor under every curve: a share of each machine's failures has a common cause and takes all machines down at
-  once (Marshall and Olkin's shocks; the beta factor). Machines stay as good as before, 99 %. With five machines and
-  1 % of the failures shared, nothing is up 2.0253e-5 of the time instead of 1e-10, and no majority 8.9426e-5
-  instead of 9.8506e-6; one failure in ten thousand already turns ten nines into seven (2.0263e-7). More machines
-  help little against it: all-down is about share / (n * repair rate). The table is that of the exact chain;
-  importance sampling finds the same.
+  A fraction of machine failures has a common cause and stops all machines (Marshall-Olkin or
+  beta-factor model). Each machine stays 99% available. With 5 machines and 1% common failures, all
+  are down 2.0253e-5 of the time instead of 1e-10, and the majority is lost 8.9426e-5 instead of
+  9.8506e-6. Even 0.01% reduces ten nines to seven. More machines help little: the probability that
+  all are down is about fraction / (n * repair rate). Importance sampling confirms the exact chain.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 5}
 availability:

@@ -1,9 +1,10 @@
 squall: 2
 name: connection-resets
+summary: Connection resets fail 10% of requests unless gRPC retries them
 description: >
-  Something between clients and server (a NAT, a firewall, a load balancer) resets all connections, once a second. Law: what is under way
-  then fails, so of requests that take 100 ms one in ten does. Nobody knows whether it was carried out. gRPC ends such a call with
-  UNAVAILABLE, and its retryPolicy sends it again: all are answered. Who has no retries loses a tenth.
+  A NAT, firewall or load balancer resets all client connections once per second. In-flight requests
+  fail with an unknown outcome. Requests take 100 ms, so 10% fail without retries. gRPC reports
+  UNAVAILABLE and its retryPolicy resends the call, so all requests succeed.
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 62s, window: 1s}
 system:

@@ -1,14 +1,13 @@
 squall: 2
 name: copysets
+summary: Replica placement decides the risk of data loss in a power outage
 description: >
-  1 % of the nodes are lost at once, in a power cut say. Is there a chunk of data all three replicas of which are among
-  them? Cidon et al., "Copysets" (ATC 2013): what counts is on how many different sets of nodes some chunk lies. With
-  replicas anywhere (8000 on each node) there are as many sets as chunks: of 1000 nodes 85.4 % of such losses take data
-  with them, of 5000 all. With the other two among the next ten of a ring (every such set holds something) 2.96 % and
-  17.45 %; with five random permutations cut into threes, which scatter as widely, 0.112 % and 0.79 %; with a single one
-  0.024 % and 0.157 %. Placements and losses are drawn, the figures are those of a separate simulation and hold within
-  0.3 points. Beside them stands the closed form 1 - (1 - q)^sets, which takes sets as independent. Those of a ring overlap,
-  so it says 3.20 % and 19.1 % there; the 22.8 % of the paper takes eleven nodes instead of ten (55 sets for each node).
+  If 1% of nodes fail simultaneously, does any chunk lose all 3 replicas? Loss probabilities for
+  1,000 and 5,000 nodes: random placement 85.4% and 100%; a ring window of 10, 2.96% and 17.45%; 5
+  permutations 0.112% and 0.79%; 1 permutation 0.024% and 0.157%. These come from a separate
+  simulation and match within 0.3 points. The formula 1 - (1 - q)^sets ignores overlap and gives
+  3.20% and 19.1% for the ring. Source: Cidon et al., "Copysets" (ATC 2013), whose 22.8% uses a
+  window of 11.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

@@ -1,12 +1,11 @@
 squall: 2
 name: election-after-crash
+summary: libraft wastes one election term after every leader crash
 description: >
-  The same five servers, but the leader crashes. libraft 0.15.0 does not do what the dissertation's formula assumes: a
-  follower that has heard from a leader refuses every vote until its own timer has run out, whatever the term. So all
-  followers stand in the first term after the crash and nobody can win it, always; the winner is the first whose second
-  timer runs out. In units of T and l = 0.01: E[min of 4 sums of two timeouts] = 2.576, plus three latencies, less a
-  quarter for the phase of the last heartbeat = 2.356, where the dissertation has 0.971. With pre-votes the third
-  timeout of the four decides, and no term is wasted.
+  The leader of 5 nodes crashes. A libraft 0.15.0 follower that has heard from a leader refuses all
+  votes until its own timer expires, so nobody wins the first term. With a one-way latency of 0.01
+  T, the election takes 2.356 election timeouts T on average. The formula in Ongaro's dissertation
+  gives 0.971 T. With pre-vote, the third of the four timeouts decides and no term is wasted.
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 8s, cpuLimit: 60s, window: 1s}
 system:

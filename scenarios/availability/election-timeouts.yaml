@@ -1,14 +1,12 @@
 squall: 2
 name: election-timeouts
+summary: libraft election times and split votes match Ongaro's formula
 description: >
-  Elections of the real libraft against the closed form of Ongaro's dissertation (chapter 9): n servers of which some
-  are gone, timeouts uniform in [T, 2T], a fixed latency one way of l T. A term is split when c - 1 further servers
-  time out within l of the first, c = s - n/2 + 1 of s live ones: p = P(Binomial(s, l) >= c - 1); an election takes (1
-  + 1/(s + 1) + l) / (1 - p) + l in units of T. The formula wants servers that know of no leader and whose timers
-  start together, so this measures the first election after a cold start, with ticks of T/200; the term for the phase
-  of the last heartbeat is not there. Within 3 % while p is at most 0.2, and split votes within four standard errors.
-  The last rows are beyond that: timers do not start together after a split term, so the formula is only an upper
-  limit there.
+  Compares libraft's first election after a cold start with chapter 9 of Ongaro's dissertation. Of n
+  servers, s are up. Timeouts are uniform in [T, 2T] and one-way latency is l T. A vote splits with
+  p = P(Binomial(s, l) >= s - n/2), and an election takes (1 + 1/(s + 1) + l) / (1 - p) + l
+  timeouts. For p up to 0.2, times match within 3% and split votes within 4 standard errors. In the
+  last configurations the formula is only an upper bound.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 8s, cpuLimit: 60s, window: 1s}
 system:

@@ -1,13 +1,12 @@
 squall: 2
 name: eleven-nines
+summary: Three independent content-addressed sites reach eleven nines
 description: >
-  Bytes that are named by their hash may come from anybody, so a place that is often away is as good as any other while it
-  is there. Three of them, of 99 %, 99.99 % and 99.999 %, are all away for 1e-11 of the time, a third of a millisecond a
-  year: eleven nines, ten thousand times better than one place of 99.99999 %, which costs more than the three together. That
-  is a product of three numbers, and it is true of the running code only if nobody notices when one place goes or is back:
-  clients ask the next one. No client missed a read in some 20,000 episodes around such changes; what as many may hide is in
-  the upper end of the interval. And it is true only if the three have nothing in common. With one failure that they share,
-  an hour in eleven years, five nines are left, and no further place would help.
+  Any site can serve content-addressed data. Three sites of 99%, 99.99% and 99.999% are all down
+  1e-11 of the time, 0.3 ms per year. That is 10,000 times better than one site of 99.99999%. It
+  requires transparent failover: no read failed in about 20,000 episodes, and the upper confidence
+  bound covers rarer failures. It also requires independence: one shared outage of 1 h in 11 years
+  leaves five nines, however many sites are added.
 labels: {class: availability, tier: nightly}
 time: {warmup: 500ms, limit: 5s, cpuLimit: 60s, window: 1s}
 system:

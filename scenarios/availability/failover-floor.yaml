@@ -1,11 +1,11 @@
 squall: 2
 name: failover-floor
+summary: Leader failover time sets a downtime floor for any replica count
 description: >
-  The floor under every curve of replicas: a machine that lives 99 h leads one n-th of the time, so the leader is lost
-  once in 99 h whatever n is, and the service is away until the next one is found. With ten seconds for that the floor
-  is 10 s / 99 h = 2.806e-5, 14.76 min a year, and from seven replicas on there is nothing but it: the quorum is
-  missing for 10.78 s a year only. Here the ten seconds are no number of the scenario. They are what libraft needs
-  with an election time-out of 6 s and pre-votes, in episodes of the real code; the exact chain with a fail-over of 10 s stands beside.
+  With an MTTF of 99 h, the leader fails once per 99 h at any cluster size. A 10 s failover
+  therefore costs 2.806e-5 of the time, or 14.76 min per year. From 7 replicas on this dominates,
+  because quorum loss costs only 10.78 s per year. The failover time is measured in episodes of
+  libraft with a 6 s election timeout and pre-vote, and compared with the exact chain for 10 s.
 labels: {class: availability, tier: pr}
 time: {warmup: 12s, limit: 40s, cpuLimit: 60s, window: 1s}
 system:

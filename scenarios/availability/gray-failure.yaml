@@ -1,13 +1,12 @@
 squall: 2
 name: gray-failure
+summary: "Gray failure: small health checks pass while large requests fail"
 description: >
-  What watches the system against what its users see (Huang et al., "Gray Failure", HotOS 2017). Three nodes of SQLite on
-  libraft; a monitor writes a small value five times a second as its health check and says "down" after three failures in a
-  row. At 10 s a majority is killed for 10 s: monitor and users see it alike, but for the time that three checks take. At
-  35 s all links to the outside limp along at 400 kbit/s for 15 s. A check of 100 bytes passes as before, and the monitor
-  goes on saying "up" while half of what the users send, values of 16 KiB, is not answered: the cell "monitor up, users
-  down" is the gray failure, 29 % of the time. A check as large as what the users send sees what they see but for the time
-  that it needs to fail three times, 7 %. Sweep: both.
+  A monitor writes to 3 nodes of SQLite on libraft 5 times per second and reports an outage after 3
+  consecutive failures. It detects the loss of the majority at 10 s. At 35 s, client links slow to
+  400 kbit/s for 15 s. Health checks of 100 bytes still pass while half of the 16 KiB user requests
+  fail. Monitor and users disagree 29% of the time, or 7% with 16 KiB checks. Source: Huang et al.,
+  "Gray Failure" (HotOS 2017).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}

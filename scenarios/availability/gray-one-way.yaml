@@ -1,13 +1,12 @@
 squall: 2
 name: gray-one-way
+summary: "Gray failure: health checks miss a one-way partition to clients"
 description: >
-  A failure detector that looks the other way (Huang et al., "Gray Failure", HotOS 2017). A balancer asks each of four servers
-  twice a second and knows who is healthy. At 10 s two servers die for 10 s: the balancer says so, from the second failed
-  check on, and uses the others; clients notice for less than a second, so that what the detector reports is no outage. At
-  30 s nothing of what the balancer sends to clients arrives, for 10 s: its own checks go the other way and are all good,
-  and to it everything is up while to the clients nothing is. So the share of time in which it says up and clients are down
-  is a sixth of the run, and so is that in which it is the other way round. The share of operations that succeed, 90 %,
-  flatters: users who wait for a time-out ask less. User-uptime is 82 %, as 10.6 of 60 seconds make it.
+  A load balancer checks 4 servers twice per second. At 10 s, 2 servers fail for 10 s: it reports
+  them, but clients are affected for less than 1 s. At 30 s, its responses to clients are dropped
+  for 10 s while all health checks pass. Each mismatch covers about 17% of the run. The success rate
+  of 90% overstates health, because blocked users send fewer requests; user-uptime is 82%. Source:
+  Huang et al., "Gray Failure" (HotOS 2017).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 100ms}
 system:

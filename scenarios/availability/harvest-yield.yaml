@@ -1,10 +1,11 @@
 squall: 2
 name: harvest-yield
+summary: "One shard of 50 is down: partial results or no results"
 description: >
-  Harvest and yield (Fox and Brewer, "Harvest, Yield, and Scalable Tolerant Systems", HotOS 1999). Every query needs all of
-  50 shards that have no replicas, and one of them is down. A front that answers with what the others say has a yield of 1
-  (all queries are answered) and a harvest of 0.98 (49 of 50 parts of the data); one that refuses answers that are not whole
-  has a yield of 0, and no answer that a harvest could be measured on. Sweep: both.
+  Every query needs all 50 unreplicated shards, and one shard is down. A frontend that returns
+  partial results has a yield of 100% (queries served) and a harvest of 98% (data covered). A
+  frontend that requires complete results has a yield of 0%. Source: Fox and Brewer, "Harvest,
+  Yield, and Scalable Tolerant Systems" (HotOS 1999).
 labels: {class: availability, tier: pr}
 time: {warmup: 2s, limit: 12s, window: 100ms}
 system:

@@ -1,12 +1,11 @@
 squall: 2
 name: maintenance
+summary: Weekly maintenance raises downtime from 2.6 h to 3.7 h per year
 description: >
-  Planned absence is not free. Each of three machines of 99 % is taken away for an hour every week, when all are up
-  and no two at once. While one is away, both others must be up; one of them fails in that hour and is not back with
-  0.74 % (the mean over the hour of 1 - (1 - p(t))^2, p(t) = 0.01 (1 - e^(-1.0101 t))). That adds 3/168 * 0.97 *
-  0.0074 = 1.3e-4 to the 2.98e-4 of a majority of three: 4.2e-4, 3.7 h a year instead of 2.6; every day, it adds
-  9e-4: four times the downtime. The clocks are not exponential, so there is no chain: plain simulation and RESTART
-  splitting, which know nothing of each other, must both find it.
+  Each of 3 machines (99% available) is taken down for 1 h per week, one at a time and only when all
+  are up. A failure during maintenance loses the majority. This adds 1.3e-4 to an unavailability of
+  2.98e-4: 3.7 h per year instead of 2.6 h. Daily maintenance adds 9e-4 and quadruples the downtime.
+  No exact chain exists, so direct simulation and RESTART splitting must both find these values.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

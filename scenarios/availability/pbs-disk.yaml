@@ -1,14 +1,12 @@
 squall: 2
 name: pbs-disk
+summary: "Stale reads with partial quorums: LinkedIn disk latencies (PBS)"
 description: >
-  Three replicas and partial quorums, LinkedIn on spinning disks: the latency fits of Bailis et al., "Probabilistically
-  Bounded Staleness" (VLDB 2012), W 38 % Pareto(1.05 ms, 1.51) and 62 % exponential (0.183 per ms); A, R and S as on
-  SSD. One client writes a key and reads it at the acknowledgement. Latencies at 99.9 % within 4 %, the share of stale
-  reads at once within one point, and the 99.9 % t-visibility, with its interval of order statistics, within 12 % of a
-  separate simulation of the formulas with the printed fits (latencies: mean of the rows that share a law); the paper's
-  own figures come from 50 000 reads. Quorums that overlap show no stale read at all. That replicas are watched rightly
-  is checked from outside: reads that do come 0.88 of that time later are stale in more than 0.1 % of the cases, at
-  1.12 of it in less.
+  Three replicas use the LinkedIn disk latency fits of Bailis et al., "Probabilistically Bounded
+  Staleness" (VLDB 2012). A client reads each key as soon as its write is acknowledged. Results must
+  match a separate simulation of the paper's formulas: p99.9 latency within 4%, stale reads within 1
+  point, and 99.9% t-visibility within 12%. Overlapping quorums give no stale reads. As a
+  cross-check, over 0.1% of reads are stale at 0.88 times the t-visibility, and fewer at 1.12 times.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 100s, cpuLimit: 600s, window: 10m}
 system:

@@ -1,12 +1,12 @@
 squall: 2
 name: pbs-ssd
+summary: "Stale reads with partial quorums: LinkedIn SSD latencies (PBS)"
 description: >
-  Three replicas and partial quorums, LinkedIn on SSD: the latency fits of Bailis et al., "Probabilistically Bounded
-  Staleness" (VLDB 2012), W, A, R and S all 91.22 % Pareto(0.235 ms, 10) and 8.78 % exponential (1.66 per ms). One
-  client writes a key and reads it at the acknowledgement. Latencies at 99.9 % within 4 %, the share of stale reads at
-  once within one point, and the 99.9 % t-visibility, with its interval of order statistics, within 12 % of a separate
-  simulation of the formulas with the printed fits (latencies: mean of the rows that share a law); the paper's own
-  figures come from 50 000 reads. Quorums that overlap show no stale read at all.
+  Three replicas use the LinkedIn SSD latency fits of Bailis et al., "Probabilistically Bounded
+  Staleness" (VLDB 2012). A client reads each key as soon as its write is acknowledged. Results must
+  match a separate simulation of the paper's formulas: p99.9 latency within 4%, stale reads within 1
+  point, and 99.9% t-visibility within 12%. The paper's own figures rest on 50,000 reads.
+  Overlapping quorums give no stale reads.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 100s, cpuLimit: 600s, window: 10m}
 system:

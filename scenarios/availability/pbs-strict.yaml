@@ -1,11 +1,11 @@
 squall: 2
 name: pbs-strict
+summary: Overlapping quorums (R + W > N) prevent stale reads under faults
 description: >
-  Quorums that overlap (R + W > N) promise what partial ones do not: no read is stale, whatever the latencies. Three
-  ways to overlap, twenty clients on twenty keys, the latencies of pbs-disk.yaml, rows and hints on disk, and nodes that
-  crash, lose power and are cut off. A million operations over all cells and seeds, and not one stale read; as reads
-  make sure of what they return (blocking read repair), the keys are linearizable, too. The last cell has R = W = 1 and
-  must be caught.
+  Twenty clients use 20 keys on 3 replicas with the latencies of pbs-disk, while nodes crash, lose
+  power and are partitioned. Three overlapping quorum settings give no stale read in about a million
+  operations. Blocking read repair also makes each key linearizable. The last configuration has R =
+  W = 1 and is expected to fail.
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 16s, cpuLimit: 120s, window: 1s}
 system:

@@ -1,11 +1,12 @@
 squall: 2
 name: pbs-sweeps
+summary: Stale reads by replica count and write latency (PBS, R = W = 1)
 description: >
-  What decides how stale a partial quorum is (R = W = 1, read at once): the number of replicas, with the latencies of
-  pbs-disk.yaml, and how slow writes are against everything else, with exponential laws (A, R and S of mean 1 ms, W of
-  0.25 to 10 ms). Shares of fresh reads within one point of those of Bailis et al., "Probabilistically Bounded
-  Staleness" (VLDB 2012), as a separate simulation of the formulas gives them, and with writes of 10 ms 99.9 % of the
-  reads see a write after 63.8 ms, within 12 %.
+  What determines staleness when R = W = 1 and a read follows its write immediately? One sweep
+  varies the replica count with the latencies of pbs-disk. Another varies mean write latency from
+  0.25 to 10 ms, with other delays at 1 ms. Stale read rates are within 1 point of a separate
+  simulation of Bailis et al., "Probabilistically Bounded Staleness" (VLDB 2012). With 10 ms writes,
+  99.9% of reads see a write after 63.8 ms, within 12%.
 labels: {class: availability, tier: pr}
 time: {warmup: 0s, limit: 20s, cpuLimit: 120s, window: 10s}
 system:

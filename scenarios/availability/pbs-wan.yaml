@@ -1,13 +1,12 @@
 squall: 2
 name: pbs-wan
+summary: Stale reads with partial quorums across three data centers (PBS)
 description: >
-  Three replicas and partial quorums, LinkedIn on disks in three data centres: the latency fits of Bailis et al.,
-  "Probabilistically Bounded Staleness" (VLDB 2012), W, A, R and S as in pbs-disk.yaml, and 75 ms more, one way, to and
-  from the two replicas that are not in the data centre of the coordinator. One client writes a key and reads it at the
-  acknowledgement. Latencies at 99.9 % within 4 %, the share of stale reads at once within one point, and the 99.9 %
-  t-visibility, with its interval of order statistics, within 12 % of a separate simulation of the formulas with the
-  printed fits (latencies: mean of the rows that share a law); the paper's own figures come from 50 000 reads. Quorums
-  that overlap show no stale read at all.
+  Like pbs-disk, with 75 ms of one-way latency to the 2 replicas outside the coordinator's data
+  center. A client reads each key as soon as its write is acknowledged. Results must match a
+  separate simulation of Bailis et al., "Probabilistically Bounded Staleness" (VLDB 2012): p99.9
+  latency within 4%, stale reads within 1 point, and 99.9% t-visibility within 12%. Overlapping
+  quorums give no stale reads.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 100s, cpuLimit: 600s, window: 10m}
 system:

@@ -1,13 +1,12 @@
 squall: 2
 name: pbs-ymmr
+summary: "Stale reads with partial quorums: Yammer latencies (PBS)"
 description: >
-  Three replicas and partial quorums, Yammer: the latency fits of Bailis et al., "Probabilistically Bounded Staleness"
-  (VLDB 2012), W 93.9 % Pareto(3 ms, 3.35) and 6.1 % exponential (0.0028 per ms); A, R and S 98.2 % Pareto(1.5 ms, 3.8)
-  and 1.8 % exponential (0.0217 per ms). One client writes a key and reads it at the acknowledgement. Latencies at 99.9
-  % within 4 %, the share of stale reads at once within one point, and the 99.9 % t-visibility, with its interval of
-  order statistics, within 12 % of a separate simulation of the formulas with the printed fits (latencies: mean of the
-  rows that share a law); the paper's own figures come from 50 000 reads. Quorums that overlap show no stale read at
-  all.
+  Three replicas use the Yammer latency fits of Bailis et al., "Probabilistically Bounded Staleness"
+  (VLDB 2012). A client reads each key as soon as its write is acknowledged. Results must match a
+  separate simulation of the paper's formulas: p99.9 latency within 4%, stale reads within 1 point,
+  and 99.9% t-visibility within 12%. The paper's own figures rest on 50,000 reads. Overlapping
+  quorums give no stale reads.
 labels: {class: availability, tier: nightly}
 time: {warmup: 0s, limit: 100s, cpuLimit: 600s, window: 10m}
 system:

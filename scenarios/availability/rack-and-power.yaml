@@ -1,15 +1,12 @@
 squall: 2
 name: rack-and-power
+summary: A second power feed can increase the downtime of a majority
 description: >
-  Six machines of 99 % in three racks and on one or two power feeds: machine i is in rack i modulo 3 and on feed i
-  modulo the number of feeds, so with two of them each rack has a machine on either. A rack is dark for 4 h every
-  10 000 h, a feed for 2 h every 50 000 h. All parts are independent, so the figures are sums of products over which
-  racks and feeds are dark: with a second feed fewer than half of the machines are there 3.806955e-6 of the time
-  instead of 4.133485e-5. But a majority gets worse, 1.472275e-4 instead of 1.072334e-4 (1.291 h a year instead of
-  56 min): each feed has half of the machines, and now either takes the majority. If a tenth of a machine's failures
-  is one that strikes its rack (Marshall and Olkin: a chain of two machines for each rack, solved by hand, and then
-  the same sums), it is 4.398694e-5 and 1.601583e-4 with one feed, 6.458936e-6 and 2.001503e-4 with two; several
-  kinds of groups with shocks have no chain that can be lumped, so RESTART finds these, to a tenth or two.
+  Six 99% available machines are spread over 3 racks and 1 or 2 power feeds. A rack fails for 4 h
+  every 10,000 h, a feed for 2 h every 50,000 h. A second feed lowers the probability of fewer than
+  3 machines from 4.13e-5 to 3.81e-6. But either feed now takes down the majority: 1.291 h per year
+  instead of 56 min. If 10% of machine failures affect the whole rack, no exact chain applies, and
+  RESTART splitting estimates the result within 10% to 20%.
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 6}
 availability:

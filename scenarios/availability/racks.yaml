@@ -1,13 +1,12 @@
 squall: 2
 name: racks
+summary: Downtime of 9 machines placed in 1, 3 or 9 racks
 description: >
-  Nine machines of 99 % in one rack, in three, or in a rack each. A rack fails every 10 000 h and takes its machines
-  away for 4 h, 3.998401e-4 of the time. Nine machines by themselves lose their majority 1.2185e-8 of the time. In
-  one rack it is the rack that decides (3.998522e-4, 3.505 h a year); in three, two racks or one rack and two
-  machines (2.242095e-6, 1.179 min); with a rack each, a machine is merely a little worse than before (1.477609e-8,
-  466.3 ms). All parts are independent here, so the figures are products of binomials; the chain over machines down
-  in each rack has them, and importance sampling agrees, also where all nine racks must go (1.418e-18).
-labels: {class: availability, tier: pr}
+  Nine 99% available machines are placed in 1, 3 or 9 racks. A rack fails for 4 h every 10,000 h.
+  Without rack failures, majority unavailability is 1.2185e-8. Downtime per year is 3.505 h in one
+  rack, 1.179 min in 3 racks and 466.3 ms in 9 racks. Importance sampling agrees with the exact
+  chain, even for the loss of all copies in 9 racks (1.418e-18).
+labels: {class: availability, tier: pr, recommended: "yes"}
 system: {model: raft, nodes: 9}
 availability:
   life: {mean: 99h, distribution: exponential}

@@ -1,10 +1,11 @@
 squall: 2
 name: repair-time
+summary: Faster repair (MTTR) adds more availability than more replicas
 description: >
-  Nines over the number of machines and the time that a repair takes, as a map: a majority of machines that live 99 h
-  each. Three machines that are repaired within ten minutes (5.1 nines) beat seven that take four hours (4.1), and when a
-  repair takes longer than a life, 168 h, more machines only make the service worse. Exact chains: p = repair / (99 h +
-  repair), then the binomial tail.
+  Maps the availability of a majority over machine count and MTTR, with an MTTF of 99 h. Three
+  machines repaired in 10 min (5.1 nines) beat 7 machines repaired in 4 h (4.1 nines). When MTTR
+  exceeds MTTF, as at 168 h, more machines lower availability. The values are exact: the binomial
+  tail of p = MTTR / (MTTF + MTTR).
 labels: {class: availability, tier: pr}
 system: {model: raft, nodes: 3}
 availability:

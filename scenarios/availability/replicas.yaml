@@ -1,10 +1,11 @@
 squall: 2
 name: replicas
+summary: Measured availability of 1 to 7 Raft nodes under frequent crashes
 description: >
-  Availability against the number of replicas: 1, 3, 5 and 7 nodes, each node crashing and being repaired on its own
-  (mean time to failure 120 s, mean time to repair 12 s: accelerated, so that plain simulation sees enough outages). One
-  node alone is down a tenth of the time; a majority of n is down far less, but elections cost something too. The
-  report plots unavailability with its 95 % interval beside what the two textbook formulas say.
+  Clusters of 1, 3, 5 and 7 nodes crash and restart independently. MTTF (120 s) and MTTR (12 s) are
+  accelerated so that direct simulation sees enough outages. One node is down about 10% of the time.
+  A majority is down far less, but leader elections add downtime. The report plots unavailability
+  with its 95% confidence interval against two textbook formulas.
 labels: {class: availability, tier: nightly}
 time: {warmup: 5s, limit: 605s, cpuLimit: 120s, window: 1s}
 system:

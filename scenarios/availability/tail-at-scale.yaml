@@ -1,11 +1,12 @@
 squall: 2
 name: tail-at-scale
+summary: Hedged requests cut tail latency for 5% more load
 description: >
-  Dean and Barroso, "The Tail at Scale" (CACM 2013): who waits until an answer is later than 95 % of them, and then asks another server as
-  well, sends 5 % more and cuts the tail. Service times are lognormal with a standard deviation of 1 in their logarithm. Law: one in a
-  thousand takes 13.3 times the mean, and with a second request at the 95th percentile 5.7 times. The client works the percentile out
-  from its last thousand attempts, so the same policy fits a service that is three times slower, as no delay in milliseconds would. Before
-  it knows enough, and with `hedgingPercentile: none`, hedgingDelay holds, which is so long here that nothing is hedged.
+  A client sends a second request to another server when a response is slower than its 95th
+  percentile. With lognormal service times (sigma 1), p99.9 latency falls from 13.3 to 5.7 times the
+  mean, for 5% more attempts. The percentile comes from the last 1,000 attempts, so the policy also
+  fits a service that is 3 times slower. Without enough samples, or with `hedgingPercentile: none`,
+  the long `hedgingDelay` applies. Source: Dean and Barroso, "The Tail at Scale" (CACM 2013).
 labels: {class: availability, tier: pr}
 time: {warmup: 5s, limit: 65s, window: 1s}
 system:

@@ -1,9 +1,11 @@
 squall: 2
 name: too-many-clients
+summary: A database connection limit fails 33% of requests at low load
 description: >
-  A database that takes 100 connections, as PostgreSQL does unless max_connections says otherwise, and 150 clients who keep theirs. Law:
-  the last 50 to come are told "sorry, too many clients already", at each try, for good: a third of the operations fail while the database
-  has hardly anything to do. The same operations through a pool of 100 connections, or without the limit, are all served.
+  A database accepts 100 connections, the default max_connections of PostgreSQL, and 150 clients
+  keep their connections open. The last 50 are rejected on every attempt ("sorry, too many clients
+  already"). As a result, 33% of operations fail while the database is nearly idle. With a pool of
+  100 connections, or without the limit, all operations succeed.
 labels: {class: availability, tier: pr}
 time: {warmup: 10s, limit: 70s, window: 1s}
 system:

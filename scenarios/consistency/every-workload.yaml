@@ -1,9 +1,12 @@
 squall: 2
 name: every-workload
+summary: "Eight workloads on Raft: retries need sessions to be linearizable"
 description: >
-  Registers, lists, sets, counters, queues, logs and unique numbers in SQLite on libraft. One message in fifty between clients and store
-  is lost, the leader loses its power, and clients ask until they are answered. Every history is linearizable. Without sessions what is
-  asked twice is done twice: comparisons, lists, counters, queues and logs show it, registers and sets do not.
+  Runs registers, compare-and-set, lists, sets, counters, queues, logs and unique IDs on SQLite with
+  libraft. The network drops 2% of client messages, the leader loses power, and clients retry until
+  they get a response. With sessions, every history is linearizable. Without them, retried
+  operations apply twice. Compare-and-set, lists, counters, queues and logs reveal this; registers
+  and sets do not.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 8s}
 system: {model: raft-sqlite, nodes: 3}

@@ -1,9 +1,10 @@
 squall: 2
 name: lease-and-drift
+summary: Clock drift extends a primary's lease and causes stale reads
 description: >
-  A primary that hears from no backup for five seconds by its own clock serves no longer, and a backup that hears nothing for five
-  seconds takes over. Clocks that agree make that safe. A slow one gives the old primary half a second more, in which it answers reads
-  with the value from before the write that its successor has just acknowledged.
+  A primary stops serving after 5 s without contact with a backup, and a backup takes over after 5 s
+  of silence. This is safe while clocks agree. A slow clock gives the partitioned primary an extra
+  0.5 s. In that time it returns values that its successor has already overwritten.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:

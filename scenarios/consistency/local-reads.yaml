@@ -1,9 +1,11 @@
 squall: 2
 name: local-reads
+summary: Local reads on a primary return writes that a failover rolls back
 description: >
-  A primary answers writes when both backups have them. Its reads wait for that, too, or they do not, as MongoDB's with the read concern
-  `local`: then they show writes that are not safe yet. One backup is cut off, the primary dies, and that backup takes over: what
-  somebody has read was never there.
+  A primary acknowledges a write when both backups have it. Reads either wait for replication too,
+  or return unreplicated writes, like MongoDB's read concern `local`. One backup is partitioned, the
+  primary loses power, and that backup takes over. With local reads, clients have seen writes that
+  no longer exist.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: primary-backup, nodes: 3}

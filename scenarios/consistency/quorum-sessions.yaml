@@ -1,9 +1,10 @@
 squall: 2
 name: quorum-sessions
+summary: A read quorum of 1 breaks read-your-writes and monotonic reads
 description: >
-  Three replicas of each key, and a write is acknowledged by two of them. What may a user rely on who asks any node? When reads wait
-  for one replica, users miss their own writes, and what they have seen goes back to what it was. When they wait for two, every read
-  meets the last write, and sessions keep all that causality promises. In the end the replicas are the same either way.
+  Each key has 3 replicas, writes wait for 2, and clients contact any node. With a read quorum of 1,
+  clients miss their own writes and see values go backward. With a read quorum of 2, every read
+  overlaps the last write and sessions are causally consistent. Replicas converge in both cases.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 11s, window: 100ms}
 system: {model: quorum, nodes: 3, options: {writeQuorum: 2, observe: replicas}}

@@ -1,9 +1,11 @@
 squall: 2
 name: retries-without-sessions
+summary: Retries without deduplication apply a write twice
 description: >
-  One message in fifty between clients and store is lost. A client that gets no answer asks again, and cannot know whether it was its
-  request that was lost or the answer. A store that remembers the last operation of each session does nothing twice; one that does not
-  appends the same element again, and no promise of isolation is weak enough for that.
+  The network drops 2% of messages between clients and the store. A client that times out cannot
+  know whether the request or the response was lost, and retries. A store that remembers the last
+  operation of each session applies it once. A store without sessions appends the element twice,
+  which violates even read uncommitted.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}

@@ -1,9 +1,10 @@
 squall: 2
 name: serializable-and-stale
+summary: Lease reads on a suspended leader break strict serializability
 description: >
-  A leader that stood still with its clock believes in a lease that has run out, and lets transactions read what others have replaced
-  meanwhile. All transactions still fit into one order, so the store is serializable. The order is not that in which things happened:
-  strict serializability, which asks for that, is broken in every seed.
+  A leader is suspended together with its clock. When it resumes, it trusts an expired lease and
+  serves stale reads to transactions. The transactions still fit one serial order, so the history is
+  serializable. That order contradicts real time, so strict serializability fails in every run.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 13s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}

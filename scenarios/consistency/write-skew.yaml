@@ -1,8 +1,10 @@
 squall: 2
 name: write-skew
+summary: Snapshot isolation allows write skew; serializable does not
 description: >
-  Under snapshot isolation two transactions that write different things both go through, though each should have seen what the other
-  one wrote. A judge of transactions finds such a pair, and nothing that snapshot isolation forbids.
+  Under snapshot isolation, two concurrent transactions with disjoint writes both commit, although
+  each read data that the other changed. The transaction checker finds such a pair as a violation of
+  serializability. It finds no violation of snapshot isolation.
 labels: {class: consistency, tier: pr}
 time: {warmup: 1s, limit: 10s, window: 100ms}
 system: {model: raft-sqlite, nodes: 3}

@@ -1,11 +1,12 @@
 squall: 2
 name: disk-error
+summary: libraft 0.15.0 crashes with a use-after-free on a disk error (EIO)
 description: >
-  One write in a thousand to a log fails with EIO, as a dying disk does. libraft 0.15.0 then follows a pointer that it has
-  freed: that node's process dies with SIGSEGV, or frees a block twice and aborts. Both are findings that name the function;
-  the other nodes go on, until a second one dies as well. In sixteen of a hundred seeds an entry was committed that only one of
-  three disks had; in ten of them a sync that followed a failed one had said OK without the data, as on Linux (failedSync).
-  Fixed upstream after 0.15.0; this scenario passes when the crash is found, and is skipped with another version.
+  0.1% of log writes fail with EIO. libraft 0.15.0 then uses freed memory or frees a block twice,
+  and the process dies with SIGSEGV or SIGABRT. In 16 of 100 runs, an entry is committed that only 1
+  of 3 disks has. In 10 of those, an fsync after a failed one succeeded without the data, as on
+  Linux (`failedSync`). Fixed upstream after 0.15.0. The scenario passes when it reproduces the bug,
+  and is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

@@ -1,12 +1,12 @@
 squall: 2
 name: failed-malloc
+summary: libraft 0.15.0 stops permanently after a failed malloc
 description: >
-  For 50 ms one of three nodes gets no memory: malloc returns NULL. Who runs without a limit on address space rarely
-  sees that, as Linux promises more memory than there is and kills a process later; with `ulimit -v` or
-  vm.overcommit_memory=2 it is what happens. In two of three seeds libraft 0.15.0 meets it while it handles a message, and gives up for
-  good (`raft.stays-available`): the process lives, so no supervisor starts it again, but it is no member any more. Nobody
-  notices until a second node crashes, and then two running processes of three are no majority. The control is the OOM
-  killer's way: the process is killed at the same moment, starts again, and the crash of the second node costs a moment.
+  On 1 of 3 nodes, malloc returns NULL for 50 ms, as it can under `ulimit -v` or
+  vm.overcommit_memory=2. In 2 of 3 runs, libraft 0.15.0 stops participating permanently
+  (`raft.stays-available`). The process stays alive, so no supervisor restarts it. When a second
+  node crashes, the cluster loses its majority. In the control configuration the process is killed
+  instead, as by the OOM killer. It restarts, and the second crash causes only a brief outage.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 3, options: {preVote: true}}

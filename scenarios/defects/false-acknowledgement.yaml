@@ -1,13 +1,13 @@
 squall: 2
 name: false-acknowledgement
+summary: libraft 0.15.0 commits entries that a majority has not stored
 description: >
-  A real safety defect in a shipped library. A follower of libraft 0.15.0 answers an AppendEntries with the last index
-  that it has stored, even when what it has stored beyond the leader's entries is a stale tail of an older term. The
-  leader takes that for replication and commits entries that a majority does not have. No client needs to see a wrong
-  answer: the white-box oracle compares every commit with what is durable on the disks of a majority, and sees it some
-  fifty times sooner. Crashes, partitions and slow disks make it happen. Fixed upstream after 0.15.0; this scenario
-  passes when the defect is found, and is skipped with another version.
-labels: {class: defect, tier: pr, library: libraft}
+  A libraft 0.15.0 follower responds to AppendEntries with its last stored index, even if its log
+  ends in stale entries of an older term. The leader counts these as replicated and commits without
+  a majority. Crashes, partitions and slow disks trigger the bug. The check compares every commit
+  with the simulated disks, and detects it about 50 times sooner than clients would. Fixed upstream
+  after 0.15.0. The scenario passes when it reproduces the bug, and is skipped with other versions.
+labels: {class: defect, tier: pr, library: libraft, recommended: "yes"}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:
   model: raft

@@ -1,11 +1,12 @@
 squall: 2
 name: figure-8
+summary: libraft 0.15.0 commits entries of an older term (Raft Figure 8)
 description: >
-  The mistake that Figure 8 of the Raft paper warns of, in a shipped library: a new leader of libraft 0.15.0 counts
-  replicas of entries of an older term and commits them, without an entry of its own term above them. Such an entry can
-  still be overwritten by a later leader. A slow client (two writes a second) leaves time between an election and the
-  next write, which is when it shows. Fixed upstream by a no-op entry at the start of a term; this scenario passes when
-  the defect is found, and is skipped with another version.
+  A new libraft 0.15.0 leader commits entries of an older term by counting replicas, without an
+  entry of its own term. Figure 8 of the Raft paper shows that a later leader can overwrite such
+  entries. A load of 2 writes per second leaves enough time after an election to expose the bug.
+  Fixed upstream by a no-op entry at the start of each term. The scenario passes when it reproduces
+  the bug, and is skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 60s, cpuLimit: 60s, window: 100ms}
 system:

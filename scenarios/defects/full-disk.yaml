@@ -1,12 +1,12 @@
 squall: 2
 name: full-disk
+summary: A libraft 0.15.0 leader crashes when its disk is full (ENOSPC)
 description: >
-  The disk of one of three nodes is full for fifteen seconds. If it is a follower's, nobody notices. If it is the leader's,
-  libraft 0.15.0 keeps its place although it cannot write: it takes back the entries that it could not store, which the
-  followers already have, and appends others in their place, until it frees a block twice and dies (the node's heap
-  reports that by SIGABRT). A leader that cannot write should give up its place to one that can, and since 0.18 it does:
-  with libraft 0.18.1 the same seeds cost a moment without a leader. Known as canonical/dqlite issue 283 and
-  canonical/raft pull 321; skipped with another version.
+  The disk of 1 of 3 nodes is full for 15 s. On a follower this is harmless. A libraft 0.15.0 leader
+  keeps leading: it discards entries that its followers already have, appends others, and dies of a
+  double free (SIGABRT). Since 0.18 the leader steps down, and with 0.18.1 the same seeds cause only
+  a brief election. Sources: canonical/dqlite issue 283 and canonical/raft pull 321. Skipped with
+  other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 50s, cpuLimit: 60s}
 system:

@@ -1,14 +1,13 @@
 squall: 2
 name: lazy-fsync
+summary: Acknowledging before fsync loses Raft writes in one power loss
 description: >
-  An acknowledgement that comes before the sync. NATS JetStream 2.12.1 answers as soon as an entry is written and syncs every two
-  minutes (nats-io/nats-server issues 7564 and 7567, found by Jepsen); `noSync` makes the log of the real libraft do the same. Of
-  five nodes two are cut off, and one of the other three loses power for a second and forgets what it has acknowledged. Then
-  those who remember are cut off, and the one that has forgotten makes a majority with the first two. One power loss of one machine, and
-  in half of the seeds writes are gone that clients had been told are safe; later libraft meets an entry that contradicts a
-  committed one, and gives up (`raft.stays-available`). Clients see it only where it comes to that. `raft.committed-durable` looks at
-  the simulated disks: would the entry survive if all power went now? So it finds the false promise with the first commit of
-  every seed. The control is the same run with the sync, and loses nothing.
+  NATS JetStream 2.12.1 acknowledges writes immediately and syncs every 2 min (nats-io/nats-server
+  issues 7564 and 7567, found by Jepsen). `noSync` makes libraft's log do the same. Two of 5 nodes
+  are partitioned, and a third loses power and forgets acknowledged entries. These three then form a
+  majority. Half of the runs lose acknowledged writes, and libraft later stops on a conflicting
+  entry (`raft.stays-available`). `raft.committed-durable` inspects the disks and fails at the first
+  commit of every run. With fsync, nothing is lost.
 labels: {class: defect, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft, nodes: 5}

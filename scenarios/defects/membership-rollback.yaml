@@ -1,12 +1,12 @@
 squall: 2
 name: membership-rollback
+summary: libraft 0.15.0 crashes when a membership change is rolled back
 description: >
-  An operator asks the leader to remove a member, at a moment when the leader has just been cut off. The change reaches
-  its log and no other. When the cut heals, a newer leader takes it back, as it should, and the old one looks up the
-  configuration before it: an entry of the log, which a snapshot has long removed. libraft 0.15.0 does not ask whether it
-  is there, and the process dies. The control is a log that keeps more entries than there are: with them nothing
-  happens, and nobody ever notices how close it was. With libraft 0.18.1 the same seeds pass. Known as canonical/raft
-  issues 250 and 323; skipped with another version.
+  A partitioned leader is told to remove a member, and the change reaches only its own log. After
+  the partition, a newer leader rolls it back. The old leader looks up the previous configuration in
+  an entry that a snapshot has removed, and libraft 0.15.0 crashes. The control configuration keeps
+  more trailing entries and does not crash. The same seeds pass with libraft 0.18.1. Sources:
+  canonical/raft issues 250 and 323. Skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s}
 system:

@@ -1,12 +1,12 @@
 squall: 2
 name: snapshot-meets-election
+summary: libraft 0.15.0 sends a stray message after installing a snapshot
 description: >
-  A follower that was away gets a snapshot, and while its slow disk writes it, the leader dies. The follower waits, stands
-  for election, and is a candidate when the snapshot is on its disk. libraft 0.15.0 then reports to the leader whose
-  address it kept, in memory that a candidate uses for its votes: the answer goes to a server that does not exist. Here
-  it is a message to nobody; in a real process that number is a pointer. The fault waits for the sync of the snapshot
-  and not for a time, so that it strikes in every seed. The control is a disk that is done before anybody loses patience.
-  Known as canonical/raft issues 339 and 343, fixed after 0.15.0; skipped with another version.
+  The leader dies while a follower writes a snapshot to a slow disk, and the follower becomes a
+  candidate. libraft 0.15.0 then reads the leader's address from memory that now holds votes, and
+  responds to a nonexistent server. In a real process that value is a pointer. The fault waits for
+  the snapshot's fsync, so it hits in every run. The control configuration has a faster disk.
+  Sources: canonical/raft issues 339 and 343, fixed after 0.15.0. Skipped with other versions.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 2s, limit: 30s}
 system:

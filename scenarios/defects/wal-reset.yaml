@@ -1,17 +1,14 @@
 squall: 2
 name: wal-reset
+summary: SQLite's WAL-reset bug loses writes during a concurrent checkpoint
 description: >
-  SQLite's WAL-reset bug (sqlite.org/wal.html#walresetbug), in every release from 3.7.0 (2010) to 3.51.2 (2026), and in
-  Debian's 3.40.1. A writer commits, and another connection does nothing but checkpoint: a thread of the application, or
-  a replicator. Once all of the WAL has been copied into the database, the next commit begins the WAL anew. If a
-  checkpoint begins at that very moment, it does not notice, and notes down that the old, longer WAL has been copied. As
-  the new one grows, its first pages count as copied too; they never are, and when the WAL begins anew once more they are
-  gone. Acknowledged writes are missing or the database is corrupt, and no call
-  fails when it happens. The control is the same
-  database where only the writer checkpoints. No power is lost: the process is killed now and then because the model looks
-  at the whole database when it starts. With a repaired SQLite all seeds pass: docs/reference/model-notes.md shows how.
-  Skipped where SQLite is of another series.
-labels: {class: defect, tier: pr, library: sqlite}
+  Reproduces sqlite.org/wal.html#walresetbug, present from 3.7.0 to 3.51.2, including Debian's
+  3.40.1. A second connection starts a checkpoint just as a commit resets the WAL, and marks new
+  pages as already copied. Acknowledged writes vanish or the database is corrupted, and no call
+  fails. In the control configuration only the writer checkpoints. No power is lost; restarts only
+  trigger the integrity check. With a fixed SQLite all runs pass (see
+  docs/reference/model-notes.md). Skipped with other SQLite series.
+labels: {class: defect, tier: pr, library: sqlite, recommended: "yes"}
 time: {warmup: 1s, limit: 22s}
 system:
   model: sqlite-single

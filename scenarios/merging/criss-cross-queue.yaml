@@ -1,11 +1,12 @@
 squall: 2
 name: criss-cross-queue
+summary: A mergeable queue delivers elements twice to workers on any node
 description: >
-  Four nodes merge whenever one hears of another, so histories cross: two nodes merge the same two at the same time, and then each other.
-  Does a queue lose or repeat an element by that? The queue itself never does. But workers who ask any node do the work twice: what is taken
-  on one side is still there on the other until they merge. With a merge a second that is every second element, with ten a second every
-  fifth. Producers do no harm, wherever they are. So let the workers of a queue all ask one node, and no element is handed out twice; when
-  that node is cut off, they wait for what others get, and nothing else.
+  Four nodes merge continuously, which creates criss-cross histories. The merges never lose or
+  duplicate an element. But workers on different nodes can take the same element before a merge: 50%
+  of elements at 1 merge per second, and 20% at 10 per second. Producers can use any node. If all
+  workers use one node, no element is delivered twice, and a partition only delays elements from
+  other nodes.
 labels: {class: merging, tier: pr}
 time: {warmup: 1s, limit: 14s}
 system: {model: branch, nodes: 4, options: {type: queue}}

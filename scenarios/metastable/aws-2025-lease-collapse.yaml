@@ -1,20 +1,13 @@
 squall: 2
 name: aws-2025-lease-collapse
+summary: "AWS 2025 outage: EC2 lease renewals collapse after DynamoDB returns"
 description: >
-  The second act of the AWS outage of 20 October 2025 (aws.amazon.com/message/101925). The manager of EC2's physical servers
-  ("droplets") renews a lease on each of them every few minutes, which needs DynamoDB; DynamoDB's name could not be resolved for
-  2 h 35 min (23:48 to 02:25), leases ended across the fleet, and when it was back nothing recovered until engineers throttled
-  and restarted the manager at 04:14: establishing all leases took longer than a work item was allowed to, so it was queued
-  again behind its own stale copy, "congestive collapse".
-  Here 1,200 droplets have leases of ten minutes, renewed every six; a renewal is a second of work for one of four workers, so
-  the manager is busy 83 % of the time, and an item is given up after two minutes. By the law of batch collapse (`squall predict
-  --law batch items=1200 service=1s workers=4 timeout=2m`) the fleet is too large to be leased at once: its work, 300 s, is more
-  than two time-outs. Numbers of droplets, service and time-out are not published; the outage has its real length. Clients want a
-  droplet with a lease. Without the outage there always is one; after it none, for seven hours and for good, though the store is
-  back: metastable, for a restart of manager and droplets drops the stale work and spreads the new work over six minutes. The
-  same manager with a limit of 300 items on its queue, 75 s of work, has all leases back after four minutes, by itself (the fix
-  that was announced: "improve the throttling mechanism ... to rate limit incoming work based on the size of the waiting queue").
-  So has a cell of 450 droplets without a limit: its work, 112 s, is less than one time-out.
+  Models the outage of 20 October 2025 (aws.amazon.com/message/101925). DynamoDB is unreachable for
+  155 min, and the leases of 1,200 servers expire. Renewing all takes 300 s, more than twice the
+  2 min timeout, so work is requeued behind stale copies until a restart: metastable. With a queue
+  limit of 300, like the fix that AWS announced, leases recover in 4 min. A fleet of 450 also
+  recovers. Fleet size, service time and timeout are assumed. Compare `squall predict --law batch
+  items=1200 service=1s workers=4 timeout=2m`.
 labels: {class: metastable, tier: pr}
 time: {warmup: 20m, limit: 5h, cpuLimit: 120s, window: 1m}
 system:

@@ -1,10 +1,10 @@
 squall: 2
 name: brooker-collapse-table
+summary: Probability of retry collapse by base load and spike size (Brooker)
 description: >
-  brooker-simple-collapse.yaml as a table of P(stuck): 20, 30, 40 and 50 requests a second, and so much more for five
-  seconds. Along the diagonal from 20 + 60 to 50 + 30 the spike goes up to 80/s; there the original sticks with
-  probability 0, 0.25, 0.70 and 1. The thresholds ask for a share of the seeds in the bands that a binomial law
-  gives for as many seeds on both sides.
+  Runs brooker-simple-collapse at 20 to 50 requests per second with 5 s spikes of an extra 30/s to
+  60/s. For the four combinations that peak at 80/s, the original simulator fails to recover with
+  probability 0, 0.25, 0.70 and 1. The thresholds are binomial bands around these values.
 labels: {class: metastable, tier: soak}
 time: {warmup: 5s, limit: 80s, window: 1s}
 system:

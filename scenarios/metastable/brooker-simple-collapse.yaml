@@ -1,12 +1,12 @@
 squall: 2
 name: brooker-simple-collapse
+summary: "Brooker's collapse model: a load spike starts a lasting retry storm"
 description: >
-  simple_collapse_sim of Brooker's simulator_example: a server whose latency is 1 s + 0.01 s for each request in it, clients
-  that wait three seconds and send three times, 40 requests a second, and a spike to 80/s. Latency at a requests a second
-  is 1 / (1 - 0.01 a), so retries are harmless up to 64/s and 120/s, three times 40, can never be served: the
-  requests in the server grow without end. After a spike of two seconds no seed is stuck and after ten every one is, as in the
-  original; with five it is a matter of chance, 0.70 there (brooker-collapse-table.yaml looks at that). Without
-  retries none of them is. The stuck server needs no repair: a while without retries brings it back for good.
+  Reproduces simple_collapse_sim from Brooker's simulator_example. Latency is 1 s plus 10 ms per
+  in-flight request. Clients time out after 3 s and make 3 attempts. The load of 40/s spikes to
+  80/s. As in the original, every run recovers from a 2 s spike and none from a 10 s spike;
+  brooker-collapse-table covers 5 s. Without retries, all runs recover. Disabling retries
+  temporarily ends the storm.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 80s, window: 1s}
 system:

@@ -1,17 +1,13 @@
 squall: 2
 name: client-policies
+summary: Which client libraries' retry policies recover from a server pause
 description: >
-  One server of 300 requests a second with a queue of 600, two seconds' worth, a freeze of ten seconds, and the policies
-  that well-known clients come with (`squall explain preset` has their numbers and sources). Clients wait one second, so a
-  full queue answers nobody in time, and who times out and asks again keeps it full. At 60 requests a second all of them
-  come back. So they do at 180, each for its own reason: gRPC's retryPolicy sends nothing again that was slow (proposal A6:
-  only what a server called UNAVAILABLE); the quota of the AWS SDKs runs dry, in adaptive mode the refusals of the full
-  queue slow down first attempts too, so that it takes longer; Envoy makes three retries at a time, or a fifth more;
-  resilience4j's breaker stops everybody for its minute first, those of .NET and Hystrix for five seconds; Istio, Linkerd and Finagle
-  send nothing again that was slow, and what the full queue refuses only once in five times. Only gRPC's hedges are stuck for good: after 500 ms
-  everything is sent twice, which is more than the server can do, and retryThrottling does not help, since it counts
-  failures, and slowness is none.
-labels: {class: metastable, tier: pr}
+  A server with a capacity of 300/s and a queue of 600 pauses for 10 s. Clients time out after 1 s
+  and use the policies of gRPC, the AWS SDKs, Envoy, Istio, Linkerd, Finagle, resilience4j, .NET or
+  Hystrix (`squall explain preset`). At 60/s all recover. At 180/s, retry budgets, circuit breakers
+  or not retrying timeouts save all but gRPC hedging. Hedging duplicates every request after 500 ms,
+  and retryThrottling does not count slow responses as failures.
+labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 120s, window: 1s}
 system:
   model: server

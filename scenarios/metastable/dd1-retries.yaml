@@ -1,13 +1,13 @@
 squall: 2
 name: dd1-retries
+summary: Retry storm in a D/D/1 queue matches the closed-form tipping point
 description: >
-  The retry example of HotOS'21 as clockwork: one server that takes 3.333 ms for every query, arrivals at even
-  distances, a time-out of one second and one retry, D/D/1. For such a fluid the shortest freeze that sticks has a
-  closed form: at a utilisation rho between 1/2 and 1 it is D* = T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho + 1)].
-  `squall tip dd1-retries --set system.options.serviceTime=1ms --load 520/s..950/s/10 --trigger 0.9s..1.6s --tolerance
-  2ms --seeds 1` finds it at ten loads within 0.2 % of T (the fluid has no service time; with that of 3.333 ms it is
-  within 0.6 %); `squall map dd1-retries` draws the whole plane. Here 200 queries a second, where D* is 1.222 s, meet a
-  freeze of 1.15 s, which is survived, and one of 1.3 s, which is not.
+  A deterministic version of hotos-retries, with timeout T = 1 s and one retry. At utilization rho
+  above 1/2, the shortest pause that prevents recovery is T [1 + rho (1 - rho)^2 / (3 rho^2 - 3 rho
+  + 1)]. At 200/s this is 1.222 s: the server recovers from 1.15 s but not from 1.3 s. `squall tip
+  dd1-retries --set system.options.serviceTime=1ms --load 520/s..950/s/10 --trigger 0.9s..1.6s
+  --tolerance 2ms --seeds 1` matches the formula within 0.2% of T. `squall map dd1-retries` plots
+  all loads and pauses.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 500ms}
 system:

@@ -1,18 +1,12 @@
 squall: 2
 name: election-storm
+summary: A write burst on slow disks starts a lasting Raft election storm
 description: >
-  An election storm on the real libraft with slow disks, after etcd's issue 10902: heartbeats of 100 ms, an election time-out
-  of one second, a burst of writes, and elections that go on when the writes have stopped. Here the steady load is
-  ten writes of 1 KiB a second, and the burst 375 of 4 KiB for eight seconds, which the disks (1.25 MB/s, syncs of 10 to
-  20 ms) cannot take. A node that has to store its term and vote waits behind the log that the disk is busy with, so
-  terms go by before a leader is elected; each new leader sends its log again, and clients whose writes were
-  not answered in two seconds propose them anew. With three tries it comes back within some ten seconds. With tries
-  without end the same burst never ends: a new leader every twenty seconds for as long as one looks (terms 4, 6, 9, 12,
-  15, 17 in the first two minutes; `squall replay` with `--arm doubled --trace text`, lines `leader`), and goodput at zero.
-  A while without retries ends the elections for good: metastable, and not by libraft alone, which does come back.
-  What etcd recommends is the other row: with an election time-out of five seconds there is one election instead of six.
-  That saves the leader, and not the clients who try without end: what they ask for is written, for the third time, when
-  they have hung up, and they ask again. Where this ends: election-storm-region.yaml.
+  Based on etcd issue 10902, with libraft. An 8 s write burst saturates the disks, so votes wait
+  behind log writes and elections time out. With 3 attempts per request, the cluster recovers in
+  about 10 s. With unlimited retries, goodput stays at zero and the leader changes every 20 s until
+  retries are disabled: metastable. A 5 s election timeout, as etcd recommends, reduces 6 elections
+  to 1 but does not end the retry storm. See also election-storm-sweep.
 labels: {class: metastable, tier: pr}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:

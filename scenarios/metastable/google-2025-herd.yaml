@@ -1,16 +1,13 @@
 squall: 2
 name: google-2025-herd
+summary: "Google Cloud 2025 outage: restarting tasks form a thundering herd"
 description: >
-  The outage of Google Cloud of 12 June 2025 (status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW). A policy with blank fields
-  made the tasks of Service Control crash; the code path was switched off in 40 minutes, but "as Service Control tasks restarted,
-  it created a herd effect on the underlying infrastructure it depends on (i.e. that Spanner table) ... Service Control did not
-  have the appropriate randomized exponential backoff". Small regions were back at once; us-central1 took 2 h 40 min, until the
-  creation of tasks was throttled.
-  Here tasks need their table before they serve: 10 ms of a store that serves ten at a time, in five seconds or it is asked for
-  again. All tasks crash for a minute and start together. A small region of 4,000 tasks is 4 s of work and is back in seconds.
-  A large one of 12,000 is 12 s, more than two time-outs: with immediate retries it never comes back, and a restart is what caused it, so
-  the verdict is permanent. Law (`squall predict --law batch items=12000 service=10ms workers=10 timeout=5s`): retries with full jitter
-  drain it from a cap of 2 (12 s - 5 s) = 14 s on, here 20 s; so does a start that is spread over 12 s - 5 s = 7 s, here 10 s.
+  Models the Service Control outage of 12 June 2025
+  (status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW). All tasks crash, restart together and
+  load a table, with a 5 s timeout. A region of 4,000 tasks recovers in seconds. With 12,000 tasks
+  and immediate retries, the 12 s of work never completes, and a restart repeats it: permanent. Full
+  jitter with a 20 s cap or a start spread over 10 s recovers. `squall predict --law batch
+  items=12000 service=10ms workers=10 timeout=5s` gives minimums of 14 s and 7 s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 40s, limit: 300s, cpuLimit: 120s, window: 2s}
 system:

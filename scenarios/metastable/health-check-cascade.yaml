@@ -1,14 +1,12 @@
 squall: 2
 name: health-check-cascade
+summary: Health checks eject overloaded servers and cause a cascading failure
 description: >
-  Health checks that take down what they watch: the cascading overload of Google's incident of 12 March 2019 and of Kinesis in
-  November 2020, and the flap loop of AWS's network load balancers in October 2025. Ten servers that serve 1000 requests a
-  second together stand behind a balancer that asks each of them every second, takes one out after two answers that took
-  more than half a second, and puts it back after five good ones. Four servers are down for twenty seconds. What is left is
-  too slow for its checks and is taken out, one after the other; a server that was taken out is idle, so its checks are good,
-  and when it comes back it gets what three should share. All servers are up again at 30 s, but at 700 requests a second
-  some three of ten are in at any time, and goodput stays below a fifth for good, until the load is a fifth for a while. At
-  500 it comes back by itself. With the panic threshold of Envoy (below half, use all) it does at 700 as well. Sweep: both.
+  Resembles incidents at Google (12 March 2019), Kinesis (November 2020) and AWS network load
+  balancers (October 2025). Four of 10 servers, with a total capacity of 1,000/s, are down for 20 s.
+  The rest fail their health checks and are ejected, and each server that rejoins is overloaded
+  again. At 700/s, about 3 servers are in service and goodput stays below 20% until load is shed.
+  The system recovers at 500/s, or with Envoy's panic threshold of 50%.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 90s, window: 1s}
 system:

@@ -1,15 +1,12 @@
 squall: 2
 name: hotos-link-imbalance
+summary: An MRU connection pool moves all traffic to the slowest link
 description: >
-  The link imbalance of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.4; at Facebook in
-  2014, where nobody found the cause for two years): an application asks for eight things at once, each over a connection of
-  its own, and a hash binds each connection to one of four links, which carries a query in 4 ms. Twenty requests a second
-  use a sixth of the links; one that finds two connections on each link takes 9 ms, and 27 ms is too long. A burst of misses
-  (a thousand requests a second for half a second) opens thousands of connections. Those of the busiest link come back
-  last. A pool that takes the one that came back last (mru) goes on with just these: nothing is used any more but that
-  link (its share of the queries goes from some 30 % to 100 %), all requests are late for good, and the connections of the
-  other links are closed for they are idle. Sweep: with mru 17 of the first 20 seeds stay so until all is restarted;
-  taking the connection that is idle for longest (lru), or any, recovers in each, as soon as the burst is worked off.
+  The Facebook link imbalance from Bronson et al., "Metastable Failures in Distributed Systems"
+  (HotOS 2021, section 2.4). Connections are hashed onto 4 links. A 0.5 s burst opens thousands of
+  connections, and those on the busiest link finish last. A most-recently-used pool then reuses only
+  these: that link's traffic grows from 30% to 100% and all requests time out. With `mru`, 17 of the
+  first 20 seeds need a restart. With `lru` or `random`, all recover.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:

@@ -1,17 +1,13 @@
 squall: 2
 name: hotos-look-aside-cache
+summary: A flushed look-aside cache never refills while its database times out
 description: >
-  The look-aside cache of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.2): a database
-  that serves 300 queries a second, a cache that has 90 % of the keys, an application that asks the database for the
-  others, puts their values into the cache, and gives up on a request after a second. Nobody retries. Advertised is a
-  capacity of 300 / (1 - 0.9) = 3000 requests a second, and at 3100 every miss comes too late by itself. But when the cache is
-  flushed every request is a query, and above 300 a second, the hidden capacity, each takes longer than the application
-  waits; what it does not wait for does not get into the cache, which stays empty for good. Of keys that are all as popular
-  a few are refilled before that happens; with N of them the boundary is where (load - 300)^2 N = 2 * 300 load * 300 T: at 324
-  here, between 320 (comes back) and 330 (does not). A while at 9 % of the load, long enough to refill, brings it back. So
-  does an application that fills the cache although nobody waits any more: `--set
-  'system.groups[0].options.fillAfterTimeout=true' --set time.limit=500s --set metastability.within=480s` is stable at 340,
-  and at 2900, where refilling takes 330 seconds.
+  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.2). A
+  database serves 300/s behind a cache with 90% hits, for a nominal capacity of 3,000/s. No client
+  retries. After a flush, loads above about 324/s make every miss time out, so the cache stays empty
+  until load is shed. Caching late responses fixes this: `--set
+  'system.groups[0].options.fillAfterTimeout=true' --set time.limit=500s --set
+  metastability.within=480s` is stable even at 2,900/s, where refilling takes 330 s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:

@@ -1,15 +1,12 @@
 squall: 2
 name: hotos-retries
+summary: One retry halves the load at which a database recovers from an outage
 description: >
-  The retry example of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.1): a
-  database that serves 300 queries a second, a web application that sends 280 and tries again once after a second, and a
-  network switch that fails for ten seconds. The queries that piled up are answered too late, each is sent twice, 560 a
-  second arrive where 300 can be served, and goodput stays at zero for as long as the load is above 150 = 300 / (1 + 1
-  retry), the hidden capacity. Sweep: at 280 and 160 queries a second the server never comes back; at 140 it does, after
-  the [rho (2D - T) - T] / (1 - 2 rho) = 118 s that the backlog needs; without the retry it comes back at each of these
-  loads, on the same seeds. The verdict of the four arms says the same: metastable at 160 and 280 with the retry, stable
-  otherwise. `squall map hotos-retries --set client.retry.maxAttempts=2` draws the loads and outages in between, and
-  `squall map dd1-retries` the same system in a sixth of the time.
+  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.1). A
+  database with a capacity of 300/s is unreachable for 10 s, and clients retry once after 1 s. Above
+  the hidden capacity of 150/s, goodput stays at zero: 160/s and 280/s are metastable. At 140/s the
+  backlog drains in 118 s. Without the retry, all three loads recover. `squall map hotos-retries
+  --set client.retry.maxAttempts=2` plots other loads and outages; dd1-retries is 6 times faster.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 240s, window: 1s}
 system:

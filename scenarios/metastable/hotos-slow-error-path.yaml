@@ -1,13 +1,12 @@
 squall: 2
 name: hotos-slow-error-path
+summary: An expensive error path sustains overload without any retries
 description: >
-  The slow error path of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.3): failing costs
-  more than succeeding (stack traces, logs, a name to look up), so "goodput falls as failures consume the resource". No client
-  retries here. A server for 300 requests a second turns away what finds a hundred waiting, and saying no takes three times as
-  long as an answer (`errorCost: 10ms`). Law (`squall predict --law error-path capacity=300/s cost=300% load=150/s`): below the
-  hidden capacity of 300 / 3 = 100 requests a second it always comes back; above it there are two states. After a freeze of two
-  seconds 150/s are all turned away, for ever, though 300/s could be served, until the load is below 100/s for a while:
-  metastable. At 90/s, or when a no costs half of an answer, it is back in seconds, on the same arrivals.
+  From Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021, section 2.3). A
+  server with a capacity of 300/s rejects requests when 100 are queued, and a rejection costs 3
+  times as much as a success. After a 2 s pause at 150/s, it rejects everything until the load drops
+  below 100/s: metastable. At 90/s, or with cheap rejections, it recovers in seconds. Compare
+  `squall predict --law error-path capacity=300/s cost=300% load=150/s`.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 1s}
 system:

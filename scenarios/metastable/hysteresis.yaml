@@ -1,13 +1,12 @@
 squall: 2
 name: hysteresis
+summary: A server collapses at 310/s but recovers only at 140/s with one retry
 description: >
-  The loop behind figure 2 of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021): goodput over load,
-  on the way up and on the way down. A server for 300 requests a second with room for 400, clients that wait a second and
-  send again at once. `squall hysteresis hysteresis --load 50/s..310/s/27` climbs from 50/s to 310/s in steps of 10 and
-  comes down again: it tips at 310/s, beyond the capacity, and comes back only at 140/s with one retry, the first step below
-  300 / (1 + 1), and at 90/s with two, below 300 / (1 + 2). The queue must have an end: a backlog without one would hide the
-  point of return. As it stands, without the staircase: an outage of ten seconds at 120/s, which is stable with one retry
-  and metastable with two.
+  Reproduces figure 2 of Bronson et al., "Metastable Failures in Distributed Systems" (HotOS 2021).
+  `squall hysteresis hysteresis --load 50/s..310/s/27` raises and lowers the load on a server with a
+  capacity of 300/s. It collapses at 310/s, and recovers at 140/s with one retry or 90/s with two.
+  The queue is bounded so that the backlog does not hide the recovery point. `squall run` injects a
+  10 s outage at 120/s: stable with one retry, metastable with two.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 1s}
 system:

@@ -1,15 +1,13 @@
 squall: 2
 name: libraft-commit-stall
+summary: libraft 0.15.0 stops committing after a load spike with retries
 description: >
-  A metastable failure in a shipped library. libraft 0.15.0 commits only when a quorum has reached the leader's latest
-  index, so while entries arrive faster than one replication round trip it commits nothing. At 20 requests/s over 60 ms
-  round trips all is well. A spike of 200/s lasts three seconds; clients give up after one second and try again without
-  end. The spike is over, and goodput stays at zero for good: the retries alone keep the log growing faster than a round
-  trip. With at most three tries the same store comes back. The sweep runs both policies on the same seeds.
-  Every seed is run in up to four arms. Control: without the spike everything is answered in time for the whole two
-  minutes, so the load itself is no overload. Doubled: 102 s after the spike still nothing is. Probe: a while without
-  retries, and all is well again, with the retries back on. So the verdict is metastable, and stable with three tries.
-labels: {class: metastable, tier: pr, flagship: "yes"}
+  libraft 0.15.0 commits only when a quorum has reached the leader's latest index, so it commits
+  nothing while entries arrive faster than one round trip (60 ms). The load of 20/s spikes to 200/s
+  for 3 s, and clients time out after 1 s. With unlimited retries, goodput is still zero 102 s
+  later. The control run without the spike is healthy, and temporarily disabling retries restores
+  service: metastable. With 3 attempts per request, the store recovers.
+labels: {class: metastable, tier: pr, flagship: "yes", recommended: "yes"}
 time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft

@@ -1,15 +1,13 @@
 squall: 2
 name: mm30-retries
+summary: Retry storm in a pool of 30 workers (M/M/30) after a 2 s pause
 description: >
-  A pool of 30 workers that serve a query in 100 ms on average, 300 queries a second, and clients that wait one second
-  and send once more: M/M/30 with one retry. Theory (`squall predict mm30-retries`) says that every trigger is survived
-  below 150 = 300 / (1 + 1 retry), that there is no healthy state from the saddle-node at 292.46 on (the mean field of
-  Bronson et al., HotOS 2021), and that between them a freeze of about a time-out sticks. Here 280 a second meet a
-  freeze of two seconds: metastable, in every seed; a spell with a tenth of the load, in which the queue drains, brings
-  it back. It is the base of experiments: `squall map mm30-retries` draws which freeze sticks at which load, `squall tip
-  mm30-retries` finds the shortest one in each seed. Close to 150 recovery takes minutes and runs of 40 s call it stuck:
-  with --set time.limit=500s --load 140/s,148/s,152/s --trigger 1s,2s,4s the map brackets the hidden capacity between
-  148 and 152.
+  Thirty workers serve 300 queries per second, and clients retry once after 1 s. `squall predict
+  mm30-retries` gives a hidden capacity of 150/s and collapse without a trigger from 292.46/s
+  (Bronson et al., HotOS 2021). At 280/s, a 2 s pause is metastable in every run. Use this scenario
+  with `squall map` and `squall tip`. Near 150/s recovery takes minutes, so extend the runs: `--set
+  time.limit=500s --load 140/s,148/s,152/s --trigger 1s,2s,4s` brackets the hidden capacity between
+  148/s and 152/s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 500ms}
 system:

@@ -1,20 +1,13 @@
 squall: 2
 name: osdi-garbage-collection
+summary: Garbage collection keeps a Java server overloaded after a spike
 description: >
-  The garbage collection artefact of Huang et al., "Metastable Failures in the Wild" (OSDI 2022, section 5; code
-  lexiangh/Metastability, GC_Metastability): a Java server with a heap of 256 MB and a pool of 100 threads; a request allocates
-  65,536 small arrays and sleeps for 100 ms; five stages of four minutes at 220, 260, 220, 180 and 140 requests a second. Published:
-  the collector takes 560 to 610 ms of each second at first, 890 to 910 ms from the spike on; the queue grows to some 58,000, at
-  220/s and at 180/s as well, and lies flat only at the last rate.
-  Here: a request is 690 us of one core and a sleep; in service it holds 65,536 x 24 B = 1.57 MB, so 170 of them are the heap; it
-  holds 79 B while it waits. A collection takes 380 ms and 0.53 ms for each live request, and the core. From the sources: heap, threads,
-  sleep, bytes of a request in service. Fitted: the two times of a collection to the two published shares, the service time to the rate
-  at which the queue lies flat, the bytes of a waiting request to the height of the queue. Law (`squall predict --law gc heap=170
-  service=690us pause=380ms pausePerRequest=530us workers=100 load=220/s`): with all threads busy 145/s can be served, and at 220/s
-  the server falls behind when more than 63 requests are in memory.
-  What comes out: 58 % before and 90 % after the spike (gauge `server.gc-share`), a queue of 27,600, 46,100 and 55,400 at the ends of the
-  next three stages (`server.queue`), and 55,200 after the last one. Without the spike 220/s are served for good; a restart, which
-  empties the queue, brings it back: metastable. A spike of 10/s is too small to tip it.
+  From Huang et al., "Metastable Failures in the Wild" (OSDI 2022, section 5; code:
+  lexiangh/Metastability). A server with a 256 MB heap and 100 threads sees a spike from 220/s to
+  260/s. GC time rises from 58% to 90%, and the queue grows to 55,400 until the load falls to 140/s.
+  A restart restores service: metastable. A spike of 10/s is harmless. Pause times, service time and
+  queued request size are fitted to the published results. Compare `squall predict --law gc heap=170
+  service=690us pause=380ms pausePerRequest=530us workers=100 load=220/s`.
 labels: {class: metastable, tier: pr}
 time: {warmup: 30s, limit: 1200s, cpuLimit: 120s, window: 5s}
 system:

@@ -1,17 +1,13 @@
 squall: 2
 name: osdi-look-aside-cache
+summary: A Zipfian look-aside cache does not recover from a flush at high load
 description: >
-  The look-aside cache of Huang et al., "Metastable Failures in the Wild" (OSDI 2022, figure 6, and the artefact): 140,000 keys
-  with Zipf's law of exponent 1, the 11,700 most popular in the cache, so that 80 % of the requests are hits; each miss is a
-  chain of queries, and a request ends after a second. The trigger deletes the keys 1 to k. (Here a miss is 10 queries of 7 ms
-  instead of 100 of 0.7 ms, and eight at a time; `--set 'system.groups[0].options.queriesPerMiss=100' --set
-  'system.groups[2].options.serviceTime=700us'` gives the same verdicts for ten times the work.) The published figure:
-  at 180 requests a second it comes back whatever is deleted, at 360 it bears the loss of .42 of the hit rate, and after the
-  loss of all the hit rate stays near .07 and nine in ten fail. Here: at 180 it comes back from an empty cache; at 360 it
-  comes back from k = 104, which is .42 of the hit rate, and does not from an empty cache: over three seeds the hit rate
-  stays at .03 to .16 and .84 to .97 fail. The capacity of the database, 1143 queries a second, was chosen for the first of
-  these. What is not reproduced: published is that 430 bears no loss at all, here it bears one of .32. By the law without
-  refills (11,430 / 100) the hidden capacity would be 114: popular keys come back first, which shifts it to above 180.
+  From Huang et al., "Metastable Failures in the Wild" (OSDI 2022, figure 6). The cache has 80%
+  hits, and the trigger deletes the most popular keys. As published, 180/s recovers from an empty
+  cache; the database capacity was fitted to this. At 360/s, the system recovers from losing 42
+  points of hit rate but not from an empty cache, where 84% to 97% of requests fail. Not reproduced:
+  the paper's 430/s tolerates no loss, while this model tolerates 32 points. A miss is 10 queries of
+  7 ms instead of 100 of 0.7 ms, with the same verdicts.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 40s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: osdi-mongodb-retries
+summary: MongoDB retry storm after a 10 s CPU restriction (OSDI 2022)
 description: >
-  Artefact A of Huang et al., "Metastable Failures in the Wild" (OSDI 2022, figure 5): clients of a MongoDB primary on two
-  processors insert 6,670 times a second, which is 38 % of what it can do, wait three seconds for the answer and try four
-  times more. For ten seconds the container gets a fraction of its processors. Figure 5 has four panels, and they are four
-  of the eight cells: with 22.5 % of the capacity for 10 s it recovers (a), with 20 % it is stuck for good, for five sends
-  of each insert (b); with 20 % for 9 s instead it recovers (c), and so it does at three quarters of the load (d). The
-  other four combine the reliefs and recover too. The paper says that the outcome depends on chance and had to be
-  tuned for; here it is the same in each of ten seeds of each cell, and any of them can be replayed.
-  Stuck means that a load of 38 % needs 190 %: no answer comes in time, and a while without retries brings it back.
+  Models figure 5 of Huang et al., "Metastable Failures in the Wild" (OSDI 2022). Clients insert
+  6,670 times per second (38% utilization), time out after 3 s and make 5 attempts. With CPU limited
+  to 20% for 10 s, the server does not recover until retries are disabled. It recovers with 22.5%,
+  with 9 s, or at 75% of the load, as in the figure's other panels. Each configuration gave the same
+  verdict in 10 seeds.
 labels: {class: metastable, tier: pr}
 time: {warmup: 1s, limit: 17s, cpuLimit: 120s, window: 500ms}
 system:

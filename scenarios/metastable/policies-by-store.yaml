@@ -1,15 +1,13 @@
 squall: 2
 name: policies-by-store
+summary: Retry policies against three stores after an 8 s pause of all nodes
 description: >
-  Every policy that a well-known client comes with, over three stores, and one trouble: all nodes freeze for eight seconds. Each store
-  does some 60 writes a second and is asked for 40, so half as many again fit, but not twice as many. Its queue holds more than two seconds'
-  worth and clients wait for one, so a full queue answers nobody in time, and who asks again keeps it full. 25 clients share the load,
-  each with a budget, a breaker and limits of its own. Beside each row of the table stands the sentence of the policy's own specification that
-  decides it, and where a store decides, that of the store.
-  A server works off whatever has come, so policies that send slow requests twice are stuck: naive ones, hedges, and Envoy's, whose limits
-  are for each client and too high for one that asks twice a second. Raft and the primary with backups fail over, and refuse what had waited for
-  the old leader. That empties the queue, and only naive clients fill it again; hedges keep the primary from some of its answers. Stores that
-  do not fail over in eight seconds (electionTimeout: 20s, leaseTimeout: 20s) are stuck like the server.
+  Each store has a capacity of about 60 writes per second and receives 40/s from 25 clients. All
+  nodes pause for 8 s. A single server does not recover under policies that resend slow requests:
+  naive, hedging, and Envoy, whose limits apply per client. Raft and primary-backup fail over and
+  reject the backlog, so only naive retries are metastable; hedging degrades primary-backup. With a
+  20 s election or lease timeout they behave like the server. The table gives the reason for each
+  result.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:
@@ -40,11 +38,11 @@ expect:
     degraded: preset=grpc-hedging store=primary-backup
     stable: all
   because:
-    "a follower that hears no leader for electionTimeout begins an election, and who does not lead refuses what has waited (Raft, sections 5.2 and 8)":
+    "a follower starts an election after electionTimeout without a leader, and non-leaders reject queued requests (Raft, sections 5.2 and 8)":
       - preset=grpc-hedging store=raft-sqlite
       - preset=envoy store=raft-sqlite
       - preset=envoy-retry-budget store=raft-sqlite
-    "a primary that hears from no backup for leaseTimeout stops serving, and refuses what has waited (primary-backup.fencing)":
+    "a primary stops serving after leaseTimeout without a backup, and rejects queued requests (primary-backup.fencing)":
       - preset=envoy store=primary-backup
       - preset=envoy-retry-budget store=primary-backup
 seeds: 1..2

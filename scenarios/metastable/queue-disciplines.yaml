@@ -1,12 +1,12 @@
 squall: 2
 name: queue-disciplines
+summary: LIFO, deadline and CoDel queues recover from a retry storm; FIFO not
 description: >
-  One server at 90 % of its capacity of 300 requests a second, frozen for ten seconds, with clients that wait one second and
-  try again once; and the disciplines that its queue can have. First come first served stays in the storm for good: every
-  answer comes too late, and every request comes twice. The youngest first recovers at once, for it serves those who still
-  wait; so does the earliest deadline first that drops who has less than 20 ms left. CoDel drops ever faster until the rest
-  is on time, which takes it some twenty seconds. First come first served recovers as well where a limit that follows the latency
-  (Netflix' Vegas) lets in no more than are served soon. The same for all: seeds, arrivals, freeze, service times.
+  A server at 90% utilization pauses for 10 s. Clients time out after 1 s and retry once. A FIFO
+  queue never recovers, because every response is late. LIFO recovers immediately, as does
+  earliest-deadline-first that drops requests with less than 20 ms left. CoDel takes about 20 s.
+  FIFO also recovers behind an adaptive concurrency limit (Netflix's Vegas). All configurations see
+  the same arrivals and service times.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 150s, window: 1s}
 system:

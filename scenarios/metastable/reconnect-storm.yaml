@@ -1,12 +1,12 @@
 squall: 2
 name: reconnect-storm
+summary: TLS handshakes of 2,000 reconnecting clients keep a server down
 description: >
-  A server that was away for ten seconds, and two thousand clients who want their connections back. Each TLS handshake is 2 ms of the
-  server's one core, so all of them are 4 s of work, and requests wait behind them. Clients who give a try one second and then begin the
-  next (maxBackoff: 1s) have left when their turn comes: the server is busy with handshakes that nobody waits for, for good, and a restart
-  only begins it again, so the verdict is permanent. Law: the storm lasts when clients x handshake is more than a try may take; 400 clients
-  come back. With the back-off of gRPC (doc/connection-backoff.md: 1.6 times as long after each failure, up to two minutes, with jitter) a
-  try has until the next one is due, and everybody is back within seconds. So is who needs no connection (enabled: false).
+  After a 10 s outage, 2,000 clients reconnect. Each TLS handshake costs 2 ms of CPU time, 4 s in
+  total. Clients that abandon an attempt after 1 s keep the server busy with wasted handshakes, and
+  a restart repeats the storm: permanent. With 400 clients it recovers. With gRPC's connection
+  backoff (doc/connection-backoff.md: factor 1.6, up to 2 min, with jitter), all clients reconnect
+  within seconds.
 labels: {class: metastable, tier: pr}
 time: {warmup: 20s, limit: 80s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: redis-full-resync
+summary: A Redis replica loops in full resync when its output buffer overflows
 description: >
-  The full-resync loop of Redis (redis #2315; also #4697 and #11534). A replica that has lost its place in the stream gets a copy:
-  8 GB saved at 120 MB/s, sent at 200 MB/s and loaded at 100 MB/s take 187 s, in which the primary keeps what is written for it, up to
-  256 MB at once and 64 MB for a minute (client-output-buffer-limit). Above that it cuts the replica off, and the copy begins anew. Law
-  (`squall predict --law resync size=8GB save=120MB/s send=200MB/s load=100MB/s`): a copy succeeds below 0.505 MB/s of writes.
-  A replica in sync needs nothing of all that and follows any rate. Here the connection breaks for five seconds, more than the backlog
-  of 1 MB bridges. At 0.448 MB/s the replica is back after its copy, 190 s. At 0.512 MB/s it never is, and readers, who may not
-  have stale answers, get none; a while with half of the writes, and it follows the full rate again: metastable. With a soft
-  limit of 512 MB the same rate does no harm. #2315 itself had about 0.47 MB/s and a copy of 210 s, of which the limit is 0.43.
+  Models redis issues 2315, 4697 and 11534. A 5 s partition forces a full resync of 8 GB, which
+  takes 187 s. If writes exceed client-output-buffer-limit meanwhile, the resync restarts. At
+  0.448 MB/s of writes the replica recovers in 190 s. At 0.512 MB/s it does not recover until writes
+  are reduced: metastable. A soft limit of 512 MB instead of 64 MB fixes this. `squall predict --law
+  resync size=8GB save=120MB/s send=200MB/s load=100MB/s` gives the boundary of 0.505 MB/s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 30s, limit: 900s, cpuLimit: 120s, window: 5s}
 system:
@@ -18,7 +16,7 @@ system:
             bufferSoftTime: 60s, backlog: 1MB, serveStale: false, reads: replicas}
   host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
 network:
-  default: {latency: 200us, bandwidth: unlimited, transport: datagram} # TCP would bridge five seconds: this connection is lost
+  default: {latency: 200us, bandwidth: unlimited, transport: datagram} # a TCP connection would survive the 5 s partition
   clients: {latency: 200us, bandwidth: unlimited, order: fifo}
 load:
   writes:

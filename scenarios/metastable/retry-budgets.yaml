@@ -1,11 +1,12 @@
 squall: 2
 name: retry-budgets
+summary: Per-client retry budgets fail to stop a storm with 60 clients
 description: >
-  A budget that fills with time, as Finagle and Linkerd have it: retries are a fifth of the calls of the last ten seconds, and ten a
-  second besides, for those who call seldom. A server of 300 requests a second has 180 to do and is stopped for ten seconds; clients wait
-  one second and ask up to five times. Law: without a budget five times 180 keep the server full for good. One client with the budget
-  sends 180 + 36 + 10 at most, and all is well. But sixty clients, or sidecars, have ten retries a second each: together 600 that no
-  share limits, and it is as if there were no budget.
+  Finagle and Linkerd allow retries for 20% of recent requests plus 10 per second. A server with a
+  capacity of 300/s receives 180/s and pauses for 10 s. Clients make up to 5 attempts. Without a
+  budget, the server does not recover. One client with a budget sends at most 226/s, and it
+  recovers. With 60 clients or sidecars, the minimum allowances add up to 600/s and the budget has
+  no effect.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 120s, window: 1s}
 system:

@@ -1,17 +1,12 @@
 squall: 2
 name: retry-presets-by-queue
+summary: Six retry policies against four queue disciplines on a Raft store
 description: >
-  Which retry policies does a replicated store survive, and with which queue in front of it? The real raft-sqlite, three
-  nodes with one slow processor each, is asked for 200 operations a second through a front of eight workers and a bounded
-  queue that drops what does not fit; 245 are the most that get through. The leader stalls for ten seconds; the others
-  elect a new one within two, and all that is wrong then is the queue. Six retry presets across, four disciplines down, on
-  the same seeds, arrivals and elections.
-  What one learns. First come first served is survived by gRPC's policy, which sends nothing again that was slow, and by
-  clients with a budget (both generations of aws-standard: it has run dry by then). It is not by retries at once without
-  end, and not by Envoy's single retry either, since its limit of three at a time is one of each proxy, and there are a
-  hundred: they keep the queue full of requests that nobody waits for. The youngest first, or the earliest deadline first
-  with the expired dropped, survives all of them, and needs no change at the clients. CoDel lies between: it outlasts one
-  retry but not endless ones, for what it drops comes back.
+  SQLite on libraft receives 200/s of a possible 245/s through a queueing frontend, and its leader
+  pauses for 10 s. With FIFO, gRPC's policy and the AWS retry budgets recover. Naive retries do not,
+  nor does Envoy's single retry, whose limit applies to each of 100 proxies. LIFO and
+  earliest-deadline-first recover under every policy without client changes. CoDel tolerates one
+  retry but not unlimited retries.
 labels: {class: metastable, tier: soak}
 time: {warmup: 4s, limit: 36s, cpuLimit: 120s, window: 500ms}
 system:

@@ -1,10 +1,11 @@
 squall: 2
 name: retry-presets-small
+summary: Naive and gRPC retries against FIFO and deadline queues on Raft
 description: >
-  Four cells of retry-presets-by-queue.yaml, on the real raft-sqlite behind a front with a queue. After a stall of the
-  leader naive retries keep a first-come-first-served queue full of requests that nobody waits for, for good. gRPC's
-  policy does not, since it sends nothing again that was slow, and neither do the naive retries when the queue takes the
-  earliest deadline first and drops the expired.
+  Four configurations of retry-presets-by-queue. After the leader pauses, naive retries keep a FIFO
+  queue full of abandoned requests indefinitely. gRPC's policy recovers because it does not retry
+  timeouts. Naive retries also recover if the queue serves the earliest deadline first and drops
+  expired requests.
 labels: {class: metastable, tier: pr}
 time: {warmup: 4s, limit: 36s, cpuLimit: 120s, window: 500ms}
 system:

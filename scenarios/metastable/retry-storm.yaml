@@ -1,15 +1,13 @@
 squall: 2
 name: retry-storm
+summary: Naive retries keep a Raft store down after a 10 s leader pause
 description: >
-  The replicated SQL store near its processor's capacity, and a leader that stalls for ten seconds. Requests pile up; when
-  the leader goes on it works through requests whose clients have long given up and asked again. With naive retries the
-  storm keeps itself alive after the stall is over; with full jitter and a retry budget the same store on the same seed
-  comes back at once. The sweep runs both.
-  Every seed is run in up to four arms. Control: without the stall both policies answer everything in time for a minute
-  and a half, with one send for each operation: 600 requests/s are no overload. Doubled: 65 s after the stall the naive
-  clients still get nothing, for forty sends each. Probe: 75 s without retries, and it is well again, with the retries
-  back on; it takes so long because the storm has filled the replicated log, and the log must be worked off.
-labels: {class: metastable, tier: pr}
+  A replicated SQL store runs near its CPU capacity at 600 requests per second, and its leader
+  pauses for 10 s. With naive retries, goodput is still zero 65 s later, at 40 attempts per request.
+  The control run without the pause is healthy, and 75 s without retries drains the log and restores
+  service: metastable. With full jitter and a retry budget (`aws-standard`), the same store recovers
+  immediately.
+labels: {class: metastable, tier: pr, recommended: "yes"}
 time: {warmup: 5s, limit: 45s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft-sqlite

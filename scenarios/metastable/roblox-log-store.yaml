@@ -1,16 +1,12 @@
 squall: 2
 name: roblox-log-store
+summary: "Roblox 2021 outage: BoltDB's free list turns 16 kB appends into 8 MB"
 description: >
-  The log store of the Roblox outage of October 2021 (status report of January 2022, "slow leaders"): a Raft log in BoltDB
-  whose file had once grown to 4.2 GB, of which 489 MB lived; the list of nearly a million free pages, 7.8 MB, was written
-  with every append of 16 kB or less. Everything here is our own model (bolt-log): a copy-on-write B+tree of real pages with
-  a free list, on the simulated disk, and the figures come from counting the pages. A log of 16 000 entries of 4 kB, four to
-  an append, costs 9 pages (36 864 bytes) a commit: four leaves, three branches, the list, the meta page. From 16 s on a
-  snapshot is blocked, so nothing is truncated, and a burst adds a million entries; a commit still costs 9 pages. At 130 s
-  the snapshot is done and the log is truncated to 10 240 entries: 990 000 pages become free, the file stays at 4.15 GB, and
-  every commit of the same 16 kB writes 8 MB. The load is what it was before, the trigger is gone; a power loss and restart
-  at 140 s change nothing; only the compaction at 150 s does, and then 8 or 9 pages are enough again. A prototype for this
-  had 36 864, 8 030 814 and 998 666 free pages.
+  Models the Raft log store in the Roblox outage of October 2021 (postmortem of January 2022) with
+  `bolt-log`, squall's own copy-on-write B+tree. A 16 kB append writes 9 pages. A blocked snapshot
+  lets the log grow by a million entries. Truncation at 130 s frees 990,000 pages of the 4.15 GB
+  file, and every commit then writes 8 MB; Roblox reported 7.8 MB. A restart at 140 s does not help.
+  Compaction at 150 s does.
 labels: {class: metastable, tier: pr}
 time: {warmup: 1s, limit: 160s, cpuLimit: 120s, window: 1s}
 system:

@@ -1,16 +1,12 @@
 squall: 2
 name: roblox-slow-leader
+summary: "Roblox 2021 outage: Raft commits take 2 s under some leaders only"
 description: >
-  The slow leaders of the Roblox outage of October 2021: with streaming switched off, commits took 300 ms under some leaders
-  of the Consul cluster and 2 to 3 s under others, whatever the load; the workaround was to keep those from being elected,
-  the cure to compact their BoltDB files. Real here: libraft, its elections and its commits. Model: the log store below it
-  (models/boltlog, real pages on a simulated disk). Two of the five nodes, n1 and n2, carry a file that was large once:
-  100 000 pages are written and deleted before the first boot, so every write of the log writes a list of 0.8 MB as well.
-  That is Roblox's million pages and a disk of 100 MB/s, both divided by ten: 80 ms a write. A leader writes at most 16 kB
-  of entries at a time (appendBytes), so n1 and n2 append 48 entries/s at most; and libraft 0.15.0 commits nothing that its
-  leader has not written itself. 150 services write 4 kB once a second and wait for the answer. At 52 s all processes are restarted and a leader is drawn: n1 or n2 commits in 2.2 s on average, any
-  other in some 15 ms although two of its followers are slow. The restart has cured nothing. At 80 s the leader is killed
-  and the lottery is drawn again; the load is the same. At 100 s all files are compacted, and whoever leads is fast.
+  In the Roblox outage of October 2021, commits took 2 to 3 s under some Consul leaders. Here real
+  libraft runs on a model of BoltDB. Two of 5 nodes have 100,000 free pages, so each write takes
+  80 ms (Roblox's page count and disk speed, both divided by 10). Commits take 2.2 s if one of them
+  leads, and about 15 ms otherwise. Restarts at 52 s and 80 s only pick a new leader. Compaction at
+  100 s makes every leader fast.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 122s, cpuLimit: 120s, window: 1s}
 system:
@@ -52,4 +48,4 @@ thresholds:
   "gauge{name:raft.commit-us,from:108s}": ["avg < 50000"]
   "gauge{name:bolt.free-pages,from:108s}": ["max < 20000"]
 expect: pass
-seeds: 1..4,13 # these draw each of n1 to n4 before the kill, and after it
+seeds: 1..4,13 # these seeds elect each of n1 to n4, before and after the kill

@@ -1,14 +1,12 @@
 squall: 2
 name: roblox-streaming
+summary: "Roblox 2021 outage: streaming contention hides a slow log store"
 description: >
-  The two causes of the Roblox outage of October 2021 one upon the other. Consul's new streaming publishes every write to
-  all subscribers through one channel, under many subscribers and heavy writing the writers contend for it, and the median
-  of a write went from below 300 ms to 2 s; more cores made it worse. After streaming had been switched off on the third day
-  it was below 300 ms again, but under some leaders still 2 to 3 s. Real here: libraft. Models: the publisher in front of
-  it (a serial server of 100 us + 1200 subscribers x 15 us, and 30 us for each writer that waits), and the log store
-  (roblox-slow-leader). 150 services write 4 kB once a second. Until 85 s a write takes some 2 s under any leader. At 85 s
-  `streaming` is switched off: under n3, n4 and n5 it takes tens of milliseconds from then on, under n1 and n2, which carry a
-  file full of free pages, still more than 2 s, and now it is the store that takes them.
+  Combines both causes of the Roblox outage of October 2021. A model of Consul's streaming publishes
+  each write to 1,200 subscribers through one contended channel, in front of the libraft cluster of
+  roblox-slow-leader. Writes take about 2 s under any leader. Streaming is disabled at 85 s. Writes
+  then take tens of milliseconds under n3, n4 and n5, but still over 2 s under n1 and n2, whose log
+  files have many free pages.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 110s, cpuLimit: 120s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: rolling-restart
+summary: A rolling restart in batches of 25% starts a lasting retry storm
 description: >
-  A rolling restart that ends in an overload that sustains itself (outage CAS1 of Huang et al., "Metastable Failures in the
-  Wild", OSDI 2022, table 1; Slack's outage of 22 February 2022 came with the third step of a rollout in steps of 25%).
-  Eight servers of 100 requests/s are asked for 640/s, by clients who try another one when one refuses, and again after a
-  time-out of a second. Each server is away for ten seconds. Two at a time leave 600/s: the queues of the rest grow by
-  40/s, and the second between steps does not empty them; when they are longer than the second that clients wait, in the
-  second or third step, all is sent again and again, up to 1920/s where 800/s can be served. The rollout ends, and nothing
-  comes back until load is shed. One at a time leaves 700/s, and nobody notices. With a budget of one retry for ten
-  successes, steps of 25% are survived.
+  Eight servers with a capacity of 100/s each receive 640/s, and each restart takes 10 s. Restarting
+  2 at a time builds queues until requests time out. Retries raise the load to 1,920/s, and the
+  system does not recover until load is shed. Restarting 1 at a time is safe, as is a budget of 1
+  retry per 10 successes. Compare outage CAS1 in Huang et al., "Metastable Failures in the Wild"
+  (OSDI 2022), and Slack's outage of 22 February 2022.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 130s, window: 1s}
 system:

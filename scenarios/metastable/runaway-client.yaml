@@ -1,12 +1,12 @@
 squall: 2
 name: runaway-client
+summary: Per-client rate limits protect users from a runaway script
 description: >
-  A hundred users ask a server for 300 requests a second 200 times a second. For ten seconds a script asks a thousand times a
-  second more. With no limit in front all wait in one queue, every answer comes too late, and the users' second tries are enough to
-  keep it so for good. One bucket of tokens for all (Amazon API Gateway, per stage) keeps the queue short, so everything is over with
-  the script, but until then the script takes the users' tokens. With a bucket for each client (a usage plan; nginx' limit_req
-  by address) the users notice nothing. Who finds no token is told when to come back, and listens. The script counts as a
-  detector here, so that all numbers are those of the users.
+  One hundred users send 200/s to a server with a capacity of 300/s. A script adds 1,000/s for 10 s.
+  Without a rate limit, the users' retries sustain the overload indefinitely. One shared token
+  bucket (as in an Amazon API Gateway stage) allows recovery, but the script takes the users' tokens
+  while it runs. With a bucket per client (as in nginx limit_req), users are unaffected. The script
+  is configured as a detector, so all metrics cover users only.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 60s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: slack-2022-scatter
+summary: "Slack 2022 outage: cache restarts overload scatter queries"
 description: >
-  Slack's incident of 22 February 2022. Cache nodes are replaced by empty ones, a quarter at a time; what is not in the cache
-  is asked of the database, and the query for it goes to every shard. Eight shards serve 100 queries a second each, 95 % of
-  the requests are hits (10,000 keys with Zipf's law), and a request that takes a second is given up and its answer not
-  cached. Each miss costs every shard a query, so an empty cache is survived where load * (1 - hits) * 8 shards < 8 * 100:
-  at 300 requests a second the popular keys are back before anything is late. At 800 the shards have 40 queries a second in
-  normal times, but the replacement overloads all of them, the answers come too late to be cached, and that stays so long
-  after the last replacement, until the load is 11 % for a while. When the front asks only the shard that has the key, the
-  same replacement is not even felt. Sweep: both.
+  Models Slack's incident of 22 February 2022. Cache nodes are replaced by empty ones, 25% at a
+  time. Each miss queries all 8 database shards, and responses later than 1 s are not cached. At 300
+  requests per second, the cache refills in time. At 800/s, all shards stay overloaded until the
+  load is shed to 11%. If a miss queries only the shard that has the key, the replacement has no
+  visible effect.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 70s, window: 1s}
 system:

@@ -1,13 +1,11 @@
 squall: 2
 name: snapshot-storm
+summary: A slow snapshot transfer causes endless Raft elections
 description: >
-  A member is back after twenty seconds, needs a snapshot of 1.6 MB, and has a link of 4 Mbit/s: three seconds. The
-  leader's heartbeats wait behind the snapshot on the same connection, the member hears nothing for longer than an
-  election time-out, and stands for election. Its higher term brings the leader down; the next one starts the snapshot
-  from the beginning. Nothing is broken any more, the load is light, and there are some fourteen leaders in ninety seconds: the
-  member never comes back, and a quarter of the operations fail. With pre-votes the same member asks first, is told that there is a
-  leader, and gets its snapshot in peace. A link of 40 Mbit/s does as well. Reported of other implementations, too:
-  hashicorp/raft issue 212, baidu/braft issue 423.
+  A rejoining member needs a 1.6 MB snapshot over a 4 Mbit/s link. Heartbeats queue behind it, so
+  the member starts an election and deposes the leader, and the transfer restarts. There are about
+  14 leaders in 90 s, the member never catches up, and 25% of operations fail. Pre-vote or a 40
+  Mbit/s link prevents this. Similar reports: hashicorp/raft issue 212 and baidu/braft issue 423.
 labels: {class: metastable, tier: pr}
 time: {warmup: 2s, limit: 120s, cpuLimit: 60s}
 system:

@@ -1,13 +1,11 @@
 squall: 2
 name: sre-bimodal-latency
+summary: "5% hanging requests exhaust a thread pool and fail 81% of requests"
 description: >
-  "Bimodal latency" of the Google SRE book (chapter 22): a frontend of 1,000 threads gets 1,000 queries a second, each of
-  which takes 100 ms, so a tenth of the threads is busy. One of twenty backends stops, and with it five percent of the
-  queries hang until their deadline of 100 s. They would need 5,000 threads, the others 95: the frontend can take on only
-  19.6 % of all queries, Erlang-B(1000, 5095) = 0.8038 are refused, and five percent that cannot be served have cost the
-  other 75 % theirs. A twentieth of what is taken on hangs, so 18.6 % are answered; the threshold says 18.2 to 19.1 %.
-  Since all hang equally long they come in waves, with some twenty seconds of service every hundred, which Erlang's
-  formula does not mind. With a deadline of one second the same outage costs the five percent that it must.
+  From the Google SRE book, chapter 22. A frontend with 1,000 threads receives 1,000 queries per
+  second of 100 ms each. One of 20 backends stops, so 5% of queries hang until their 100 s deadline.
+  They would need 5,000 threads. The frontend rejects 80.4% of all queries, as the Erlang B formula
+  predicts, and the success rate is 18.6%. With a 1 s deadline, only the affected 5% fail.
 labels: {class: metastable, tier: pr}
 time: {warmup: 200s, limit: 610s, cpuLimit: 120s, window: 5s}
 system:

@@ -1,13 +1,12 @@
 squall: 2
 name: sre-layered-retries
+summary: Retries in three tiers keep a database down at 8% utilization
 description: >
-  Retries in several layers, as in the Google SRE book (chapter 22): users, a frontend and a backend that each try four
-  times make 4 x 4 x 4 = 64 queries at the database out of one action. A database that serves 1,000 queries a second
-  is asked for 12, 20 or 80 actions a second, two to eight percent of what it can do, and is frozen for ten seconds, once.
-  Its hidden capacity is 1,000 over the product of the attempts: 62.5/s when the backend does not try again (maxAttempts=1),
-  15.6/s when it does. So at 12/s both come back, at 20/s only the first does, and at 80/s neither: a database at eight
-  percent is down for good. It takes less load to bring it back; users that try only once are not enough at 80/s, where
-  the two layers behind them keep the storm alive alone (with `probe: retries-off` that cell would be called permanent).
+  From the Google SRE book, chapter 22. Users, a frontend and a backend each make 4 attempts, so one
+  request can become 64 queries. A database with a capacity of 1,000/s pauses for 10 s. Its hidden
+  capacity is 15.6/s, or 62.5/s if the backend does not retry. Both configurations recover at 12/s,
+  one at 20/s, and neither at 80/s. The mitigation is load shedding: at 80/s, disabling only the
+  users' retries (`probe: retries-off`) gives the verdict permanent.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 90s, cpuLimit: 120s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: trigger-by-amplification
+summary: Load and capacity triggers against both kinds of amplification
 description: >
-  The two kinds of trigger and the two kinds of amplification of Huang et al., "Metastable Failures in the Wild" (OSDI 2022,
-  section 3), in all four pairs. A server of 100 requests/s is asked for 70/s by clients who wait a second. The trigger is
-  more load, or less capacity (20%: their docker --cpus 2 -> 0.4, which slows what is in service as well), for five seconds.
-  What sustains the failure is more work, for clients try again once, so the server comes back only below 100/2 = 50/s; or
-  less capacity, for a request that has expired costs an error path of 15 ms where a success costs 10 ms, so it comes back
-  only below 100/1.5 = 66.7/s. Each pair is run with a trigger that leaves more than the second of backlog that clients
-  wait for, and with a smaller one that does not; and, third, nothing amplifies. The four large ones stick until all is
-  restarted, the four small ones do not, and without amplification neither does: load, capacity and arrivals are the same.
+  Covers the four combinations in Huang et al., "Metastable Failures in the Wild" (OSDI 2022,
+  section 3). A server with a capacity of 100/s receives 70/s. For 5 s, the trigger raises load or
+  lowers capacity. The overload is sustained by retries (hidden capacity 50/s) or by a costly error
+  path (66.7/s). Triggers that leave more than 1 s of backlog are metastable in all four
+  combinations. Smaller triggers recover, as do all runs without amplification.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 80s, window: 500ms}
 system:

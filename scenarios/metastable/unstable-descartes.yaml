@@ -1,15 +1,12 @@
 squall: 2
 name: unstable-descartes
+summary: The DesCartes retry storm demo is unstable, not metastable
 description: >
-  A published demo of a "metastable retry storm" that is none at its own load: DesCartes' metastable_retry_storm.rs. A server of
-  10 requests a second, a queue of 100, 9.3 random arrivals a second, four seconds of patience, three retries at once, and a
-  spike of 30/s for five seconds. 9.3/s is above the saddle-node load of 8.85/s, where the healthy state ends: without
-  the spike the queue runs away by chance, in 63 % of seeds within the demo's 400 s and in all of them within
-  the 2,000 s of the control arm here. That is unstable. At 7/s the demo shows what it means to: healthy for as long as
-  one looks, stuck for good after the spike, well again after a relief, metastable; and at 2.4/s, below the hidden
-  capacity of 10 / 4, it comes back by itself. With a retry budget of a tenth all three loads are left with what a queue
-  at that load does anyway, which at 93 % is a matter of luck: that cell may come out stable, unstable or
-  degraded.
+  Reproduces metastable_retry_storm.rs from DesCartes: capacity 10/s, a 4 s timeout and 3 retries.
+  Its load of 9.3/s exceeds the 8.85/s at which the system collapses without a trigger. Without the
+  spike, 63% of runs collapse within 400 s and all within 2,000 s: unstable. At 7/s the system is
+  metastable, and at 2.4/s it is stable. A 10% retry budget stabilizes both lower loads; at 9.3/s
+  the verdict then varies by seed.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 1000s, window: 1s}
 system:

@@ -1,14 +1,12 @@
 squall: 2
 name: unstable-happy-simulator
+summary: The happy-simulator metastability demo is unstable, not metastable
 description: >
-  A published demo of a "true metastable failure" that is none: happy-simulator's examples/metastable_state.py. A server of
-  10 requests a second, 9 that arrive evenly, clients that wait half a second and send five times in all, and a spike to
-  20/s for ten seconds, which the demo blames. But half a second is what a request spends in such a queue on average, so
-  the control arm collapses without any spike, in every seed; even clients that never try again are not served in time.
-  That is unstable and no question of triggers: for random arrivals the most that such clients may ask for is
-  5.4/s (`squall predict --capacity 10/s --timeout 500ms --retries 4 --load 9/s`). At 1/s, below the hidden
-  capacity of 10 / 5, the server comes back from the same spike by itself: stable, after the minute and a half that
-  the backlog takes.
+  Reproduces examples/metastable_state.py from happy-simulator: capacity 10/s, load 9/s, a 500 ms
+  timeout and 5 attempts. The timeout equals the mean latency, so every control run collapses
+  without the spike: unstable. `squall predict --capacity 10/s --timeout 500ms --retries 4 --load
+  9/s` gives a maximum load of 5.4/s for random arrivals. At 1/s, below the hidden capacity of 2/s,
+  the server recovers from the spike in about 90 s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 5s, limit: 200s, window: 1s}
 system:

@@ -1,11 +1,11 @@
 squall: 2
 name: unstable-metafor
+summary: The Metafor README example is unstable, not metastable
 description: >
-  The example of Metafor's README, which is used to show metastability and has no healthy state at all: a server of 10
-  requests a second with a queue of 100, 9.5 random arrivals a second, three seconds of patience and four retries. The
-  saddle-node load of such clients is 8.57/s (squall predict), so the control arm collapses in every seed, spike or
-  not: unstable. (The spike is that of the tool's simulations, ten times the load.) At 6.5/s the same clients are metastable, and at
-  1.9/s, below the hidden capacity of 10 / 5, stable.
+  Reproduces the example in Metafor's README: capacity 10/s, a queue of 100, load 9.5/s, a 3 s
+  timeout and 4 retries. `squall predict` shows that the system collapses without a trigger above
+  8.57/s, and every control run does: unstable. With a spike of 85.5/s, the same clients are
+  metastable at 6.5/s. They are stable at 1.9/s, below the hidden capacity of 2/s.
 labels: {class: metastable, tier: pr}
 time: {warmup: 10s, limit: 500s, window: 1s}
 system:

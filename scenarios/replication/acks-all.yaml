@@ -1,9 +1,11 @@
 squall: 2
 name: acks-all
+summary: Synchronous replication loses no writes, but one backup blocks all
 description: >
-  The same primary, backups, load and power loss as async-loses-writes, but the primary answers only when all backups
-  have the write. Nothing acknowledged is lost; the price is that one slow or dead backup stops all writes until it is
-  back. Compare the throughput plots of the two.
+  Uses the setup of async-loses-writes, but the primary acknowledges a write only when all backups
+  have it. No acknowledged write is lost when the primary loses power. In exchange, one slow or
+  failed backup blocks all writes until it recovers. Compare the throughput charts of the two
+  scenarios.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system:

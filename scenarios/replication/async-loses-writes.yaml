@@ -1,10 +1,12 @@
 squall: 2
 name: async-loses-writes
+summary: Asynchronous replication loses acknowledged writes on failover
 description: >
-  Primary and two backups, asynchronous replication: the primary answers before its backups have the write. Its host
-  loses power, a backup takes over by lease, and what was answered but not yet shipped is lost. The honest contrast to
-  consensus; this scenario passes when an acknowledged write is found missing.
-labels: {class: replication, tier: pr}
+  A primary acknowledges writes before its 2 backups have them. The primary loses power, and a
+  backup takes over when the lease expires. Writes that were acknowledged but not yet replicated are
+  lost. The scenario passes when it reproduces this data loss. acks-all is the synchronous
+  counterpart.
+labels: {class: replication, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system:
   model: primary-backup

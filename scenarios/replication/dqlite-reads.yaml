@@ -1,10 +1,12 @@
 squall: 2
 name: dqlite-reads
+summary: dqlite-style local reads are stale after the leader is suspended
 description: >
-  SQLite on dqlite's own VFS, replicated page by page. One leader is killed, the next one is a virtual machine that stands still
-  for five seconds. No acknowledged write is lost, the replicas agree, and their databases are sound. But how are queries answered?
-  dqlite's server (1.11) asks the others only when the leader is behind its own log. So does localReads, and a leader that
-  wakes up answers with values from before, until it learns that there is another. With a barrier for each query all reads are right.
+  SQLite runs on dqlite's VFS with page-level replication. One leader is killed, and the next is
+  suspended for 5 s. Replicas agree, stay uncorrupted and keep all acknowledged writes. With
+  `localReads`, as in the dqlite 1.11 server, the leader contacts its peers only when it lags its
+  own log. A resumed leader therefore serves stale reads until it learns of its successor. With a
+  barrier per query, all reads are correct.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 20s, window: 100ms}
 system: {model: raft-dqlite, nodes: 3}

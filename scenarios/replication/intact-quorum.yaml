@@ -1,9 +1,10 @@
 squall: 2
 name: intact-quorum
+summary: Raft under random faults on a minority of nodes, 10,000 seeds
 description: >
-  Ten thousand seeds of whatever may happen to a minority. Each seed draws its faults and how hard they are, and three of five
-  replicas that none of them touches. What was acknowledged must survive. `make soak` runs all
-  seeds; a few of them say little.
+  Each seed selects random faults, their intensity, and 3 of 5 replicas that stay unaffected. Every
+  acknowledged write must survive. `make soak` runs all 10,000 seeds; a few seeds give little
+  evidence.
 labels: {class: replication, tier: soak}
 time: {warmup: 2s, limit: 40s, cpuLimit: 60s, window: 100ms}
 system:

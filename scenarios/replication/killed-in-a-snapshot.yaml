@@ -1,10 +1,11 @@
 squall: 2
 name: killed-in-a-snapshot
+summary: A follower killed during snapshot transfer stalls without TCP
 description: >
-  A follower was away for so long that it needs a snapshot, and is killed once more 90 ms after it is back, while that is on its way.
-  Over datagrams its leader believes in the snapshot for half a minute and sends nothing else. Over TCP the connection breaks, the
-  leader is told, and the follower has caught up within a second. The second fault waits for an event and takes the victim of the
-  first, so it strikes at the right moment in every seed.
+  A lagging follower needs a snapshot and is killed again 90 ms after it restarts, during the
+  transfer. With datagrams, the leader waits 30 s for the snapshot and sends nothing else. With TCP,
+  the broken connection notifies the leader, and the follower catches up within 1 s. The second
+  fault waits for an event and targets the same node, so its timing is right in every run.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 30s}
 system: {model: raft, nodes: 3, options: {snapshotThreshold: 20, snapshotTrailing: 4}}

@@ -1,10 +1,11 @@
 squall: 2
 name: loss-in-bursts
+summary: Bursty packet loss deposes Raft leaders; uniform 1% loss does not
 description: >
-  One message in a hundred is lost between three nodes, the same share three times. One by one, or ten in a row, TCP makes up for it
-  within milliseconds. A hundred in a row (Gilbert and Elliott's model, as tc-netem has it) silence a connection: its timer doubles, and
-  as a bad link gets better with the messages that are sent, few are sent and it stays bad for seconds. Leaders are lost that way, and
-  writes are not answered.
+  Three nodes lose 1% of their messages in three patterns. TCP repairs single losses and bursts of
+  10 within milliseconds. Bursts of 100 (the Gilbert-Elliott model of tc-netem) stall a connection
+  for seconds: the retransmission timer doubles, and the link leaves its bad state only as messages
+  are sent. Leaders are then deposed and writes fail.
 labels: {class: replication, tier: pr}
 time: {warmup: 5s, limit: 40s}
 system: {model: raft, nodes: 3}

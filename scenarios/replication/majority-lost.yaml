@@ -1,11 +1,11 @@
 squall: 2
 name: majority-lost
+summary: Forced recovery after quorum loss can lose acknowledged writes
 description: >
-  Two of three nodes lose their disks at once, and there is no majority any more: nobody can be elected, ever. An operator
-  declares the survivor to be the whole group (`recover`, raft_recover in libraft), and takes in the others, which are back
-  with new disks: each is added, and becomes a voter when it has caught up. Five seconds later the survivor is lost as well, and nobody
-  notices. What that costs depends on who survives. A write is acknowledged when two of three have it: a survivor that was cut off
-  in the last second lacks what the others had acknowledged without it, for good; one that was not has all.
+  Two of 3 nodes lose their disks, so no leader can be elected. An operator makes the survivor the
+  whole cluster (`recover`, libraft's raft_recover) and adds the other two back with empty disks.
+  The cluster then tolerates the loss of the survivor. If the survivor was partitioned just before
+  the failure, writes acknowledged without it are lost permanently. Otherwise nothing is lost.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft-sqlite, nodes: 3}

@@ -1,10 +1,11 @@
 squall: 2
 name: partial-partitions
+summary: Raft and primary-backup under Jepsen's partial partitions
 description: >
-  Jepsen's partitions of five nodes for ten seconds: two halves, two pairs that only one node connects, and a ring where each sees two
-  neighbours. Three stores, and each gives up something else. Raft asks a majority: nothing is lost, and nearly all is answered.
-  A primary that waits for one backup is always answered by somebody, as two nodes are primary at once, and what one of them has
-  acknowledged is gone when the links are back. A primary that waits for all backups loses nothing, and stands still.
+  Five nodes are partitioned for 10 s into halves, a bridge or a ring of majorities, as in Jepsen.
+  Raft loses no writes and serves nearly all requests. A primary that waits for one backup stays
+  available through split brain, and loses acknowledged writes on healing. A primary that waits for
+  all backups loses nothing but is unavailable.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s, window: 100ms}
 system: {model: raft, nodes: 5}

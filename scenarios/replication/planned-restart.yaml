@@ -1,10 +1,10 @@
 squall: 2
 name: planned-restart
+summary: Transferring leadership before a restart avoids failed requests
 description: >
-  Every few seconds the leader has to go, for an upgrade: what do clients see of it? A process that is killed and one that
-  stops in order cost them the same, as the followers notice neither before an election time-out has passed: nearly half
-  of the operations fail. Hand the leadership over a second before the leader stops, and one in ten thousand does. That
-  is one more line in the script of whoever does the upgrade.
+  The Raft leader restarts every 4 s, as in an upgrade. A kill and a clean shutdown have the same
+  effect, because followers wait for an election timeout either way: nearly half of the operations
+  fail. If leadership is transferred 1 s before the shutdown, 0.01% fail.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 40s}
 system: {model: raft-sqlite, nodes: 3}

@@ -1,11 +1,12 @@
 squall: 2
 name: redis-loses-writes
+summary: Redis loses acknowledged writes on failover, even with WAIT 1
 description: >
-  The unmodified redis-server with two replicas. Some replicas are cut off from the primary, which goes on answering
-  clients, until an operator makes n2 the primary. What n2 had not heard is gone, though Redis had said OK. With WAIT 1 a
-  write counts only when a replica has it, and fewer seeds lose one: those in which it was the other replica. With WAIT 2
-  none does, and no write succeeds while a replica is away.
-labels: {class: replication, tier: pr}
+  An unmodified redis-server has 2 replicas. Some replicas are partitioned from the primary, which
+  keeps acknowledging writes until an operator promotes n2. Writes that n2 had not received are
+  lost. With WAIT 1, fewer runs lose writes: those in which only the other replica had them. With
+  WAIT 2 none is lost, but no write succeeds while a replica is unreachable.
+labels: {class: replication, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 9s, window: 100ms}
 system:
   model: process

@@ -1,10 +1,11 @@
 squall: 2
 name: suspended-leader
+summary: Lease reads are stale after the leader's VM is suspended
 description: >
-  A leader answers reads by itself as long as a majority has heard from it less than nine tenths of an election timeout ago, by its
-  own clock. It is away for five seconds, and the others elect another one. A process that was only stopped sees on its clock that
-  the lease has run out. A virtual machine that was suspended, or moved to another host, has a clock that stood still with it: two
-  nodes hold the lease, and one of them answers with values from before. Reads through the log are right either way.
+  A leader serves reads locally while it holds a lease of 90% of the election timeout. It stops for
+  5 s and the others elect a new leader. A paused process sees from its clock that the lease has
+  expired. A suspended or migrated virtual machine does not, because its clock stopped too, and it
+  serves stale reads. Reads through the log are correct in both cases.
 labels: {class: replication, tier: pr}
 time: {warmup: 1s, limit: 15s, window: 100ms}
 system: {model: raft, nodes: 3}

@@ -1,10 +1,11 @@
 squall: 2
 name: thousand-leases
+summary: "500 of 1,000 machines lose their leases in a partition and recover"
 description: >
-  A thousand machines serve only while they hold a lease, of ten seconds, from one of three managers. Half of them are cut off from the
-  managers for twenty seconds: these 500 lose their lease, and no other does. Once the cable is back they ask when their retries are
-  due, and all serve again within seconds. What each machine shows is summed up: the least, the median and
-  the most of all.
+  One thousand machines serve only while they hold a 10 s lease from one of 3 managers. Half are
+  partitioned from the managers for 20 s. Exactly these 500 lose their leases. After healing they
+  retry, and all serve again within seconds. Per-machine values are summarized as minimum, median
+  and maximum.
 labels: {class: replication, tier: pr}
 time: {warmup: 6s, limit: 50s}
 system:

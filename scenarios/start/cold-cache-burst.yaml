@@ -1,11 +1,13 @@
 squall: 2
 name: cold-cache-burst
+summary: "Cache stampede: single flight protects a database from a cold cache"
 description: >
-  A thousand requests at one instant, as after a push message, meet an empty cache in front of a database that does 200 queries a
-  second. Every one of them misses, so they are five seconds of work, and clients wait for three. A cache that asks once for each key
-  (single flight) saves what YCSB's law of popularity repeats: reads alone (workload C) are 1,000 requests for some 570 keys, and all are
-  answered. With 5 % of updates (B) that is nearly as good; with 50 % (A) the updates alone take most of the time, and it does not help.
-labels: {class: start, tier: pr}
+  A burst of 1,000 simultaneous requests hits an empty cache in front of a database with a capacity
+  of 200 queries per second. The misses are 5 s of work, and clients time out after 3 s. Single
+  flight fetches each key once. With only reads (YCSB workload C), there are about 570 distinct keys
+  and all requests succeed. With 5% updates (B) the result is nearly as good. With 50% updates (A)
+  it does not help.
+labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 15s, window: 100ms}
 system:
   groups:

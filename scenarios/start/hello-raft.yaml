@@ -1,10 +1,12 @@
 squall: 2
 name: hello-raft
+summary: A five-node SQLite and Raft cluster without faults; start here
 description: >
-  Five nodes of a replicated SQL store: consensus is Debian's libraft, storage is SQLite, both unmodified. Nothing goes
-  wrong here. A client load of reads and updates runs for ten simulated seconds; every answer is checked for
-  linearizability, every replica's database against the others. Read this file first: it is the smallest whole scenario.
-labels: {class: start, tier: pr}
+  Five nodes run a replicated SQL store built from unmodified libraft and SQLite. No faults are
+  injected. Clients read and update for 10 s of simulated time. The history is checked for
+  linearizability, and the replicas' databases are compared with each other. Read this file first:
+  it is a minimal complete scenario.
+labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 12s, window: 100ms}
 system:
   model: raft-sqlite

@@ -1,11 +1,12 @@
 squall: 2
 name: leader-crash
+summary: A Raft cluster survives a leader crash and random faults
 description: >
-  The leader of five replicas is killed, and on top each seed draws its own storm: crashes, pauses, one-way and two-way
-  partitions, lost and late messages, slow disks, power losses (swarm: every fault is on or off by a coin of the seed).
-  Whatever the storm, an acknowledged write must survive it, every key must be linearizable, and once the last fault is
-  over the store must come back within ten seconds. This is the first scenario to run on a change of your own.
-labels: {class: start, tier: pr}
+  The leader of 5 replicas is killed. Each seed also enables a random subset of faults (swarm
+  testing): crashes, pauses, partitions, message loss and delay, slow disks and power loss. Every
+  acknowledged write must survive, every key must be linearizable, and the store must recover within
+  10 s of the last fault. Run this scenario first after changing the code under test.
+labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 40s, cpuLimit: 60s, window: 100ms}
 system:
   model: raft-sqlite

@@ -1,11 +1,12 @@
 squall: 2
 name: partition-one-way
+summary: Raft stays linearizable when a one-way partition isolates the leader
 description: >
-  The leader can still hear everybody, but nobody hears the leader: a one-way partition, the kind that a failing switch
-  makes. The followers elect another leader; the old one must not acknowledge anything on its own. When the link heals
-  it steps down. Clients still reach all nodes, so a stale read from the deposed leader would be seen. Over TCP the link is silent for
-  a while after it heals, and what the old leader says then, with a newer term, costs one more election.
-labels: {class: start, tier: pr}
+  The leader receives messages, but its own are dropped, as with a failing switch. The followers
+  elect a new leader. The old one must not acknowledge anything, and steps down when the link heals.
+  Clients reach all nodes, so a stale read would be detected. With TCP, the link stays silent for a
+  while after healing, and the old leader's newer term then causes one more election.
+labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 25s, window: 100ms}
 system:
   model: raft-sqlite

@@ -1,16 +1,14 @@
 squall: 2
 name: three-tiers
+summary: Retries multiply across web, cache and store tiers during failover
 description: >
-  Two web servers, a cache and a replicated SQL store, each tier on hosts of its own, each calling the next one under
-  a client policy of its own. Three attempts look reasonable everywhere, but they multiply: while the store has no
-  leader, one operation of a user may become 27 requests at the store. The sweep takes the cache's retries away and
-  puts them back. With them the store gets more than twice as many requests in its worst seconds (some 2400/s instead
-  of 1050/s, for 100 operations/s of users; 350/s if the web servers did not retry either), and hardly one operation
-  more succeeds: in a chain, one tier should retry. Count them with `squall replay scenarios/start/three-tiers.yaml
-  --trace text --from 11s --until 12s`, lines `cache-1 send to store`. Whatever the tiers do, no acknowledged write is
-  lost, and with a single cache node every key stays linearizable; `--set system.groups[1].nodes=2` shows that two are
-  not, `--set system.groups[1].options.lease=false` that a careless one is not.
-labels: {class: start, tier: pr}
+  Web servers, a cache and a replicated SQL store are each called with 3 attempts, so one request
+  can become 27 during a leader election. Cache retries raise the store's peak load from 1,050/s to
+  about 2,400/s for 100 user requests per second, and barely improve the success rate. Retry in one
+  tier only. `squall replay three-tiers --trace text --from 11s --until 12s` shows the attempts. No
+  acknowledged write is lost and keys stay linearizable, but not with `--set
+  system.groups[1].nodes=2` or `--set system.groups[1].options.lease=false`.
+labels: {class: start, tier: pr, recommended: "yes"}
 time: {warmup: 3s, limit: 30s, cpuLimit: 60s, window: 100ms}
 system:
   groups:

@@ -1,12 +1,12 @@
 squall: 2
 name: every-crash-raft
+summary: libraft's log survives a power loss at every disk operation
 description: >
-  Twenty writes to libraft's log, one history, and every crash that may happen in it: the power goes after each change of
-  the disk, and each time the node starts from every state that the disk may then be in. What was not synced is gone, or there,
-  or one write or change of a name fares other than the rest: it alone is missing, it alone is there, or its sectors are torn.
-  Segments are small and snapshots frequent, so new files, renames and removals are among the changes. Both stores of the log
-  survive all of it, and the table says when that was all there is. Without the sync (`noSync`) there are ever more states, acknowledged
-  writes are lost, and a log that meets holes in what it took for durable says so, and does not start.
+  Power is cut after each disk change of 20 writes, and the node restarts from each resulting disk
+  state. Unsynced changes are all lost or all kept, or one alone is lost, kept or torn. Small
+  segments and frequent snapshots add file creation, renames and removals. Both log stores survive
+  every state, and the summary reports whether the enumeration was complete. With `noSync`,
+  acknowledged writes are lost, and a log with holes refuses to start.
 labels: {class: storage, tier: pr}
 time: {warmup: 500ms, limit: 2s}
 system:

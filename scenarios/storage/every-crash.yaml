@@ -1,12 +1,13 @@
 squall: 2
 name: every-crash
+summary: Which SQLite journal and synchronous settings survive power loss
 description: >
-  What does SQLite survive, and with which settings? The power goes after the first change of the disk, after the second, and so on,
-  and each time recovery starts from every kind of disk that this may leave: nothing that was not synced, all of it, or a random part with
-  torn sectors. The table is the one that SQLite documents. `extra` survives everything. With `full` a commit in journal mode `delete`
-  is taken back when the journal's removal was not on the disk yet, which `truncate` and `persist` need not fear. WAL with `normal`
-  loses acknowledged writes and is never damaged; a rollback journal with `normal` can be. `off` is for what may be lost.
-labels: {class: storage, tier: pr}
+  Power is cut after each disk change in turn. Unsynced data is lost, kept, or partly kept with torn
+  sectors. The results match SQLite's documentation. `extra` survives everything. `full` can roll
+  back a commit in journal mode `delete`, but not in `truncate` or `persist`. With `normal`, WAL
+  loses acknowledged writes without corruption, while a rollback journal can be corrupted. `off`
+  guarantees nothing.
+labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 100ms, limit: 800ms}
 system:
   model: sqlite-single

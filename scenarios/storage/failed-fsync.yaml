@@ -1,11 +1,12 @@
 squall: 2
 name: failed-fsync
+summary: SQLite in WAL mode loses later commits after a failed fsync
 description: >
-  One fsync in ten fails, and then the power does. Linux counts the pages of a failed fsync as clean, so the next one says OK
-  without them (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020). SQLite in WAL mode
-  tells its client of the error and goes on. On disks without power-safe overwrite it fills the last sector behind each
-  commit; when that padding is lost, recovery ends there, and all later commits are gone although their own fsync was fine.
-  On a system that keeps such pages dirty, or with the padding switched off, nothing is lost.
+  10% of fsync calls fail, and then power is lost. Linux marks the affected pages clean, so the next
+  fsync succeeds without them (Rebello et al., "Can Applications Recover from fsync Failures?",
+  USENIX ATC 2020). Without powersafe overwrite, SQLite pads each WAL commit to a sector boundary.
+  If that padding is lost, recovery stops there and drops all later commits. Nothing is lost if the
+  pages stay dirty or padding is off.
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:

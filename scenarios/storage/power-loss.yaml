@@ -1,10 +1,12 @@
 squall: 2
 name: power-loss
+summary: A Raft cluster keeps acknowledged writes when all nodes lose power
 description: >
-  Every machine of the replicated store loses power at the same moment, in the middle of commits, three times over. What
-  was not synced is gone or torn; the page cache is cold. After each return the databases must be sound and nothing that
-  a client was told is written may be missing: the Raft log was synced before the answer.
-labels: {class: storage, tier: pr}
+  All 5 nodes of the replicated store lose power simultaneously and repeatedly, during commits.
+  Unsynced data is lost or torn, and the page cache restarts cold. The databases must stay
+  uncorrupted and keep every acknowledged write, because the Raft log is synced before each
+  response.
+labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 2s, limit: 40s, window: 100ms}
 system:
   model: raft-sqlite

@@ -1,10 +1,11 @@
 squall: 2
 name: raft-log-in-bolt
+summary: The leader-crash scenario with a BoltDB-style Raft log
 description: >
-  leader-crash with libraft's log, term and vote in one file of bolt (models/boltlog: a copy-on-write B+tree, two syncs a
-  commit) in place of segments, a snapshot every 64 entries, so that prefixes are deleted and snapshots installed all the
-  time. Whatever is torn, the last commit is there: every invariant of raft holds but the one that libraft 0.15.0 breaks
-  with any log.
+  Runs leader-crash with libraft's log, term and vote in one copy-on-write B+tree file with 2 syncs
+  per commit (`models/boltlog`). A snapshot every 64 entries causes frequent log truncation and
+  snapshot installation. The last commit survives any torn write. All Raft invariants pass, except
+  the one that libraft 0.15.0 violates with any log store.
 labels: {class: storage, tier: pr}
 extends: ../start/leader-crash.yaml
 system:

@@ -1,10 +1,11 @@
 squall: 2
 name: redis-appendfsync
+summary: Redis with appendfsync everysec loses writes in a power loss
 description: >
-  The unmodified redis-server with its append-only file, and a power loss. With `appendfsync always` an answered write is
-  there; with `everysec` the last second is gone, and often Redis does not start again, as the file has a hole where the
-  disk had written later pages first.
-labels: {class: storage, tier: pr}
+  An unmodified redis-server with an append-only file loses power. With `appendfsync always`, every
+  acknowledged write survives. With `everysec`, the last second of writes is lost. Redis then often
+  fails to restart, because the disk wrote later pages first and left a hole in the file.
+labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 7s, window: 100ms}
 system:
   model: process

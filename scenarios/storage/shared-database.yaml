@@ -1,10 +1,11 @@
 squall: 2
 name: shared-database
+summary: SQLite with concurrent writers, readers and backups in power losses
 description: >
-  One SQLite database as an application uses it: three connections write, two read, one more makes a backup twice a second
-  and looks whether the copy is sound. Power fails twice in the middle of all that. In WAL mode readers and writers
-  pass each other; with a rollback journal a commit waits until nobody reads, and a busy connection asks again, so a few
-  operations take too long. In both nothing that was acknowledged may be missing, and every read is the latest value.
+  One SQLite database has 3 writers, 2 readers, and a connection that takes and verifies a backup
+  twice per second. Power fails repeatedly. In WAL mode, readers and writers do not block each
+  other. With a rollback journal, commits wait for readers and a few operations time out. In both
+  modes, no acknowledged write may be lost and no read may be stale.
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 20s}
 system:

@@ -1,10 +1,11 @@
 squall: 2
 name: snapshot-without-trailing
+summary: A libraft snapshot with no trailing entries loses acknowledged writes
 description: >
-  How many entries should stay in the log behind a snapshot? None, one might think: the snapshot has them. libraft takes
-  that for something else: a snapshot without trailing entries replaces the whole log, as one from the leader does, and with
-  it the entries that came while it was written. They were acknowledged. Nobody sees it until all nodes lose their power at
-  once. With one trailing entry nothing is lost. (docs/io.rst of libraft, snapshot_put)
+  libraft treats a snapshot with 0 trailing entries like one from the leader: it replaces the whole
+  log. This discards acknowledged entries that arrived while the snapshot was written. The loss
+  appears only when all nodes lose power simultaneously. With 1 trailing entry, nothing is lost.
+  Source: snapshot_put in libraft's docs/io.rst.
 labels: {class: storage, tier: pr}
 time: {warmup: 1s, limit: 15s}
 system:

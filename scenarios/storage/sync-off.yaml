@@ -1,10 +1,12 @@
 squall: 2
 name: sync-off
+summary: SQLite with synchronous=OFF loses writes in a power loss
 description: >
-  One server, one SQLite database, PRAGMA synchronous=OFF, and a power loss. SQLite answers before anything is on the
-  disk, so acknowledged writes disappear, or the database is corrupt. squall must find it: this scenario passes when the
-  loss is seen. Set system.options.synchronous to full and journal to wal, and it is gone.
-labels: {class: storage, tier: pr}
+  A single SQLite server with PRAGMA synchronous=OFF loses power. SQLite acknowledges writes before
+  they reach the disk, so acknowledged writes are lost or the database is corrupted. The scenario
+  passes when it reproduces this data loss. To prevent the loss, set `system.options.synchronous` to
+  `full` and `system.options.journal` to `wal`.
+labels: {class: storage, tier: pr, recommended: "yes"}
 time: {warmup: 1s, limit: 12s, window: 100ms}
 system:
   model: sqlite-single

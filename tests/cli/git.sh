@@ -98,7 +98,8 @@ faults:
 seeds: 1..1
 END
     for shipped in lossy-branch.yaml "$root"/scenarios/merging/*.yaml "$root"/scenarios/availability/eleven-nines.yaml \
-        "$root"/scenarios/availability/content-or-place.yaml; do
+        "$root"/scenarios/availability/content-addressing-corrupt-nodes.yaml; do
+        [ ! -L "$shipped" ] || continue # the former name of another file
         squall replay "$shipped" --until 6s --git shipped >"$log" 2>&1
         holds "git finds nothing wrong in $(basename "$shipped")" sh sound.sh shipped
         rm -rf shipped

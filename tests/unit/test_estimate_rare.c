@@ -4,7 +4,7 @@
  * less or more, with few repair crews, and with a share of failures in common. Two estimators that
  * have nothing in common must say of each what the exact chain says, and of each change by how much
  * it moves the answer. Half-widths of 10 % for splitting take seconds:
- * scenarios/availability/twenty-nines.yaml. */
+ * scenarios/availability/rare-event-estimators.yaml. */
 #include "analysis/fleet/estimate.h"
 
 #include "tests/unit/estimate_fixture.h"

@@ -1,0 +1,45 @@
+squall: 2
+name: content-addressing-corrupt-nodes
+formerName: content-or-place
+summary: Content addressing detects corrupt responses and survives an outage
+description: >
+  Compares lookup by content hash with lookup by location. From 3 s on, 2 of 5 nodes return wrong
+  bytes. One is the publisher, which later goes down for 10 s. Hash lookup detects the corruption
+  and fetches elsewhere: only 4% of operations fail, all updates, but pointers cached for 1 s cause
+  stale reads. Forbidding stale reads gives linearizability and 38% failures. Lookup by location
+  fails as often and accepts corrupt data, as does hash lookup without verification.
+labels: {class: availability, tier: pr}
+time: {warmup: 1s, limit: 25s}
+system:
+  model: content
+  nodes: 5
+  options: {warm: 50, levels: 2, holders: 2, keep: false}
+network:
+  default: {latency: 1ms, jitter: 500us, distribution: exponential, order: fifo}
+load:
+  steady: {rate: 50/s, workload: {recordCount: 50, readProportion: 90%, updateProportion: 10%}}
+client:
+  count: 10
+  deadline: 1s
+  timeout: 300ms
+  route: random
+  retry: {maxAttempts: 10, backoff: fixed, initialBackoff: 20ms, maxBackoff: 20ms, redirects: 3, elsewhere: true}
+faults:
+  - {name: liar, kind: AppChaos, signal: lie, value: 1, mode: all, selector: {node: [n1, n2]}, at: 3s}
+  - {name: away, kind: NodeChaos, action: kill, selector: {node: n1}, at: 8s, duration: 10s}
+checks:
+  - always: {consistency: linearizable}
+sweep:
+  system.options.findBy: [name, name, name, place]
+  system.options.checked: [true, true, false, true]
+  system.options.pointerLife: [1s, 0s, 0s, 0s]
+  system.options.staleReads: [true, false, false, false]
+zip: {way: [system.options.findBy, system.options.checked, system.options.pointerLife, system.options.staleReads]}
+thresholds:
+  "failures{cell:pointerLife=1s}": ["rate < 8%"]
+  "failures{cell:findBy=place}": ["rate > 25%"]
+  "counter{name:content.lies,cell:pointerLife=1s}": ["count > 10"]
+expect:
+  violated: linearizable
+  cells: [pointerLife=1s, checked=false, findBy=place]
+seeds: 1..10

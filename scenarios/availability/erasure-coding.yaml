@@ -1,0 +1,34 @@
+squall: 2
+name: erasure-coding
+formerName: erasure
+summary: Availability of k-of-n erasure codes compared with replication
+description: >
+  An erasure code needs k of n machines, each independent with MTTF 99 h and MTTR 1 h.
+  Unavailability is the binomial tail: 1.96e-5 for 4 of 6, 1.21e-6 for 6 of 9, 1.20e-7 for 9 of 13,
+  7.47e-8 for 8 of 12 and 1.86e-7 for 10 of 14. The number of tolerated failures matters most. At
+  equal tolerance, fewer machines are better. Three full copies need 3 times the storage and give
+  1e-6.
+labels: {class: availability, tier: pr}
+system: {model: raft, nodes: 6}
+availability:
+  machines: 6
+  life: {mean: 99h, distribution: exponential}
+  repair: {mean: 1h, distribution: exponential}
+  services:
+    - {name: data, needed: 4}
+  estimator: exact
+zip:
+  codes: [availability.machines, "availability.services.data.needed"]
+sweep:
+  availability.machines: [6, 9, 12, 13, 14]
+  availability.services.data.needed: [4, 6, 8, 9, 10]
+  availability.estimator: [exact, is]
+thresholds:
+  "unavailability{service:data,method:exact,machines:6}": ["value == 1.955359e-5"]
+  "unavailability{service:data,method:exact,machines:9}": ["value == 1.210433e-6"]
+  "unavailability{service:data,method:exact,machines:13}": ["value == 1.203729e-7"]
+  "unavailability{service:data,method:exact,machines:12}": ["value == 7.469708e-8"]
+  "unavailability{service:data,method:exact,machines:14}": ["value == 1.856894e-7"]
+  "unavailability{service:data,method:is,against:exact}": ["value > 0.95 @ 95%", "value < 1.05 @ 95%"]
+expect: pass
+seeds: 1..8

@@ -1,0 +1,47 @@
+squall: 2
+name: least-requests-dead-server
+formerName: fast-failures
+summary: Least-requests load balancing favors a server that fails fast
+description: >
+  One of 8 servers is down and refuses connections immediately. It has no in-flight requests, so a
+  least-requests balancer such as Envoy prefers it. The success rate is 87.5% with round-robin, and
+  between 76.6% and 87.5% with least-requests. Envoy's outlier detection ejects the server for 30 s
+  after 5 errors, and nearly all requests succeed. Istio's default retries on another server and
+  hides the failure. gRPC clients skip servers that refuse connections, but not servers that return
+  errors.
+labels: {class: availability, tier: pr}
+time: {warmup: 2s, limit: 32s, window: 1s}
+system:
+  model: server
+  nodes: 8
+  options: {serviceTime: 10ms, serviceLaw: exponential}
+network:
+  default: {latency: 100us, bandwidth: unlimited}
+  clients: {latency: 100us, bandwidth: unlimited}
+load:
+  users:
+    executor: constant-arrival-rate
+    rate: 560/s
+    arrivals: poisson
+    workload: {recordCount: 1000, readProportion: 100%, updateProportion: 0%}
+client:
+  callers: 1
+  deadline: 5s
+  timeout: 1s
+  route: least-requests
+  outlierDetection: {enabled: true}
+  retry: {preset: none}
+faults:
+  - {name: down, kind: NodeChaos, action: kill, mode: one, at: 1s, duration: forever}
+checks:
+  - sometimes: {probe: client.ejected}
+thresholds:
+  "success{cell:preset=none route=round-robin enabled=false}": ["rate > 87%", "rate < 88%"]
+  "success{cell:preset=none route=least-requests enabled=false}": ["rate > 76.6%", "rate < 83%"]
+  "success{cell:enabled=true}": ["rate > 99.9%"]
+  "success{cell:preset=istio}": ["rate > 99.99%"]
+seeds: 1..2
+sweep:
+  client.retry.preset: [none, istio]
+  client.route: [least-requests, round-robin]
+  client.outlierDetection.enabled: [true, false]

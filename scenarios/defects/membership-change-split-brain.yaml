@@ -1,0 +1,41 @@
+squall: 2
+name: membership-change-split-brain
+formerName: two-majorities
+summary: Split brain in libraft 0.15.0 after two membership changes
+description: >
+  Reproduces the 2015 bug in Raft's single-server membership change
+  (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E). During a partition, leader n1 promotes n5,
+  while the other voters elect n2, which removes n1. Then n1, n4 and n5 form one majority, and n2
+  and n3 another. Both accept writes, and one side's are lost. The fix requires a new leader to
+  commit an entry of its own term first. libraft 0.15.0 lacks it, but client writes have the same
+  effect (the control configuration). Version 0.18.1 is safe. Skipped unless the version is 0.15.0.
+labels: {class: defect, tier: pr, library: libraft}
+time: {warmup: 1s, limit: 40s}
+system:
+  model: raft
+  nodes: 5
+  options: {founders: 4}
+load:
+  before: {rate: 50/s, duration: 5s, workload: {updateProportion: 100%, recordCount: 50}}
+  meanwhile: {rate: 10/s, startTime: 8s, duration: 3s, workload: {updateProportion: 100%, recordCount: 50}}
+  after: {rate: 50/s, startTime: 25s, workload: {updateProportion: 50%, recordCount: 50}}
+faults:
+  - {name: n1-leads, kind: AppChaos, signal: transfer, value: 1, selector: {role: leader}, at: 2s}
+  - {name: add, kind: AppChaos, signal: add, value: 5, selector: {role: leader}, at: 3s}
+  - {name: standby, kind: AppChaos, signal: assign-standby, value: 5, selector: {role: leader}, at: 3500ms}
+  - {name: cut, kind: NetworkChaos, action: partition, mode: all, selector: {node: [n1, n5]}, target: {node: [n2, n3]}, at: 6s, duration: forever}
+  - {name: cut-from-n4, kind: NetworkChaos, action: partition, mode: all, selector: {node: [n1, n5]}, target: {node: n4}, at: 6s, duration: 7s}
+  - {name: voter, kind: AppChaos, signal: assign, value: 5, selector: {node: n1}, at: 6100ms}
+  - {name: n2-leads, kind: AppChaos, signal: transfer, value: 2, selector: {node: [n3, n4], role: leader}, at: 10s}
+  - {name: other-side, kind: NetworkChaos, action: partition, selector: {node: n4}, target: {node: [n2, n3]}, at: 11s, duration: forever}
+  - {name: remove, kind: AppChaos, signal: remove, value: 1, selector: {node: n2}, at: 11100ms}
+checks:
+  - always: {invariant: raft.leader-completeness}
+  - always: {invariant: state-machine-agreement}
+  - always: {invariant: no-lost-acked-write}
+sweep: {load.meanwhile.rate: [0/s, 10/s]}
+expect:
+  violated: [raft.leader-completeness, state-machine-agreement, no-lost-acked-write, raft.stays-available]
+  cells: [rate=0/s]
+  library: "libraft 0.15.0"
+seeds: 1..20

@@ -1,0 +1,48 @@
+squall: 2
+name: continuous-query-redelivery
+formerName: fire-and-forget
+summary: Continuous queries redeliver missed results after a partition
+description: >
+  Three nodes of the `living` model count clicks and push changes to one dashboard each, normally
+  within 2 ms. One dashboard is partitioned for 10 s, and another ignores results for 10 s. Missed
+  results are resent with the current count, so every change is delivered exactly once. A dashboard
+  limited to 10 results per second gets 2 changes per result, 2 s late. Summing over 10 pages
+  changes neither the result count nor the delay.
+labels: {class: merging, tier: pr}
+time: {warmup: 2s, limit: 60s}
+system:
+  groups:
+    - name: store
+      model: living
+      nodes: 3
+      options: {type: counter, consumer: boards}
+      client: {target: boards, timeout: 500ms, deadline: none, retry: {preset: none}}
+    - {name: boards, model: memcache, nodes: 3}
+network: {default: {tcpRetries: 5}}
+client: {route: random, timeout: 1s, retry: {maxAttempts: 1}}
+load:
+  users: {target: store, rate: 25/s, arrivals: poisson, duration: 45s, workload: {type: counter, recordCount: 50, readProportion: 20%, updateProportion: 80%}}
+faults:
+  - {name: board-apart, kind: NetworkChaos, action: partition, mode: all, selector: {node: boards-1}, at: 10s, duration: 10s}
+  - {name: not-now, kind: AppChaos, action: signal, signal: ignore, value: 1, mode: all, selector: {node: store-2}, at: 20s}
+  - {name: again, kind: AppChaos, action: signal, signal: ignore, value: 0, mode: all, selector: {node: store-2}, at: 30s}
+checks:
+  - always: convergence
+  - always: sound-by-type
+  - always: {invariant: living.view-is-fold}
+  - always: {invariant: living.result-is-sum}
+  - always: {invariant: living.published-once}
+  - always: {invariant: living.failure-reminded}
+sweep:
+  system.groups[0].options.resultRate: [0/s, 10/s, 0/s]
+  system.groups[0].options.groupBy: [1, 1, 10]
+zip: {query: ['system.groups[0].options.resultRate', 'system.groups[0].options.groupBy']}
+thresholds:
+  "gauge{name:living.result-age-us,until:10s,cell:resultRate=0/s}": ["max < 5000"]
+  "gauge{name:living.result-age-us,until:10s,cell:resultRate=10/s}": ["med > 1000000"]
+  "gauge{name:living.result-age-us,from:20s,until:35s}": ["max > 10000000"]
+  "gauge{name:living.results-waiting}": ["max > 4", "last == 0"]
+  "counter{name:living.results-missed}": ["count > 50"]
+  "counter{name:living.reminders}": ["count > 10"]
+  "counter{name:living.results-shared,cell:resultRate=10/s}": ["count > 1000"]
+seeds: 1..3

@@ -1,0 +1,27 @@
+squall: 2
+name: crdt-confluence
+formerName: any-order
+summary: Monotonic queries need no coordination; others depend on order
+description: >
+  Three nodes respond locally and replicate later. The same updates are delivered in 4 orders. A
+  total count and the set of reporters only grow, so every order gives the same result and early
+  results stay valid (the CALM theorem). The set of missing reporters and the last writer depend on
+  the order, so these queries need coordination. The `confluence` check names two orders that
+  disagree, and `squall replay` shows both.
+labels: {class: merging, tier: pr}
+time: {warmup: 1s, limit: 9s}
+system: {model: crdt, nodes: 3, options: {interval: 300ms}}
+client: {count: 3, route: random, timeout: 1s}
+load:
+  all: {rate: 20/s, workload: {recordCount: 4, updateProportion: 50%}}
+faults:
+  - {name: cut, kind: NetworkChaos, action: partition, mode: one, at: 3s, duration: 3s}
+checks:
+  - always: confluence
+sweep:
+  labels.question: [how much in all, who has reported, who has not yet, who was last]
+  system.options.type: [counter, grow-only-set, set, last-writer]
+  load.all.workload.type: [counter, set, members, register]
+zip: {question: [labels.question, system.options.type, load.all.workload.type]}
+expect: {violated: [confluence], cells: [who has not yet, who was last]}
+seeds: 1..5

@@ -1,0 +1,30 @@
+squall: 2
+name: gossip-topologies
+formerName: topologies
+summary: "Gossip convergence by topology: mesh, grid, tree, ring and line"
+description: >
+  Thirty-six nodes edit the same sets with 20% message loss and no retransmission. Every 200 ms,
+  each node synchronizes with a random neighbor. Convergence after the last edit takes 0.8 s in a
+  full mesh, 1.6 s in a grid, 2.9 s in a tree, 3.6 s in a ring and 6.2 s in a line. Bandwidth is
+  nearly equal, because nodes receive only updates that they lack.
+labels: {class: merging, tier: pr}
+time: {warmup: 1s, limit: 20s}
+system: {model: crdt, nodes: 36, options: {type: set, interval: 200ms}}
+network: {default: {transport: datagram}}
+client: {route: random, timeout: 1s, retry: {maxAttempts: 1}}
+load:
+  clients: {rate: 50/s, duration: 5s, workload: {type: members}}
+faults:
+  - {name: loss, kind: NetworkChaos, action: loss, loss: 20%, mode: all, at: 1s, duration: 4s}
+checks:
+  - always: convergence
+  - always: sound-by-type
+sweep:
+  system.options.topology: [all, grid, tree, ring, line]
+thresholds:
+  "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=all}": ["avg < 1200000"]
+  "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=grid}": ["avg > 1200000", "avg < 2100000"]
+  "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=tree}": ["avg > 2100000", "avg < 4500000"]
+  "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=ring}": ["avg > 3000000", "avg < 4500000"]
+  "gauge{name:nodes.agreed-after-us,from:5s,cell:topology=line}": ["avg > 5000000", "avg < 8000000"]
+seeds: 1..10

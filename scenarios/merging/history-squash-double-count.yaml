@@ -1,0 +1,37 @@
+squall: 2
+name: history-squash-double-count
+formerName: squashed-while-away
+summary: Squashing history during a partition makes merges count twice
+description: >
+  History is squashed every 5 s while 1 of 3 nodes is partitioned for 20 s. The merge then finds no
+  common ancestor and silently counts all earlier increments twice, in every run. Keeping a long
+  history avoids this, but takes 350 kB instead of 25 kB and fails for longer partitions. Squashing
+  only commits that all nodes have takes 130 kB instead of 50 kB, during the partition only. A
+  permanently failed node must then be removed, or history grows indefinitely.
+labels: {class: merging, tier: pr}
+time: {warmup: 2s, limit: 50s}
+system: {model: branch, nodes: 3, options: {type: counter, interval: 250ms}}
+network: {default: {tcpRetries: 5}}
+client: {route: nearest}
+load:
+  clicks: {rate: 10/s, workload: {type: counter, recordCount: 20, readProportion: 20%, updateProportion: 80%}}
+faults:
+  - {name: away, kind: NetworkChaos, action: partition, mode: all, selector: {node: n3}, at: 10s, duration: 20s}
+  - {name: squash, kind: AppChaos, signal: squash, mode: all, every: 5s}
+checks:
+  - always: convergence
+  - always: sound-by-type
+sweep:
+  system.options.squash: [any, any, known]
+  faults.squash.value: [20, 500, 20] # generations to keep
+zip: {rule: [system.options.squash, faults.squash.value]}
+thresholds:
+  "counter{name:branch.unrelated,cell:squash=any value=20}": ["count >= 1"]
+  "counter{name:branch.unrelated,cell:squash=any value=500}": ["count < 0.1"]
+  "counter{name:branch.unrelated,cell:squash=known}": ["count < 0.1"]
+  "gauge{name:branch.kept-bytes,from:44s,cell:squash=any value=20}": ["max < 50000"]
+  "gauge{name:branch.kept-bytes,from:44s,cell:squash=any value=500}": ["max > 250000"]
+  "gauge{name:branch.kept-bytes,from:29s,until:31s,cell:squash=known}": ["max > 100000"]
+  "gauge{name:branch.kept-bytes,from:44s,cell:squash=known}": ["max < 70000"]
+expect: {violated: sound-by-type, cells: [squash=any value=20]}
+seeds: 1..3

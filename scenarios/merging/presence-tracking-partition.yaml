@@ -1,0 +1,40 @@
+squall: 2
+name: presence-tracking-partition
+formerName: who-is-online
+summary: Presence tracking shows ghost users after a partition or crash
+description: >
+  Five chat servers track 600 online users by gossip, like Phoenix Tracker. Two servers are
+  partitioned for 1 min. For 30 s, up to 170 departed users stay listed and as many new ones are
+  missing. Then 240 to 380 are missing until TCP reconnects, about 20 s after healing. After a
+  server crash, its 120 users stay listed for 30 s. Shorter periods cut both delays to 3 s, but
+  double the bytes and drop the users of a server that pauses for 3 s.
+labels: {class: merging, tier: pr}
+time: {warmup: 5s, limit: 330s, window: 1s}
+system: {model: presence, nodes: 5}
+network: {default: {tcpRetries: 5}}
+client: {route: random, timeout: 1s}
+load:
+  people: {rate: 20/s, arrivals: poisson, workload: {recordCount: 1, requestDistribution: latest, readProportion: 50%, insertProportion: 50%}}
+faults:
+  - {name: netsplit, kind: NetworkChaos, action: partition, mode: all, selector: {node: [n4, n5]}, at: 90s, duration: 60s}
+  - {name: crash, kind: NodeChaos, action: kill, selector: {node: n3}, at: 220s, duration: 60s}
+checks:
+  - always: {invariant: presence.no-ghost-of-old-process}
+sweep:
+  system.options.downPeriod: [30s, 3s]
+  system.options.broadcastPeriod: [1500ms, 500ms]
+  system.options.maxSilentPeriods: [10, 2]
+zip: {periods: [system.options.downPeriod, system.options.broadcastPeriod, system.options.maxSilentPeriods]}
+thresholds:
+  "gauge{name:presence.ghosts,from:60s,until:90s}": ["max < 30"]
+  "gauge{name:presence.missing,from:60s,until:90s}": ["max < 30"]
+  "gauge{name:presence.ghosts,from:90s,until:120s,cell:downPeriod=30s}": ["max > 100"]
+  "gauge{name:presence.ghosts,from:125s,until:150s}": ["max < 30"]
+  "gauge{name:presence.missing,from:125s,until:150s}": ["min > 150"]
+  "gauge{name:presence.missing,from:185s,until:220s}": ["max < 30"]
+  "gauge{name:presence.ghosts,from:222s,until:248s,cell:downPeriod=30s}": ["min > 80"]
+  "gauge{name:presence.ghosts,from:225s,until:279s,cell:downPeriod=3s}": ["max < 30"]
+  "gauge{name:presence.ghosts,from:253s,until:279s}": ["max < 30"]
+  "counter{name:gossip.sent-bytes,cell:downPeriod=30s}": ["count < 600000"]
+  "counter{name:gossip.sent-bytes,cell:downPeriod=3s}": ["count > 700000"]
+seeds: 1..3

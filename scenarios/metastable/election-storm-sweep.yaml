@@ -1,0 +1,66 @@
+squall: 2
+name: election-storm-sweep
+formerName: election-storm-region
+summary: Raft election storms by timeout, burst length and fsync latency
+description: >
+  Sweeps election-storm with unlimited retries over election timeout, burst length (4, 8 or 16 s)
+  and p99 fsync latency. With either election timeout, the system does not recover from bursts of
+  8 s or more. With a p99 of 200 ms and the longer timeout, 4 s is enough, because a slow leader
+  stays longer. With a p99 of 4 s, elections start without any burst and even 10 writes per second
+  fail: unstable.
+labels: {class: metastable, tier: soak}
+time: {warmup: 6s, limit: 60s, cpuLimit: 120s, window: 500ms}
+system:
+  model: raft
+  nodes: 3
+  options: {electionTimeout: 1s, heartbeatTimeout: 100ms, reads: log}
+  host: {cores: 1, queue: {limit: 20000}, cpu: {perMessage: 20us, perOperation: 20us}}
+network:
+  default: {latency: 250us, jitter: 50us, distribution: lognormal, order: fifo}
+disk:
+  default: {fsync: {latency: 10ms, p99: 20ms}, writeBandwidth: 1.25MB/s}
+load:
+  steady:
+    executor: constant-arrival-rate
+    startTime: 4s
+    rate: 10/s
+    arrivals: poisson
+    workload: {recordCount: 1000, requestDistribution: uniform, readProportion: 0%, updateProportion: 100%, valueSize: 1KiB}
+  burst:
+    executor: constant-arrival-rate
+    startTime: 12s
+    duration: 8s
+    rate: 375/s
+    arrivals: poisson
+    workload: {recordCount: 1000, requestDistribution: uniform, readProportion: 0%, updateProportion: 100%, valueSize: 4KiB}
+    client: {retry: {maxAttempts: unlimited}}
+client:
+  count: 100
+  deadline: none
+  timeout: 2s
+  retry: {maxAttempts: 3, backoff: fixed, initialBackoff: 100ms, maxBackoff: 100ms, jitter: none}
+checks:
+  - always: {invariant: raft.election-safety}
+  - always: {invariant: state-machine-agreement}
+  - sometimes: {probe: raft.leader-changed}
+metastability: {trigger: burst, probe: {kind: retries-off, for: 200s}, within: 30s}
+expect:
+  verdicts:
+    metastable:
+      - electionTimeout=1s duration=8s p99=20ms
+      - electionTimeout=1s duration=8s p99=200ms
+      - electionTimeout=1s duration=16s p99=20ms
+      - electionTimeout=1s duration=16s p99=200ms
+      - electionTimeout=5s duration=4s p99=200ms
+      - electionTimeout=5s duration=8s p99=20ms
+      - electionTimeout=5s duration=8s p99=200ms
+      - electionTimeout=5s duration=16s p99=20ms
+      - electionTimeout=5s duration=16s p99=200ms
+    unstable: [p99=4s]
+    stable: all
+  library: "libraft 0.15.0"
+seeds: 1..2
+sweep:
+  system.options.electionTimeout: [1s, 5s]
+  load.burst.duration: [4s, 8s, 16s]
+  disk.default.fsync.p99: [20ms, 200ms, 4s]

@@ -1,0 +1,36 @@
+squall: 2
+name: retry-policy-change-in-storm
+formerName: policy-change
+summary: A retry budget ends a running retry storm; backoff does not
+description: >
+  A server with a capacity of 300/s receives 240/s with one retry, and does not recover from a 10 s
+  outage. Operators change the client policy 40 s later and revert it after 1 min. Exponential
+  backoff with jitter only delays the same load. A token bucket with 1 retry per 20 successes ends
+  the storm in seconds, and it does not return. Policy changes ended 4 of the 21 outages in Huang et
+  al., "Metastable Failures in the Wild" (OSDI 2022, table 1).
+labels: {class: metastable, tier: pr}
+time: {warmup: 10s, limit: 150s, window: 500ms}
+system:
+  model: server
+  nodes: 1
+  options: {serviceTime: 3333333ns, serviceLaw: deterministic, queueLimit: 600, onFull: drop}
+  host: {queue: {limit: 1000000}, cpu: {perMessage: 0s, perByte: 0ns, perTimer: 0s}}
+network:
+  default: {latency: 0s, bandwidth: unlimited}
+load:
+  application: {rate: 240/s, arrivals: poisson, workload: {recordCount: 1000, scrambled: false, readProportion: 100%, updateProportion: 0%}}
+client:
+  deadline: none
+  timeout: 1s
+  lateAnswers: ignore
+  retry: {maxAttempts: 2, backoff: none, retryOn: [timeout]}
+faults:
+  - {name: outage, kind: NodeChaos, action: pause, mode: all, at: 20s, duration: 10s}
+  - {name: operators, kind: ClientChaos, action: policy, client: {timeout: 1s}, at: 70s, duration: 60s}
+metastability: {trigger: outage, probe: {kind: retries-off, for: 20s}, within: 15s}
+expect: {verdicts: {metastable: [backoff], stable: all}}
+seeds: 1..2
+sweep:
+  faults.operators.client.retry:
+    - {backoff: exponential, initialBackoff: 1s, maxBackoff: 10s, backoffMultiplier: 2, jitter: full}
+    - {budget: {capacity: 10, retryCost: 1, timeoutCost: 1, successCredit: 0.05}}

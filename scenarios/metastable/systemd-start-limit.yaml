@@ -1,0 +1,32 @@
+squall: 2
+name: systemd-start-limit
+formerName: start-limit
+summary: systemd's start limit turns a 10 s storage delay into a lasting outage
+description: >
+  All hosts lose power for 5 s, and their storage returns 10 s after them. The store exits when it
+  cannot open its log. systemd restarts it after 100 ms and gives up after 5 starts in 10 s
+  (StartLimitBurst, StartLimitIntervalSec), so the outage lasts until a manual restart. Doubling
+  delays does not help. Without a start limit, the store recovers 2 s after its storage, or 4 s with
+  Kubernetes-style backoff.
+labels: {class: metastable, tier: pr}
+time: {warmup: 5s, limit: 70s, window: 500ms}
+system:
+  model: raft
+  nodes: 3
+  host: {restart: {delay: 100ms, maxDelay: 100ms, limit: 5, interval: 10s}}
+load:
+  steady: {rate: 100/s, workload: {recordCount: 200, readProportion: 20%, updateProportion: 80%}}
+client: {deadline: 5s, timeout: 1s, retry: {maxAttempts: 3, backoff: exponential, initialBackoff: 50ms, maxBackoff: 1s, jitter: full}}
+faults:
+  - {name: power, kind: NodeChaos, action: power-loss, mode: all, at: 15s, duration: 5s}
+  - {name: storage, kind: IOChaos, action: fault, errno: EIO, mode: all, methods: [open, read, write, fsync], at: 15s, duration: 15s}
+metastability: {probe: restart, within: 20s}
+checks:
+  - always: {invariant: no-lost-acked-write}
+  - sometimes: {probe: process.given-up}
+  - sometimes: {probe: process.restarted}
+expect: {verdicts: {metastable: [limit=5], stable: all}}
+seeds: 1..3
+sweep:
+  system.host.restart.limit: [5, unlimited]
+  system.host.restart.maxDelay: [100ms, 30s]
