@@ -82,11 +82,11 @@ def has_sweep(scenario: Path) -> bool:
 
 
 def shipped_sweeps() -> list[Path]:
-    """tests/soak.sh covers the tier `soak`, and four-stories, which is slow even when shortened."""
+    """tests/soak.sh covers the tier `soak` and downtime-by-replica-count, which is slow even when shortened."""
     scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
     scenarios = [path for path in scenarios if not path.is_symlink()]
     return [path for path in scenarios
-            if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "four-stories"]
+            if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "downtime-by-replica-count"]
 
 
 def main() -> int:

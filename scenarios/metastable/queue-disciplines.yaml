@@ -1,6 +1,6 @@
 squall: 2
 name: queue-disciplines
-summary: LIFO, deadline and CoDel queues recover from a retry storm; FIFO not
+summary: LIFO, deadline and CoDel queues end a retry storm that FIFO sustains
 description: >
   A server at 90% utilization pauses for 10 s. Clients time out after 1 s and retry once. A FIFO
   queue never recovers, because every response is late. LIFO recovers immediately, as does

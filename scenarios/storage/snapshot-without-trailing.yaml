@@ -1,6 +1,6 @@
 squall: 2
 name: snapshot-without-trailing
-summary: A libraft snapshot with no trailing entries loses acknowledged writes
+summary: A libraft snapshot without trailing entries loses writes
 description: >
   libraft treats a snapshot with 0 trailing entries like one from the leader: it replaces the whole
   log. This discards acknowledged entries that arrived while the snapshot was written. The loss
