@@ -104,7 +104,7 @@ static void add_share(struct text *row, double share)
 static void add_recovery(struct text *row, const struct outcome_cell *cell)
 {
     char mean[32];
-    snprintf(mean, sizeof(mean), "%.3g s", cell->recovery_s);
+    snprintf(mean, sizeof(mean), "%.3g s", comebacks_mean_s(cell));
     const struct comebacks recovery = comebacks_of(cell, mean);
     text_add(row, " ");
     comebacks_add(row, &recovery);

@@ -91,9 +91,12 @@ static const char *availability_text(struct page *page, const struct outcome_cel
 static void add_recovery(struct page *page, const struct outcome_cell *cell)
 {
     struct arena *arena = page->arena;
-    const char *mean = number_seconds(arena, cell->recovery_s);
-    const char *most = number_seconds(arena, cell->recovery_s_max);
-    const char *back = !(cell->recovery_s_max > 0) ? "0 s"
+    const double mean_s = comebacks_mean_s(cell);
+    /* The recovery test keeps no maximum. */
+    const double most_s = cell->arms.verdicts[OUTCOME_STABLE] > 0 ? mean_s : cell->recovery_s_max;
+    const char *mean = number_seconds(arena, mean_s);
+    const char *most = number_seconds(arena, most_s);
+    const char *back = !(most_s > 0) ? "0 s"
                        : strcmp(mean, most) == 0
                            ? mean
                            : arena_printf(arena, "%s, at most %s", mean, most);

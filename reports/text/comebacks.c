@@ -41,3 +41,8 @@ void comebacks_add(struct text *out, const struct comebacks *comebacks)
         text_add(out, comebacks->unclear > 0 ? "unknown" : "-");
     }
 }
+
+double comebacks_mean_s(const struct outcome_cell *cell)
+{
+    return cell->arms.verdicts[OUTCOME_STABLE] > 0 ? cell->arms.recovery_s : cell->recovery_s;
+}

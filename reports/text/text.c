@@ -176,7 +176,7 @@ static void add_recovery(struct layout *layout, const struct outcome_cell *cell)
     char mean[32];
     struct text text;
     text_init(&text);
-    snprintf(mean, sizeof(mean), "%.2fs", cell->recovery_s);
+    snprintf(mean, sizeof(mean), "%.2fs", comebacks_mean_s(cell));
     const struct comebacks recovery = comebacks_of(cell, mean);
     comebacks_add(&text, &recovery);
     layout_value(layout, "%s", text_of(&text));

@@ -87,8 +87,8 @@ for command in check run replay doctor 'predict --simulate' 'map --load 1/s..2/s
         squall $command mark.yaml --no-plugins
 done
 holds 'a refused plug-in is not opened' [ ! -e marked ]
-expect 0 'sound' -- squall check --no-plugins tiny.yaml
-expect 0 'sound' -- squall check mark.yaml
+expect 0 'valid' -- squall check --no-plugins tiny.yaml
+expect 0 'valid' -- squall check mark.yaml
 holds 'check opens a plug-in' [ -e marked ]
 
 # ---------------------------------------------------------------------------------------------- ordinary calls of a plug-in
