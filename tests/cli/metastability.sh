@@ -34,7 +34,7 @@ expect 0 'maxAttempts=1 +stable +5 of 5 ' 'maxAttempts=1 +0.0% +0.0% to 43.4% +o
     'expected failure with maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
 storm_digest=$(digest_of "$log")
 expect 0 "$storm_digest" -- squall run storm.yaml --seed 1..5 -j3 --out storm3
-expect 1 'arm control +held +100.0%' 'arm probe +recovered' '^  verdict metastable' 'digest is the stored one' -- \
+expect 1 'arm control +held +success rate 100.0%' 'arm probe +recovered' '^  verdict metastable' 'digest is the stored one' -- \
     squall replay storm.yaml --out storm1 --cell maxAttempts=2 --seed 4
 for arm in trigger control doubled probe; do
     expect 0 "arm $arm: pass" 'digest is the stored one' -- \
@@ -79,8 +79,8 @@ expect 2 'tiny.yaml. has no .metastability. block' -- squall map tiny.yaml
 expect 2 "scenario sweeps 'client.retry.maxAttempts', which is not an axis of this command" -- squall map storm.yaml --trigger 1s..2s/2
 expect 2 '--load: no range is known for this scenario' -- \
     squall map clock.yaml --set system.model=sqlite-single --set system.options={} --trigger 1s..2s/2
-expect 2 "--load: '2s' has another unit" -- squall map clock.yaml --load 1/s..2s
-expect 2 "--load: '9/s' is above '1/s'" -- squall map clock.yaml --load 9/s..1/s
+expect 2 "--load: '2s' has a different unit" -- squall map clock.yaml --load 1/s..2s
+expect 2 "--load: '9/s' is greater than '1/s'" -- squall map clock.yaml --load 9/s..1/s
 expect 2 '--trigger: cannot fit 9 distinct values' -- squall map clock.yaml --trigger faults.freeze.slowdown=1..3/9
 expect 2 "unknown key 'frieze'|no fault" -- squall map clock.yaml --trigger faults.frieze.duration=1s..3s/2
 expect 2 'the sweep has more than 10000 configurations' -- squall map clock.yaml --load 1/s..200/s/200 --trigger 1s..2s/100
