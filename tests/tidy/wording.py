@@ -57,7 +57,7 @@ def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
             if token.group().startswith('"') and ' ' in token.group() and not SQL.search(token.group()):
                 yield token.start(), re.sub(r'"\s*\\?\s*"', '', token.group()).replace('\\n', ' ')
     else:
-        for line in re.finditer(r'.+', text):
+        for line in re.finditer(r'^(?!labels:).+', text, re.M):  # programs select scenarios by label
             yield line.start(), re.sub(r'`[^`]*`', '', line.group())
 
 
