@@ -10,7 +10,7 @@ wrong()
     expect 2 "$1" '^[0-9]+ errors?$' -- squall check bad.yaml
 }
 expect 0 'tiny.yaml: valid; 1 cell, 4 seeds each' -- squall check tiny.yaml
-expect 0 'sound' '!error' -- squall check tiny echo
+expect 0 ': valid' '!error' -- squall check tiny echo
 for name in hello-raft hello-raft.yaml start/hello-raft scenarios/start/hello-raft.yaml; do
     expect 0 "^$name: valid" -- sh -c "cd '$root' && squall check $name"
 done
@@ -71,7 +71,7 @@ expect 2 'error: this is a directory, not a file; to read results, use .squall g
 printf 'squall: 1\n\tname: a\n' >bad.yaml
 expect 2 '^bad.yaml:2:1: error: this line is indented with a tab: use spaces' -- squall check bad.yaml
 expect 2 'tiny.yaml: valid' 'bad.yaml' 'echo.yaml: valid' -- squall check tiny.yaml bad.yaml echo.yaml
-expect 0 'sound' -- squall check tiny.yaml --set system.options.journal=delete
+expect 0 ': valid' -- squall check tiny.yaml --set system.options.journal=delete
 expect 2 '^--set system.options.jornal=delete:1:[0-9]+: error: .*did you mean .journal.' -- squall check tiny.yaml \
     --set system.options.jornal=delete
 expect 2 'is not an override: write PATH=VALUE' -- squall check tiny.yaml --set system
@@ -117,8 +117,9 @@ if python3 -c 'import jsonschema, yaml' 2>/dev/null; then
 schema = json.load(open("schema.json"))
 files = glob.glob(sys.argv[1] + "/scenarios/*/*.yaml")
 assert files
+validator = jsonschema.validators.validator_for(schema)(schema)
 for file in files:
-    jsonschema.validate(yaml.safe_load(open(file)), schema)
+    validator.validate(yaml.safe_load(open(file)))
 try:
     jsonschema.validate({"squall": 1, "name": "a", "system": {"model": "raft", "nods": 1}}, schema)
 except jsonschema.ValidationError:
@@ -126,6 +127,7 @@ except jsonschema.ValidationError:
 sys.exit("an unknown key is valid")' "$root"
 fi
 for file in tiny.yaml echo.yaml "$root"/scenarios/*/*.yaml; do
+    [ ! -L "$file" ] || continue # a former name
     squall check --normalise "$file" >"normal.yaml" 2>"$log"
     squall check --normalise normal.yaml >again.yaml 2>>"$log"
     [ -s normal.yaml ] || echo "nothing" >again.yaml

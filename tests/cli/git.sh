@@ -146,9 +146,9 @@ expect 2 "error: the plugin calls functions that are not simulated: fork, socket
 expect 0 '^PASS' -- squall run program.yaml --set system.model=./outside.so --set 'system.allowCalls=[socket, fork]' --out outside
 sed 's/program.so/outside.so/' program.yaml >outside.yaml
 expect 2 'calls functions that are not simulated: fork, socket' -- squall check outside.yaml
-expect 0 'sound' -- squall check outside.yaml --set 'system.allowCalls=[socket, fork]'
+expect 0 ': valid' -- squall check outside.yaml --set 'system.allowCalls=[socket, fork]'
 plugin -o before.so -D_GNU_SOURCE -DVERSION=6 "$root/tests/plugins/files.c"
-expect 0 'warning: the plugin calls .*open.* on the real machine, because it was built with an older squall.h' 'sound' -- \
+expect 0 'warning: the plugin calls .*open.* on the real machine, because it was built with an older squall.h' ': valid' -- \
     squall check files.yaml --set system.model=./before.so
 
 finish

@@ -212,7 +212,7 @@ TEST(outcome_table, only_json_mentions_an_empty_table)
     fixture_init(&fixture, 0);
     CHECK_TEXT(as_text(&fixture, false), "");
     CHECK_TEXT(as_html(&fixture, section_other_tables), "");
-    CHECK(strstr(as_json(&fixture), "\"queues\":[],\n\"claims\"") != NULL);
+    CHECK(strstr(as_json(&fixture), "\"queues\":[],\n\"downtime\"") != NULL);
     outcome_release(&fixture.outcome);
     outcome_init_failed(&fixture.outcome, "queues", "", EXIT_UNKNOWN);
     CHECK(strstr(as_json(&fixture), "\"cells\":[],\n\"regions\":[],\n\"shards\":[],\n") != NULL);

@@ -833,10 +833,10 @@ TEST(seeds, a_list_that_looks_like_a_number_is_doubted)
     } rows[] = {
         {"1,000", SEEDS_GROUPED, "write '1..1000' for that many seeds, or '1, 000' for the list"},
         {"2,500", SEEDS_GROUPED, "write '1..2500' for that many seeds, or '2, 500' for the list"},
-        {"10,050,000", SEEDS_GROUPED, "write '1..10050000' for so many"},
+        {"10,050,000", SEEDS_GROUPED, "write '1..10050000' for that many"},
         {"1..100,000", SEEDS_GROUPED,
          "write '1..100000' for that many seeds, or '1..100, 000' for the list"},
-        {"1_000", SEEDS_LONE, "write '1..1000' for so many"},
+        {"1_000", SEEDS_LONE, "write '1..1000' for that many"},
         {"20", SEEDS_LONE, "write '1..20' for that many seeds, or '20..20' for this one"},
         {"1", SEEDS_CLEAR, ""},
         {"0", SEEDS_CLEAR, ""},

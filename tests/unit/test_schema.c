@@ -390,7 +390,7 @@ TEST(schema, a_wrong_path_says_what_is_wrong)
     CHECK(set("{}", "system.", "5") == NULL);
     CHECK(set("{}", "", "5") == NULL);
     CHECK(set("{system: 5}", "system.nodes", "5") == NULL);
-    CHECK(says("no mapping"));
+    CHECK(says("not a mapping"));
     CHECK(set("{load: 5}", "load.a.rate", "5") == NULL);
     CHECK(says("not a map"));
     diag_release(&diag);

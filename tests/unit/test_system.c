@@ -116,7 +116,7 @@ TEST(system, has_callers_above_those_they_call)
     system_read(&system, &arena, canonical_read(&arena, tiers));
     REQUIRE(system.actors.count == 3);
     CHECK_TEXT(actor(&system, 0)->name, "users");
-    CHECK_TEXT(actor(&system, 0)->detail, "asks 100/s");
+    CHECK_TEXT(actor(&system, 0)->detail, "offered load 100/s");
     CHECK_TEXT(actor(&system, 0)->faults[0], "spike: scale, all");
     CHECK_TEXT(actor(&system, 1)->name, "web");
     CHECK_EQUAL(actor(&system, 1)->fault_count, 0);
@@ -218,7 +218,7 @@ TEST(system, merges_loads_when_there_are_many)
     }
     system_read(&system, &arena, canonical_read(&arena, text_of(&yaml)));
     CHECK_EQUAL(system.actors.count, 2);
-    CHECK_TEXT(actor(&system, 0)->detail, "of 180 loads");
+    CHECK_TEXT(actor(&system, 0)->detail, "among 180 loads");
     CHECK_TEXT(actor(&system, 1)->detail, "raft, 3 nodes");
     CHECK_EQUAL(system.arrows.count, 1);
     text_release(&yaml);
@@ -275,6 +275,7 @@ TEST(run_draw, keeps_everything_inside_the_picture)
         const struct report_bin bin = {.start_s = i, .end_s = i + 1, .offered = 100, .ok = 10 * i};
         const struct report_fault fault = {.name =
                                                "<WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW>",
+                                           .action = "kill",
                                            .start_s = i,
                                            .end_s = i + 1,
                                            .lane = i};
