@@ -284,12 +284,12 @@ TEST(run_draw, keeps_everything_inside_the_picture)
     }
     run_draw(&series, &out);
     CHECK(strstr(text_of(&out), "<WWW") == NULL);
-    CHECK(strstr(text_of(&out), "viewBox=\"0 0 400 444\"") != NULL); /* eight lanes */
+    CHECK(strstr(text_of(&out), "viewBox=\"0 0 400 450\"") != NULL); /* eight lanes */
     for (const char *at = strstr(text_of(&out), "<rect"); at != NULL;
          at = strstr(at + 1, "<rect")) {
         const double x = strtod(strstr(at, " x=\"") + 4, NULL);
         const double width = strtod(strstr(at, " width=\"") + 8, NULL);
-        CHECK(x >= 44 && x + width <= 400);
+        CHECK(x >= 56 && x + width <= 400);
     }
     vec_release(&series.bins);
     vec_release(&series.faults);
