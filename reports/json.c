@@ -198,6 +198,7 @@ static void add_value(struct text *out, const struct table_column *column,
 {
     switch (column->type) {
     case COLUMN_NAME:
+    case COLUMN_TEXT:
         add_string(out, column->json_key, value->text);
         break;
     case COLUMN_COUNT:
@@ -206,6 +207,8 @@ static void add_value(struct text *out, const struct table_column *column,
     case COLUMN_PART:
         add_integer(out, column->json_key, value->part.count);
         break;
+    case COLUMN_RATIO:
+    case COLUMN_RATE:
     case COLUMN_SHARE:
     case COLUMN_SECONDS:
         add_number(out, column->json_key, value->number);

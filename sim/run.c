@@ -23,6 +23,7 @@
 #include "sim/host/disks.h"
 #include "sim/host/node.h"
 #include "sim/host/prefetch.h"
+#include "sim/host/usage.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -219,6 +220,7 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
     }
     build_hosts(world);
     build_calls(world);
+    usage_start(world);
     world->loads = arena_alloc_array(&world->arena, spec->load_count, sizeof(*world->loads));
     for (uint32_t i = 0; i < spec->load_count; i++) {
         world->loads[i] = load_new(world, i);
@@ -239,6 +241,7 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
 
 static void begin_audit(struct world *world)
 {
+    usage_stop(world, world->spec->limit_ns);
     world->is_auditing = true;
     fault_heal(world->faults);
     net_hurry(world->net);
@@ -304,6 +307,9 @@ static bool fire_events(struct world *world, int64_t bound_ns, uint64_t until_ev
     while ((event = sched_pop(sched, look_bound(world, bound_ns))) != NULL) {
         world->steps = event->time_ns == before_ns ? world->steps : 0;
         before_ns = event->time_ns;
+        if (__builtin_expect(before_ns >= world->usage_due_ns, 0)) {
+            usage_advance(world, before_ns);
+        }
         if (world->node_count >= PREFETCH_NODES_MIN) {
             prefetch_events(world);
         }
@@ -348,5 +354,6 @@ enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_e
 
 void world_finish(struct world *world)
 {
+    usage_stop(world, world_now(world));
     history_close(&world->history);
 }

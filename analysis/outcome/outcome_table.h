@@ -16,6 +16,9 @@
 /* Each type uses the member of union table_value that its comment names. */
 enum column_type {
     COLUMN_NAME,     /* text: names the row if a cell has several; only as the first column */
+    COLUMN_TEXT,     /* text */
+    COLUMN_RATIO,    /* number: printed with `decimals`; NaN: unknown */
+    COLUMN_RATE,     /* number: per second */
     COLUMN_COUNT,    /* count */
     COLUMN_PART,     /* part: a count in JSON, and a percentage of the whole elsewhere */
     COLUMN_SHARE,    /* number: a fraction of 1; NaN: unknown */
@@ -70,6 +73,7 @@ struct table_schema {
     bool
         is_prominent; /* in the HTML report it precedes the failures; otherwise follows the cells */
     const char *view; /* an SQL view with all rows, so that HTML may omit some; NULL: none */
+    uint32_t text_rows_max; /* the terminal omits further rows; 0: no limit */
     const struct table_column *columns;
     uint32_t column_count;
     /* Adds the rows of one cell to judging->table. */
@@ -87,6 +91,7 @@ struct outcome_table {
     struct table_row *first; /* NULL: empty, and only JSON mentions the table */
     struct table_row *last;
     uint32_t row_count;
+    bool is_uniform; /* all cells have the same rows, so only JSON repeats them */
 };
 
 /* An empty table for each row of tables.def, in the arena. */

@@ -362,6 +362,12 @@ static void show_queue(struct server *server)
     }
 }
 
+static void show_busy(const struct server *server)
+{
+    server->env->trace->see(server->env, SQ_SEE_WORKERS, server->worker_count - server->idle_count,
+                            (uint64_t)option(server, OPTION_SERVERS), 0, NULL);
+}
+
 static void show_gc_share(struct server *server, sq_time now)
 {
     struct sq_env *env = server->env;
@@ -559,6 +565,7 @@ static void work(struct sq_env *env, void *argument)
             worker->idle_since = now_of(server);
             server->idle = worker;
             server->idle_count++;
+            show_busy(server);
             env->fiber->park(env);
         }
     }
@@ -631,6 +638,7 @@ static void wake_worker(struct server *server)
         env->fiber->spawn(env, work, worker);
     }
     show_workers(server);
+    show_busy(server);
 }
 
 /* ------------------------------------------------------------------------------------- arrivals */

@@ -7,6 +7,7 @@
 #include "reports/text/comebacks.h"
 
 #include <inttypes.h>
+#include <math.h>
 
 #define OPEN 12 /* lines above the fold */
 
@@ -28,6 +29,16 @@ static void add_value(struct page *page, enum column_type type, const union tabl
     switch (type) {
     case COLUMN_NAME:
         table_field(page, "name", value->text);
+        break;
+    case COLUMN_TEXT:
+        table_field(page, "", value->text);
+        break;
+    case COLUMN_RATIO:
+        table_field(page, "n",
+                    isnan(value->number) ? DASH : arena_printf(arena, "%.2f", value->number));
+        break;
+    case COLUMN_RATE:
+        table_field(page, "n", number_rate(arena, value->number));
         break;
     case COLUMN_COUNT:
         table_field(page, "n", number_grouped(arena, value->count));
@@ -58,22 +69,23 @@ static void add_value(struct page *page, enum column_type type, const union tabl
     }
 }
 
-/* The index of the column that the cell's label precedes; UINT32_MAX: there is only one cell. */
-static uint32_t label_index(const struct page *page, const struct table_schema *schema)
+/* The index of the column that the cell's label precedes; UINT32_MAX: no label is needed. */
+static uint32_t label_index(const struct page *page, const struct outcome_table *table)
 {
-    const uint32_t index = schema->columns[0].type == COLUMN_NAME ? 1 : 0;
-    return page->outcome->cell_count > 1 ? index : UINT32_MAX;
+    const uint32_t index = table->schema->columns[0].type == COLUMN_NAME ? 1 : 0;
+    return page->outcome->cell_count > 1 && !table->is_uniform ? index : UINT32_MAX;
 }
 
 /* The titles as table_begin takes them. */
-static const char *heads_of(const struct page *page, const struct table_schema *schema)
+static const char *heads_of(const struct page *page, const struct outcome_table *table)
 {
+    const struct table_schema *schema = table->schema;
     const char *heads = "";
     for (uint32_t i = 0; i < schema->column_count; i++) {
         const struct table_column *column = &schema->columns[i];
         const bool is_number = column->type != COLUMN_NAME && column->type != COLUMN_RECOVERY &&
-                               column->type != COLUMN_WORST;
-        if (i == label_index(page, schema)) {
+                               column->type != COLUMN_WORST && column->type != COLUMN_TEXT;
+        if (i == label_index(page, table)) {
             heads = arena_printf(page->arena, "%sconfiguration|", heads);
         }
         if (column->html_title != NULL) {
@@ -91,13 +103,14 @@ static void add_table(struct page *page, const struct outcome_table *table)
     table_begin(
         page,
         arena_printf(page->arena, "<h2 id=\"%s\">%s</h2>\n", schema->name, schema->html_title),
-        heads_of(page, schema));
+        heads_of(page, table));
     page->table.open = OPEN;
-    for (const struct table_row *row = table->first; row != NULL && page->table.rows < shown;
+    for (const struct table_row *row = table->first;
+         row != NULL && page->table.rows < shown && (row->cell == 0 || !table->is_uniform);
          row = row->next) {
         table_row_begin(page);
         for (uint32_t i = 0; i < schema->column_count; i++) {
-            if (i == label_index(page, schema)) {
+            if (i == label_index(page, table)) {
                 table_field(page, i == 0 ? "name" : "",
                             page_name(page, &page->outcome->cells[row->cell]));
             }

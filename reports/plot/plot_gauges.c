@@ -6,6 +6,7 @@
  * more than two decades has a logarithmic axis. */
 #include "reports/plot/plot.h"
 
+#include "analysis/usage_names.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -150,6 +151,7 @@ static bool write_lines(struct sheet *sheet, struct report_data *data, struct er
     static const char sql[] =
         "SELECT name, node, kind, 1.0*t_ns, 1.0*dur_ns, 1.0*n, 1.0*sum, 1.0*min, 1.0*max"
         " FROM gauge WHERE run_id = ?1 AND name NOT LIKE 'client.answered.%'"
+        " AND name NOT IN ('" USAGE_GAUGE_UTILIZATION "', '" USAGE_GAUGE_ATTEMPTS "')"
         " ORDER BY name, node, kind, t_ns";
     char run_id[24];
     snprintf(run_id, sizeof(run_id), "%lld", (long long)sheet->run->run_id);

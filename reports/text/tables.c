@@ -25,6 +25,19 @@ static void add_value(struct text *out, const struct table_column *column,
     switch (column->type) {
     case COLUMN_NAME:
         break;
+    case COLUMN_TEXT:
+        text_add(out, value->text);
+        break;
+    case COLUMN_RATIO:
+        if (isnan(value->number)) {
+            text_add(out, "-");
+        } else {
+            text_printf(out, "%.*f", column->decimals, value->number);
+        }
+        break;
+    case COLUMN_RATE:
+        text_printf(out, "%.10g/s", value->number);
+        break;
     case COLUMN_COUNT:
         text_printf(out, "%" PRId64, value->count);
         break;
@@ -70,15 +83,22 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
         const enum column_type type = schema->columns[i].type;
         const bool is_phrase = type == COLUMN_RECOVERY || type == COLUMN_WORST;
         if (schema->columns[i].text_title != NULL) {
-            layout_column(&layout, is_phrase ? LAYOUT_PHRASE : LAYOUT_NUMBER,
+            layout_column(&layout,
+                          is_phrase             ? LAYOUT_PHRASE
+                          : type == COLUMN_TEXT ? LAYOUT_WORD
+                                                : LAYOUT_NUMBER,
                           schema->columns[i].text_title);
         }
     }
-    for (const struct table_row *row = table->first; row != NULL; row = row->next) {
+    const uint32_t count = table->row_count / (table->is_uniform ? outcome->cell_count : 1);
+    const bool is_cut = schema->text_rows_max > 0 && count > schema->text_rows_max;
+    const uint32_t shown = is_cut ? schema->text_rows_max : count;
+    const struct table_row *row = table->first;
+    for (uint32_t index = 0; index < shown; index++, row = row->next) {
         const struct outcome_cell *cell = &outcome->cells[row->cell];
         const char *name = schema->columns[0].type == COLUMN_NAME ? row->values[0].text : "";
         layout_row(&layout, *name == '\0' ? text_cell_name(cell)
-                            : *cell->name == '\0'
+                            : *cell->name == '\0' || table->is_uniform
                                 ? name
                                 : arena_printf(&layout.arena, "%s (%s)", name, cell->name));
         for (uint32_t i = 0; i < schema->column_count; i++) {
@@ -88,6 +108,10 @@ static void print_table(const struct outcome *outcome, const struct outcome_tabl
                 layout_value(&layout, "%s", text_of(&field));
             }
         }
+    }
+    if (is_cut) {
+        layout_note(&layout, arena_printf(&layout.arena, "The report and JSON have all %u rows.",
+                                          table->row_count));
     }
     layout_finish(&layout, out);
     text_release(&field);

@@ -13,6 +13,7 @@
 #include "sim/base/vec.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/judging.h"
+#include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 
 #include <glob.h>
@@ -223,7 +224,7 @@ static void check_statement(const struct run_spec *spec, const struct spec_sql *
 }
 
 /* Whether a text is a statement, SQLite knows, and it must be set up for the models first. */
-static bool prepare_plan(const struct plan *plan, struct diag *diag)
+static bool prepare_plan(struct plan *plan, struct diag *diag)
 {
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         if (!catalog_check_nodes(&plan->cells[i].spec, diag)) {
@@ -239,7 +240,7 @@ static bool prepare_plan(const struct plan *plan, struct diag *diag)
             }
         }
     }
-    return diag->count == 0;
+    return diag->count == 0 && capacity_resolve(plan, diag);
 }
 
 /* Keeps the warnings that this process has not printed: an experiment opens its scenario often. */

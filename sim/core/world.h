@@ -24,6 +24,7 @@ struct fault_set;
 struct audit;
 struct host;
 struct item;
+struct usage;
 
 enum world_end {
     WORLD_RUNNING,
@@ -62,6 +63,8 @@ struct world {
     struct audit *audit;
     uint64_t steps;     /* at this instant, see world_step */
     uint64_t steps_max; /* set by world_new, may be changed */
+    int64_t usage_due_ns; /* when usage_advance has work to do */
+    struct usage *usage;
     bool is_spinning;
     struct host *hosts;
     uint32_t host_count;

@@ -87,6 +87,7 @@ struct disk {
     uint32_t flight_free;
     uint32_t life;            /* of the process; part of every ticket */
     int64_t free_at_ns;       /* when the device has served all that it was asked so far */
+    uint64_t booked_ns;       /* the sum of all service times */
     int64_t operation_ns_min; /* 1/iops */
     uint64_t syncs;
     struct disk_inode_table inodes;
@@ -209,6 +210,7 @@ static int64_t occupy(struct disk *disk, int64_t now_ns, const struct dist *late
     cost = cost < disk->operation_ns_min ? disk->operation_ns_min : cost;
     int64_t start = now_ns > disk->free_at_ns ? now_ns : disk->free_at_ns;
     disk->free_at_ns = add_ns(start, cost);
+    disk->booked_ns += (uint64_t)(disk->free_at_ns - start);
     return disk->free_at_ns;
 }
 
@@ -750,6 +752,7 @@ void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival su
     disk->power.state = state;
     disk_power_lose(&disk->power, &disk->inodes, &disk->directory, disk->spec, survival,
                     &disk->rng);
+    disk->booked_ns = disk_busy_ns(disk, now_ns);
     disk->free_at_ns = 0;
 }
 
@@ -884,6 +887,11 @@ uint64_t disk_used_bytes(const struct disk *disk)
 uint64_t disk_syncs(const struct disk *disk)
 {
     return disk->syncs;
+}
+
+uint64_t disk_busy_ns(const struct disk *disk, int64_t at_ns)
+{
+    return disk->booked_ns - (disk->free_at_ns > at_ns ? (uint64_t)(disk->free_at_ns - at_ns) : 0);
 }
 
 uint64_t disk_durable_digest(const struct disk *disk)

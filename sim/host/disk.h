@@ -149,6 +149,9 @@ bool disk_glance(const struct disk *disk, const char *name, struct disk_glance *
 /* For tests, digests and reports. */
 uint64_t disk_used_bytes(const struct disk *disk);
 uint64_t disk_syncs(const struct disk *disk);
+/* How long the device has been busy by `at_ns`, which is not before the latest call. It is never
+ * reset: use differences. */
+uint64_t disk_busy_ns(const struct disk *disk, int64_t at_ns);
 /* Hash of all durable names and contents. */
 uint64_t disk_durable_digest(const struct disk *disk);
 

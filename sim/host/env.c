@@ -10,6 +10,7 @@
 #include "sim/host/env_notes.h"
 #include "sim/host/node.h"
 #include "sim/spec/model.h"
+#include "sim/host/usage.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -739,6 +740,10 @@ static void trace_see(struct sq_env *env, enum sq_see what, uint64_t a, uint64_t
     struct node *node = node_of(env);
     struct world *world = node->world;
     ASSERT((unsigned)what < SQ_SEE_COUNT);
+    if (what == SQ_SEE_WORKERS) {
+        usage_set_workers(world, node->index, a, b);
+        return;
+    }
     /* Who has which update follows from messages, which are in the digest: it is for judges. */
     const bool is_of_updates = what == SQ_SEE_UPDATED || what == SQ_SEE_HEARD;
     if (is_of_updates && !world->observer->wants_updates) {

@@ -17,6 +17,7 @@
 #include "sim/fault/fault.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
+#include "sim/host/usage.h"
 
 #include <string.h>
 
@@ -719,6 +720,7 @@ void node_crash(struct node *node, enum sq_life how)
     node->state = NODE_DOWN;
     node->life++;
     node->is_paused = false;
+    usage_set_workers(node->world, node->index, 0, 0);
     cpu_cancel(&node->main_job);
     for (uint32_t i = 0; i < node->tasks.count; i++) {
         task_abandon(*(struct task **)vec_at(&node->tasks, i));

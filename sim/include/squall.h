@@ -34,7 +34,7 @@ extern "C" {
 /* Raised with whatever is added below: a plug-in runs in the squall that it was built with the
  * header of and in later ones, and an older one, which lacks what the plug-in may use, refuses it.
  *     16: sq_observer.on_held and .on_role; calls of sq_trace_ops.always that hold are counted;
- *         sq_trace_ops.note, .input and .host_error; sq_life_event.is_isolated
+ *         sq_trace_ops.note, .input and .host_error; sq_life_event.is_isolated; SQ_SEE_WORKERS
  *     15: sq_fiber_ops.rest
  *     14: SQ_OPTION_LIST, SQ_OPTION_MAP; sq_model.end, .broken, .refuse and .code,
  *         sq_fiber_ops.fail
@@ -397,7 +397,9 @@ enum sq_role {
     /* of the author; c: session << 32 | sequence of the request, 0: none */                       \
     X(SQ_SEE_HEARD, "heard") /* a: author, b: number; this process has what others made of the */  \
     /* author's updates up to that number, from now on. An author is whatever has its updates */   \
-    /* heard of in the order of their numbers: a process, or each update by itself */
+    /* heard of in the order of their numbers: a process, or each update by itself */          \
+    X(SQ_SEE_WORKERS, "workers") /* a: busy workers from now on, b: all workers. It is only for */ \
+    /* the utilization table: traces, digests and observers do not have it */
 
 enum sq_see {
 #define SQ_SEE_ENUM(code, name) code,

@@ -205,6 +205,14 @@ static const struct schema_key load_keys[] = {
      .example = "200/s",
      .description = "Arrival rate (constant-arrival-rate). Give operations per second, or a plain "
                     "number per 'timeUnit'"},
+    {.name = "utilization",
+     .type = SCHEMA_RATIO,
+     .min = 1000,
+     .max = 10000000,
+     .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall "
+                    "measures the capacity of each configuration for this load alone, without "
+                    "faults or retries. Setting or sweeping one of the two keys removes the other",
+     .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
      .min = 1000,
@@ -338,7 +346,7 @@ struct executor_row {
 
 /* In the order of the choices of load.executor, which is that of enum spec_executor. */
 static const struct executor_row executor_rows[] = {
-    {"constant-arrival-rate", " rate ", " rate timeUnit duration "},
+    {"constant-arrival-rate", " rate ", " rate utilization timeUnit duration "},
     {"ramping-arrival-rate", " stages ", " startRate stages timeUnit "},
     {"constant-vus", " vus ", " vus thinkTime duration "},
     {"ramping-vus", " stages ", " startVUs stages thinkTime "},
@@ -349,8 +357,9 @@ static const struct executor_row executor_rows[] = {
 static void check_executor_keys(struct build *build, struct view load,
                                 const struct executor_row *row)
 {
-    static const char *const keys[] = {"rate",      "timeUnit", "duration", "startRate",  "vus",
-                                       "thinkTime", "stages",   "startVUs", "operations", "replay"};
+    static const char *const keys[] = {"rate",       "timeUnit",  "duration",   "startRate",
+                                       "vus",        "thinkTime", "stages",     "startVUs",
+                                       "operations", "replay",    "utilization"};
     for (uint32_t index = 0; index < ARRAY_COUNT(keys); index++) {
         char spaced[32];
         snprintf(spaced, sizeof(spaced), " %s ", keys[index]);
@@ -359,7 +368,11 @@ static void check_executor_keys(struct build *build, struct view load,
             build_complain(build, load, keys[index], "'%s' is not valid for the executor '%s'",
                            keys[index], row->name);
         }
-        if (!is_there && strstr(row->needed, spaced) != NULL) {
+        const bool is_replaced = index == 0 && view_has(load, "utilization");
+        if (is_there && is_replaced) {
+            build_complain(build, load, "rate", "give either 'rate' or 'utilization', not both");
+        }
+        if (!is_there && !is_replaced && strstr(row->needed, spaced) != NULL) {
             build_complain(build, load, NULL, "the executor '%s' needs '%s'", row->name,
                            keys[index]);
         }
@@ -413,6 +426,11 @@ static void read_executor(struct build *build, struct view view, struct spec_loa
     bool is_ramp = load->executor == SPEC_RAMPING_ARRIVAL_RATE || has_users;
     int64_t rate = read_rate(build, view, is_ramp ? "startRate" : "rate", &rates);
     load->rate_per_1000s = rate == NO_RATE ? 0 : rate;
+    if (view_has(view, "utilization")) {
+        load->utilization = view_number(view, "utilization", 0);
+        load->utilization_place = view_node(view, "utilization")->place;
+        load->rate_per_1000s = 1000;
+    }
     uint32_t count = view_count(view, "stages");
     struct spec_stage *stages = arena_alloc_array(build->arena, count + 1, sizeof(*stages));
     int64_t total = 0;

@@ -318,6 +318,27 @@ static void read_seeds(struct scenario *scenario, const struct yaml_node *comple
 /* ------------------------------------------------------------------------------- compiling */
 
 /* The tree with settings applied. NULL after a report. */
+/* A load has a rate or a utilization: setting one of them removes the other. */
+static const struct yaml_node *without_rival(const struct yaml_node *tree, const char *path,
+                                             struct arena *arena)
+{
+    const char *key = strrchr(path, '.');
+    if (strncmp(path, "load.", 5) != 0 || key != strchr(path + 5, '.')) {
+        return tree;
+    }
+    const char *rival = strcmp(key, ".rate") == 0          ? "utilization"
+                        : strcmp(key, ".utilization") == 0 ? "rate"
+                                                           : NULL;
+    const char *name = arena_strndup(arena, path + 5, (size_t)(key - path - 5));
+    const struct yaml_node *loads = yaml_find(tree, "load");
+    const struct yaml_node *load = yaml_find(loads, name);
+    if (rival == NULL || yaml_find(load, rival) == NULL || yaml_find(load, key + 1) == NULL) {
+        return tree;
+    }
+    loads = yaml_with(arena, loads, yaml_find_key(loads, name), without(arena, load, rival));
+    return yaml_with(arena, tree, yaml_find_key(tree, "load"), loads);
+}
+
 static const struct yaml_node *apply(const struct scenario *scenario, const struct yaml_node *tree,
                                      const struct scenario_setting *settings, uint32_t count,
                                      struct arena *arena, struct diag *diag)
@@ -340,7 +361,7 @@ static const struct yaml_node *apply(const struct scenario *scenario, const stru
             diag_error(diag, setting->place, (uint32_t)strlen(setting->path), "%s", err.text);
             return NULL;
         }
-        tree = next;
+        tree = without_rival(next, setting->path, arena);
     }
     return tree;
 }

@@ -144,7 +144,7 @@ static const struct yaml_node *put_burst(struct shrink *shrink, const struct shr
                                          int64_t value)
 {
     static const char *const others[] = {"rate",     "timeUnit", "arrivals",  "startRate", "stages",
-                                         "startVUs", "vus",      "thinkTime", "duration"};
+                                         "startVUs", "vus",      "thinkTime", "duration",  "utilization"};
     struct arena *arena = &shrink->arena;
     const struct yaml_node *load = tree_edit_at(knob->base, knob->path);
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
@@ -159,8 +159,12 @@ static const struct yaml_node *put_burst(struct shrink *shrink, const struct shr
 static const struct yaml_node *put_rate(struct shrink *shrink, const struct shrink_knob *knob,
                                         int64_t value)
 {
-    return tree_edit_put(&shrink->arena, knob->base, knob->path,
-                         arena_printf(&shrink->arena, "%lld/s", (long long)value));
+    struct arena *arena = &shrink->arena;
+    const char *path = arena_strndup(arena, knob->path, strlen(knob->path) - strlen(".rate"));
+    const struct yaml_node *load = tree_edit_at(knob->base, path);
+    load = tree_edit_with(arena, load, "utilization", NULL);
+    load = tree_edit_with(arena, load, "rate", arena_printf(arena, "%lld/s", (long long)value));
+    return tree_edit_put_node(arena, knob->base, path, load);
 }
 
 static const struct yaml_node *put_duration(struct shrink *shrink, const struct shrink_knob *knob,

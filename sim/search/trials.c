@@ -5,6 +5,7 @@
 #include "sim/search/trials.h"
 
 #include "sim/base/base.h"
+#include "sim/worker/capacity.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/interrupt.h"
 #include "sim/worker/machine.h"
@@ -48,8 +49,12 @@ bool trials_open(const char *file, const struct yaml_node *tree, struct trials_p
     diag = diag != NULL ? diag : &own;
     yaml_write(tree, &text);
     opened->scenario = scenario_parse(file, text_of(&text), text.length, catalog_get(), diag);
-    const bool is_built =
+    bool is_built =
         opened->scenario != NULL && plan_build(&opened->plan, opened->scenario, &none, diag);
+    if (is_built && !capacity_resolve(&opened->plan, diag)) {
+        plan_release(&opened->plan);
+        is_built = false;
+    }
     if (!is_built) {
         scenario_free(opened->scenario);
     }

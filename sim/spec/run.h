@@ -187,6 +187,11 @@ struct spec_load {
     int64_t start_ns;
     int64_t duration_ns; /* INT64_MAX = to the end */
     int64_t rate_per_1000s;
+    /* Millionths; 0: the scenario gives a rate. Otherwise the rate is a placeholder until
+     * capacity_resolve has set it and the capacity (sim/worker/capacity.h). */
+    int64_t utilization;
+    int64_t capacity_per_1000s;
+    struct spec_place utilization_place;
     const struct spec_stage *stages; /* RAMPING: from rate_per_1000s, or vus */
     uint32_t stage_count;
     uint32_t vus;

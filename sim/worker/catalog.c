@@ -145,6 +145,11 @@ void catalog_run_nothing(void)
     runs_nothing = true;
 }
 
+bool catalog_runs_nothing(void)
+{
+    return runs_nothing;
+}
+
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
 {
     const struct spec_place place = {spec->file, 0, 0};

@@ -23,6 +23,7 @@ void catalog_allow_programs(void);
 bool catalog_allows_programs(void);
 /* From now on scenarios are only parsed, so their runtime requirements are not checked. */
 void catalog_run_nothing(void);
+bool catalog_runs_nothing(void);
 /* Checks that these nodes are able and permitted to run here. */
 bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag);
 

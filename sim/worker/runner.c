@@ -15,6 +15,7 @@
 #include "sim/host/node.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/usage_export.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -266,6 +267,7 @@ void runner_finish(struct runner *runner, int64_t cpu_ns, struct run_result *res
     judge_finish(runner->judge, &end, result);
     add_calls(world, result);
     add_notes(world, result);
+    usage_export(world, result);
     runner->cell = NULL;
 }
 

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The names under which a result stores utilization and the traffic of tiers. Runs write them, and
+ * tables and charts read them. */
+#ifndef SQUALL_ANALYSIS_USAGE_NAMES_H
+#define SQUALL_ANALYSIS_USAGE_NAMES_H
+
+/* Metrics: the prefix, then "GROUP RESOURCE". The values are fractions of 1. */
+#define USAGE_MEAN    "utilization.mean "
+#define USAGE_BUSIEST "utilization.busiest "
+#define USAGE_PEAK    "utilization.peak "
+/* Metrics: the prefix, then "CALLER -> GROUP". */
+#define USAGE_REQUESTS "tier.requests "
+#define USAGE_ATTEMPTS "tier.attempts "
+/* Metrics: the prefix, then the name of a load. The values are per second. */
+#define USAGE_CAPACITY "load.capacity "
+#define USAGE_RATE     "load.rate "
+
+/* Gauges in thousandths. Their node is "GROUP RESOURCE" or "CALLER -> GROUP". */
+#define USAGE_GAUGE_UTILIZATION "squall.utilization"
+#define USAGE_GAUGE_ATTEMPTS    "squall.attempts-per-request"
+
+#endif

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Two charts of one run per configuration: the utilization of each group, and the attempts per
+ * request of each tier, over time. */
+#include "reports/plot/plot.h"
+
+#include "analysis/usage_names.h"
+#include "sim/base/base.h"
+
+#include <math.h>
+#include <string.h>
+
+#define FIGURES_MAX 6
+#define LINES_MAX   12
+
+#define WIDTH  960U
+#define HEIGHT 340U
+#define LEFT   92U
+#define RIGHT  724U
+#define LEGEND 730U
+#define TOP    58U
+#define BOTTOM 285U
+
+struct chart_kind {
+    const char *name;
+    const char *gauge;
+    const char *title;
+    const char *axis;
+    const char *caption;
+    double scale;   /* from thousandths to the unit of the axis */
+    double top_min; /* of the axis */
+};
+
+struct chart {
+    const struct chart_kind *kind;
+    struct report_data *data;
+    struct figure figure;
+    const char *names[LINES_MAX];
+    struct text lines[LINES_MAX]; /* CSV */
+    uint32_t line_count;
+    bool has_more;
+    double high;
+};
+
+/* Columns: subject, middle of the window in seconds, value. Rows are ordered by the first two. */
+static bool on_window(void *context, const struct results_row *row)
+{
+    struct chart *chart = context;
+    const char *name = row->values[0].text;
+    if (chart->line_count == 0 || strcmp(chart->names[chart->line_count - 1], name) != 0) {
+        if (chart->line_count == LINES_MAX) {
+            chart->has_more = true;
+            return false;
+        }
+        chart->names[chart->line_count] = arena_strdup(&chart->data->arena, name);
+        text_init(&chart->lines[chart->line_count]);
+        text_add(&chart->lines[chart->line_count++], "t_s,value\n");
+    }
+    const double value = row->values[2].real * chart->kind->scale;
+    text_printf(&chart->lines[chart->line_count - 1], "%.9g,%.9g\n", row->values[1].real, value);
+    chart->high = fmax(chart->high, value);
+    return true;
+}
+
+static void add_script(struct chart *chart, double end_s, bool has_shade)
+{
+    struct figure *figure = &chart->figure;
+    struct text *script = &figure->script;
+    const struct plot_panel panel = {LEFT, TOP, RIGHT, BOTTOM};
+    const double top =
+        chart->high < chart->kind->top_min ? chart->kind->top_min : plot_ceiling(chart->high);
+    plot_panel_add(figure, &panel);
+    plot_axis_label(figure, &panel, chart->kind->axis);
+    text_printf(script,
+                "set xrange [0:%.9g]\nset yrange [0:%.9g]\nset border 3\nset xtics nomirror out\n"
+                "set ytics nomirror out\nset xlabel 'simulated time (s)' offset 0,0.4\n"
+                "set key at screen %.5f, screen %.5f left top Left reverse samplen 2 spacing 1.2 "
+                "noenhanced\nplot ",
+                end_s, top, (double)LEGEND / WIDTH, 1 - ((double)TOP / HEIGHT));
+    if (has_shade) {
+        plot_shade_add(figure, "-shade", top);
+    }
+    for (uint32_t i = 0; i < chart->line_count; i++) {
+        text_printf(script, "%s'data/%s-%u.csv' using 1:2 with lines linestyle %u title ",
+                    i == 0 ? "" : ", \\\n", figure->name, i + 1, (i % GNUPLOT_LINES) + 1);
+        gnuplot_quote(script, chart->names[i], PLOT_KEY_TITLE_MAX);
+    }
+    text_add(script, "\n");
+}
+
+static bool finish(struct plot_context *context, struct chart *chart,
+                   const struct report_cell *cell, const struct report_run *run, struct err *err)
+{
+    struct report_data *data = context->data;
+    struct report_series series;
+    bool has_shade = false;
+    if (!report_series_load(&series, data, run, 1, err)) {
+        return false;
+    }
+    bool is_fine = plot_shade_csv(&chart->figure, "-shade", &series, &has_shade, err);
+    for (uint32_t i = 0; i < chart->line_count && is_fine; i++) {
+        is_fine = figure_write_csv(&chart->figure, arena_printf(&data->arena, "-%u", i + 1),
+                                   &chart->lines[i], err);
+    }
+    const bool is_swept = cell->label[0] != '\0';
+    const char *which = arena_printf(&data->arena, "%s%sseed %s", is_swept ? cell->name : "",
+                                     is_swept ? ", " : "", plot_short_seed(data, run->seed));
+    plot_label_add(&chart->figure, LEFT, 20, 15, "left", chart->kind->title);
+    plot_label_add(&chart->figure, LEFT, 40, 12, "left textcolor rgb '#555555'", which);
+    add_script(chart, series.end_s, has_shade);
+    report_series_release(&series);
+    const struct plot_figure about = {
+        .title = arena_printf(&data->arena, "%s: %s", chart->kind->title, which),
+        .caption = arena_printf(&data->arena, "%s Shading marks active faults.%s",
+                                chart->kind->caption,
+                                chart->has_more ? " Further lines are omitted." : ""),
+    };
+    return is_fine && plot_finish(context, &chart->figure, &about, err);
+}
+
+static bool draw(struct plot_context *context, const struct chart_kind *kind,
+                 const struct report_cell *cell, const struct report_run *run, struct err *err)
+{
+    struct report_data *data = context->data;
+    struct chart chart = {.kind = kind, .data = data};
+    const char *parameters[] = {arena_printf(&data->arena, "%lld", (long long)run->run_id),
+                                kind->gauge};
+    const char *name =
+        arena_printf(&data->arena, "%s-%u", kind->name, (uint32_t)(cell - data->cells) + 1);
+    figure_init(&chart.figure, context->folder, name, context->format, WIDTH, HEIGHT);
+    const bool is_fine = results_query(data->results,
+                                       "SELECT node, (t_ns+dur_ns/2)/1e9, 1.0*sum FROM gauge "
+                                       "WHERE run_id=CAST(?1 AS INTEGER) AND name=?2 "
+                                       "ORDER BY node, t_ns",
+                                       parameters, 2, on_window, &chart, err) &&
+                         (chart.line_count == 0 || finish(context, &chart, cell, run, err));
+    for (uint32_t i = 0; i < chart.line_count; i++) {
+        text_release(&chart.lines[i]);
+    }
+    figure_release(&chart.figure);
+    return is_fine;
+}
+
+static bool draw_all(struct plot_context *context, const struct chart_kind *kind, struct err *err)
+{
+    struct report_data *data = context->data;
+    int64_t tables = 0;
+    if (!results_query_integer(data->results,
+                               "SELECT count(*) FROM sqlite_master WHERE name = 'gauge'", 0,
+                               &tables, err)) {
+        return false;
+    }
+    const char *seed = plot_common_seed(data);
+    const uint32_t before = context->figures.count;
+    for (uint32_t i = 0; i < data->cell_count && tables > 0; i++) {
+        const struct report_cell *cell = &data->cells[i];
+        const struct report_run *run = seed == NULL ? NULL : plot_run_of(cell, seed);
+        run = run == NULL && cell->kept_count > 0 ? &cell->kept[0] : run;
+        if (run != NULL && context->figures.count - before == FIGURES_MAX) {
+            plot_note(context, "%s is shown for the first %u configurations only.", kind->title,
+                      FIGURES_MAX);
+            break;
+        }
+        if (run != NULL && !draw(context, kind, cell, run, err)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool plot_utilization(struct plot_context *context, struct err *err)
+{
+    static const struct chart_kind kind = {
+        .name = "utilization",
+        .gauge = USAGE_GAUGE_UTILIZATION,
+        .title = "Utilization over time",
+        .axis = "utilization (%)",
+        .caption = "Each line shows the busiest node of a group in one run.",
+        .scale = 0.1,
+        .top_min = 105,
+    };
+    return draw_all(context, &kind, err);
+}
+
+bool plot_tiers(struct plot_context *context, struct err *err)
+{
+    static const struct chart_kind kind = {
+        .name = "tiers",
+        .gauge = USAGE_GAUGE_ATTEMPTS,
+        .title = "Attempts per request by tier",
+        .axis = "attempts per request",
+        .caption = "Each line divides a caller's attempts by its new requests in one run, from the "
+                   "end of the warm-up. 1 means no retries.",
+        .scale = 0.001,
+        .top_min = 2,
+    };
+    return draw_all(context, &kind, err);
+}

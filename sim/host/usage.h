@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Measures the utilization of CPUs, disks and workers per group, and the requests and attempts of
+ * each caller, in windows of simulated time. It only reads counters between events. It schedules
+ * no event and writes no trace record, so a run is the same with and without it.
+ *
+ * The copies of a group count as one group. Only the first USAGE_GROUPS_MAX groups and
+ * USAGE_TIERS_MAX callers are measured. */
+#ifndef SQUALL_SIM_USAGE_H
+#define SQUALL_SIM_USAGE_H
+
+#include "sim/core/world.h"
+
+#define USAGE_GROUPS_MAX 16
+#define USAGE_TIERS_MAX  16
+#define USAGE_FULL       1000000 /* a utilization of 100% */
+
+enum usage_resource { USAGE_CPU, USAGE_DISK, USAGE_WORKERS, USAGE_RESOURCE_COUNT };
+
+struct usage_group {
+    const char *name;
+    sq_node first;
+    uint32_t count;
+    /* By window: the utilization of the busiest node. */
+    uint32_t *busiest[USAGE_RESOURCE_COUNT];
+};
+
+/* One caller and the group that it calls. */
+struct usage_tier {
+    const char *caller;
+    uint32_t index; /* for world_calls */
+    uint32_t first_group;
+    uint32_t group_count;
+    const char *callee;
+    /* By window boundary: totals since the start of the run. Attempts count after the warm-up. */
+    uint64_t *requests;
+    uint64_t *attempts;
+};
+
+struct usage_node;
+
+/* Window i is [start_ns + i * window_ns, start_ns + (i + 1) * window_ns), except that the last one
+ * may be shorter. One of them starts at the end of the warm-up. */
+struct usage {
+    int64_t start_ns;
+    int64_t window_ns;
+    int64_t warmup_ns;
+    int64_t limit_ns;
+    int64_t sampled_ns;    /* the latest boundary */
+    uint32_t sample_count; /* boundaries so far: one more than there are windows */
+    struct usage_group groups[USAGE_GROUPS_MAX];
+    uint32_t group_count;
+    struct usage_tier tiers[USAGE_TIERS_MAX]; /* none if no group calls another */
+    uint32_t tier_count;
+    struct usage_node *nodes;
+};
+
+/* Utilization after the warm-up, out of USAGE_FULL. */
+struct usage_summary {
+    uint32_t mean;    /* of all nodes */
+    uint32_t busiest; /* the mean of the busiest node */
+    uint32_t peak;    /* the busiest node in the busiest window */
+};
+
+/* Sets world->usage for a new run, after hosts and nodes are reset and before any node boots. */
+void usage_start(struct world *world);
+/* Closes the windows that end by `until_ns`. No event before then may be pending. */
+void usage_advance(struct world *world, int64_t until_ns);
+/* Closes the last window at `end_ns` or the time limit, whichever is earlier. */
+void usage_stop(struct world *world, int64_t end_ns);
+/* The node has `busy` of its `total` workers in use from now on. */
+void usage_set_workers(struct world *world, sq_node node, uint64_t busy, uint64_t total);
+/* After usage_stop. False: the group never used the resource after the warm-up. */
+bool usage_summarize(const struct usage *usage, const struct usage_group *group,
+                     enum usage_resource resource, struct usage_summary *summary);
+/* The first window after the warm-up, and the number of windows of full length. */
+uint32_t usage_first_measured(const struct usage *usage);
+uint32_t usage_full_windows(const struct usage *usage);
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Totals become metrics, and time series become gauges. Both follow those of the model, so they
+ * never displace them when a result is full. */
+#include "sim/worker/usage_export.h"
+
+#include "analysis/usage_names.h"
+#include "sim/base/base.h"
+#include "sim/host/usage.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SUBJECT_SIZE 160
+
+static void add_metric(struct run_result *result, const char *prefix, const char *subject,
+                       double value)
+{
+    char name[RESULT_METRIC_SIZE];
+    (void)snprintf(name, sizeof(name), "%s%s", prefix, subject);
+    result_add_metric(result, name, value);
+}
+
+/* False: the result keeps no series, has no room, or has this one already. */
+static bool add_gauge(const struct usage *usage, const char *name, const char *subject,
+                      struct run_result *result)
+{
+    if (result->windows.count == 0 || result->gauges.count == RESULT_GAUGES_MAX) {
+        return false;
+    }
+    struct result_gauge gauge = {.window_ns = usage->window_ns};
+    result_copy_text(gauge.name, sizeof(gauge.name), name);
+    result_copy_text(gauge.node, sizeof(gauge.node), subject);
+    for (uint32_t i = 0; i < result->gauges.count; i++) {
+        const struct result_gauge *other = vec_at(&result->gauges, i);
+        if (strcmp(other->name, gauge.name) == 0 && strcmp(other->node, gauge.node) == 0) {
+            return false;
+        }
+    }
+    vec_append(&result->gauges, &gauge);
+    return true;
+}
+
+/* Adds a window to the latest gauge. */
+static void add_window(const struct usage *usage, uint32_t window, struct run_result *result,
+                       int64_t value)
+{
+    const int64_t t_ns = usage->start_ns + (window * usage->window_ns);
+    const struct result_gauge_window row = {
+        result->gauges.count - 1, t_ns, 1, value, value, value, value, t_ns};
+    if (result->gauge_windows.count < RESULT_GAUGE_WINDOWS_MAX) {
+        vec_append(&result->gauge_windows, &row);
+    }
+}
+
+static void add_group(const struct usage *usage, const struct usage_group *group,
+                      enum usage_resource resource, struct run_result *result)
+{
+    static const char *const names[USAGE_RESOURCE_COUNT] = {"CPU", "disk", "workers"};
+    struct usage_summary summary;
+    char subject[SUBJECT_SIZE];
+    const bool is_used = usage_summarize(usage, group, resource, &summary);
+    if (!is_used) {
+        return;
+    }
+    (void)snprintf(subject, sizeof(subject), "%s %s", group->name, names[resource]);
+    add_metric(result, USAGE_MEAN, subject, (double)summary.mean / USAGE_FULL);
+    add_metric(result, USAGE_BUSIEST, subject, (double)summary.busiest / USAGE_FULL);
+    add_metric(result, USAGE_PEAK, subject, (double)summary.peak / USAGE_FULL);
+    if (add_gauge(usage, USAGE_GAUGE_UTILIZATION, subject, result)) {
+        for (uint32_t i = 0; i < usage_full_windows(usage); i++) {
+            add_window(usage, i, result, group->busiest[resource][i] / (USAGE_FULL / 1000));
+        }
+    }
+}
+
+static void add_tier(const struct usage *usage, const struct usage_tier *tier,
+                     struct run_result *result)
+{
+    const uint32_t first = usage_first_measured(usage);
+    char subject[SUBJECT_SIZE];
+    if (usage->sample_count <= first + 1) {
+        return;
+    }
+    const uint32_t last = usage->sample_count - 1;
+    (void)snprintf(subject, sizeof(subject), "%s -> %s", tier->caller, tier->callee);
+    add_metric(result, USAGE_REQUESTS, subject,
+               (double)(tier->requests[last] - tier->requests[first]));
+    add_metric(result, USAGE_ATTEMPTS, subject,
+               (double)(tier->attempts[last] - tier->attempts[first]));
+    if (!add_gauge(usage, USAGE_GAUGE_ATTEMPTS, subject, result)) {
+        return;
+    }
+    for (uint32_t i = first; i < usage_full_windows(usage); i++) {
+        const uint64_t requests = tier->requests[i + 1] - tier->requests[i];
+        const uint64_t attempts = tier->attempts[i + 1] - tier->attempts[i];
+        if (requests > 0) {
+            add_window(usage, i, result, (int64_t)(attempts * 1000 / requests));
+        }
+    }
+}
+
+void usage_export(const struct world *world, struct run_result *result)
+{
+    const struct usage *usage = world->usage;
+    for (uint32_t i = 0; i < world->spec->load_count; i++) {
+        const struct spec_load *load = &world->spec->loads[i];
+        if (load->utilization > 0) {
+            ASSERT(load->capacity_per_1000s > 0);
+            add_metric(result, USAGE_CAPACITY, load->name, (double)load->capacity_per_1000s / 1000);
+            add_metric(result, USAGE_RATE, load->name, (double)load->rate_per_1000s / 1000);
+        }
+    }
+    for (uint32_t i = 0; i < usage->group_count; i++) {
+        for (uint32_t k = 0; k < USAGE_RESOURCE_COUNT; k++) {
+            add_group(usage, &usage->groups[i], (enum usage_resource)k, result);
+        }
+    }
+    for (uint32_t i = 0; i < usage->tier_count; i++) {
+        add_tier(usage, &usage->tiers[i], result);
+    }
+}
