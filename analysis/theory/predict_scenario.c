@@ -173,6 +173,42 @@ static void read_trigger(const struct run_spec *spec, double load_per_s,
     }
 }
 
+/* A tier without a service time forwards requests, so its retries are what reach the server. */
+static const struct spec_client *retrying_client(const struct run_spec *spec,
+                                                 const struct spec_load *load, struct text *notes)
+{
+    const struct spec_group *group = &spec->groups[load->client.target_group];
+    if (group->client_count != 1 || option_of(group, "serviceTime") != NULL ||
+        group->clients[0].attempts_max == 1) {
+        return &load->client;
+    }
+    if (load->client.attempts_max > 1) {
+        text_printf(notes, "  - the retries of the group '%s' are ignored\n", group->name);
+        return &load->client;
+    }
+    text_printf(notes, "  - the timeout and retry policy of the group '%s' are used\n",
+                group->name);
+    return &group->clients[0];
+}
+
+static void read_capacity(const struct run_spec *spec, const struct spec_load *load,
+                          struct predict_system *system, struct text *notes)
+{
+    const struct spec_group *group = &spec->groups[load->client.target_group];
+    const bool is_described = option_of(group, "serviceTime") != NULL && group->count == 1 &&
+                              is_choice(group, "target", "");
+    if (load->capacity_per_1000s == 0 || is_described) {
+        read_server(group, system, notes);
+        return;
+    }
+    const double per_s = (double)load->capacity_per_1000s / PER_1000S;
+    system->capacity_per_s = per_s / spec_copies(&load->client);
+    text_printf(notes,
+                "  - the capacity of %.10g/s was measured without faults or retries\n"
+                "  - the system is modeled as one queue with exponential service times\n",
+                per_s);
+}
+
 bool predict_from_spec(const struct run_spec *spec, struct predict_request *request,
                        struct text *notes, struct err *err)
 {
@@ -193,8 +229,8 @@ bool predict_from_spec(const struct run_spec *spec, struct predict_request *requ
     if (load->rate_per_1000s == 0) {
         text_printf(notes, "  - the load '%s' has no rate; specify one with --load\n", load->name);
     }
-    read_server(&spec->groups[load->client.target_group], &request->system, notes);
-    read_client(&load->client, request, notes);
+    read_capacity(spec, load, &request->system, notes);
+    read_client(retrying_client(spec, load, notes), request, notes);
     read_trigger(spec, request->load_per_s, request, notes);
     if (load->client.copies > 1) {
         request->load_per_s /= load->client.copies;

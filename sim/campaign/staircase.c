@@ -120,6 +120,9 @@ static void replace_load(const struct spec_load *load, const struct hysteresis_r
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
         add(sets, arena_printf(sets->arena, "load.%s.%s=null", load->name, others[i]));
     }
+    if (load->utilization > 0) {
+        add(sets, arena_printf(sets->arena, "load.%s.utilization=null", load->name));
+    }
     add(sets, arena_printf(sets->arena, "load.%s.executor=ramping-arrival-rate", load->name));
     add(sets,
         arena_printf(sets->arena, "load.%s.stages=[%s]", load->name, stages_of(ramp, sets->arena)));

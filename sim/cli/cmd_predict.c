@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/cli/predict.h"
+#include "sim/worker/capacity.h"
 
 #include <argp.h>
 #include <string.h>
@@ -385,6 +386,30 @@ static bool complete(struct arguments *arguments, struct err *err)
     UNREACHABLE();
 }
 
+/* Measures the capacity for the first steady load, if neither the model nor --capacity gives it. */
+static void measure_capacity(struct arguments *arguments, const struct run_spec *spec,
+                             struct text *notes)
+{
+    struct predict_request request = arguments->request;
+    struct err err = {0};
+    struct text ignored;
+    text_init(&ignored);
+    bool is_needed =
+        predict_from_spec(spec, &request, &ignored, &err) && request.system.capacity_per_s <= 0;
+    text_release(&ignored);
+    arguments->is_capacity_open = is_needed;
+    for (uint32_t i = 0; i < arguments->given_count; i++) {
+        is_needed = is_needed && arguments->given[i].key != KEY_CAPACITY;
+    }
+    uint32_t load = 0;
+    while (is_needed && spec->loads[load].is_trigger) {
+        load++;
+    }
+    if (is_needed && !capacity_measure(spec, load, &spec->loads[load].capacity_per_1000s, &err)) {
+        text_printf(notes, "  - %s\n", err.text);
+    }
+}
+
 static int read_scenario(struct arguments *arguments, struct text *notes)
 {
     struct opened opened;
@@ -397,6 +422,7 @@ static int read_scenario(struct arguments *arguments, struct text *notes)
         text_printf(notes, "  - the first of %u configurations is used: %s\n",
                     opened.plan.cell_count, opened.plan.cells[0].label);
     }
+    measure_capacity(arguments, &opened.plan.cells[0].spec, notes);
     struct err err = {0};
     if (!predict_from_spec(&opened.plan.cells[0].spec, &arguments->request, notes, &err)) {
         status = fail(&err);
@@ -458,7 +484,6 @@ static int predict(struct arguments *arguments, struct text *text, struct text *
             return status;
         }
     }
-    arguments->is_capacity_open = arguments->request.system.capacity_per_s <= 0;
     if (!read_given(arguments, &err) || !complete(arguments, &err)) {
         fputs(text_of(notes), stderr);
         return fail(&err);

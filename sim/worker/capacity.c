@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A closed loop saturates the system without building an unbounded queue. Short trials double the
- * number of virtual users until two in a row gain less than 5% of goodput. One long trial on that
+ * number of virtual users until two in a row gain less than 5% of goodput. One long trial on the
  * plateau then gives the capacity. The trials run in a child process, because a model may crash or
  * keep state in static variables. */
 #include "sim/worker/capacity.h"
@@ -18,6 +18,7 @@
 #include <string.h>
 
 #define SEED            1
+#define USERS_MIN       256 /* batching can raise goodput again after an early plateau */
 #define USERS_MAX       16384
 #define SHORT_RESPONSES 1000
 #define LONG_RESPONSES  20000
@@ -143,7 +144,8 @@ static void search(void *context, uint32_t load, struct run_result *result)
     uint32_t flat = 0;
     world->cpu_clock_ns = real_cpu_ns;
     result->verdict = VERDICT_FAIL;
-    for (uint32_t users = 1; users <= USERS_MAX && flat < 2; users *= 2) {
+    for (uint32_t users = 1; users <= USERS_MAX && (users <= USERS_MIN || flat < 2);
+         users *= 2) {
         spec.loads[0].vus = users;
         const uint64_t goodput = run_trial(world, &spec, SHORT_RESPONSES);
         if (world->end == WORLD_CPU_LIMIT) {
@@ -151,7 +153,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
             return;
         }
         flat = goodput * 100 > best * 105 ? 0 : flat + 1;
-        plateau_users = goodput * 100 >= best * 90 ? users : plateau_users;
+        plateau_users = goodput * 100 >= best * 95 ? users : plateau_users;
         best = goodput > best ? goodput : best;
     }
     if (flat == 0) {
@@ -176,7 +178,7 @@ bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1
     const bool is_done = fork_run(search, &copy, load, spec->cpu_limit_ns, &result);
     const bool is_cut = result.is_cut;
     const bool is_unbounded = result.verdict == VERDICT_UNKNOWN;
-    *per_1000s = (int64_t)result.ok;
+    *per_1000s = is_done && !is_cut ? (int64_t)result.ok : 0;
     result_release(&result);
     if (!is_done || is_cut) {
         return err_set(err, ERR_INPUT, "the capacity measurement %s",

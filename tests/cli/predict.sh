@@ -48,7 +48,7 @@ expect 2 "needs a --factor below 100%" -- squall predict --capacity 1/s --timeou
 expect 2 "'frost' must be freeze, capacity or load" -- squall predict --capacity 1/s --timeout 1s --trigger frost
 expect 2 'more than one scenario' -- squall predict tiny.yaml echo.yaml
 expect 2 'cannot open the file' -- squall predict nowhere.yaml
-expect 2 'sqlite-single has no service time' '--capacity is missing' -- squall predict tiny.yaml
+expect 0 '^capacity [0-9]+/s' 'was measured without faults or retries' -- squall predict tiny.yaml
 scenario frozen.yaml <<'END'
 system: {model: server, nodes: 1, options: {serviceTime: 100ms, servers: 30, discipline: lifo, queueLimit: 1000, gcHeap: 50},
   host: {cores: 30, cpu: {perMessage: 0s}}}

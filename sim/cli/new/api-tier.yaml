@@ -19,11 +19,10 @@ system:
         deadline: none
         retry: {maxAttempts: 4}  # it recovers with `{preset: aws-standard}`
     - name: store
-      # One queue with one worker: about 100 requests per second.
+      # One worker that serves about 100 requests per second. It queues at most 500.
       model: server
       nodes: 1
-      options: {serviceTime: 10ms}
-      host: {queue: {limit: 1000000}}
+      options: {serviceTime: 10ms, queueLimit: 500, uses: time}
 
 load:
   users: {utilization: 70%, arrivals: poisson, target: api}  # or `rate: 70/s`
@@ -34,7 +33,7 @@ client: {timeout: 5s, deadline: none, retry: {maxAttempts: 1}, route: random}
 faults:
   - {name: stall, kind: NodeChaos, action: pause, selector: {group: store}, at: 10s, duration: 10s}
 
-# Goodput must return within 30 s. If it does not, the load is reduced to 10% for 120 s.
-metastability: {trigger: stall, within: 30s, probe: {kind: shed, to: 10%, for: 120s}}
+# Goodput must return within 30 s. If it does not, the load is reduced to 10% for 60 s.
+metastability: {trigger: stall, within: 30s, probe: {kind: shed, to: 10%, for: 60s}}
 
 seeds: 1..3
