@@ -111,9 +111,9 @@ static bool finish(struct plot_context *context, struct chart *chart,
     report_series_release(&series);
     const struct plot_figure about = {
         .title = arena_printf(&data->arena, "%s: %s", chart->kind->title, which),
-        .caption = arena_printf(&data->arena, "%s Shading marks active faults.%s",
-                                chart->kind->caption,
-                                chart->has_more ? " Further lines are omitted." : ""),
+        .caption =
+            arena_printf(&data->arena, "%s Shading marks active faults.%s", chart->kind->caption,
+                         chart->has_more ? " Further lines are omitted." : ""),
     };
     return is_fine && plot_finish(context, &chart->figure, &about, err);
 }

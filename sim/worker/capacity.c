@@ -144,8 +144,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
     uint32_t flat = 0;
     world->cpu_clock_ns = real_cpu_ns;
     result->verdict = VERDICT_FAIL;
-    for (uint32_t users = 1; users <= USERS_MAX && (users <= USERS_MIN || flat < 2);
-         users *= 2) {
+    for (uint32_t users = 1; users <= USERS_MAX && (users <= USERS_MIN || flat < 2); users *= 2) {
         spec.loads[0].vus = users;
         const uint64_t goodput = run_trial(world, &spec, SHORT_RESPONSES);
         if (world->end == WORLD_CPU_LIMIT) {

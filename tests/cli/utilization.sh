@@ -22,7 +22,7 @@ seventy=' +70\.0% +70\.0% +70\.0%$'
 expect 0 "main CPU$seventy" "main workers$seventy" '!main disk' '!BY TIER' '!measured capacity' \
     '^    web +4 +1s +none ' -- squall run known.yaml --format json=known.json
 holds 'JSON has the utilization and the policy' python3 -c 'import json
-outcome = json.load(open("known.json"))["scenarios"][0]
+outcome = json.load(open("known.json"))["outcomes"][0]
 row = outcome["utilization"][0]
 assert (row["group"], row["resource"], round(row["mean"], 3)) == ("main", "CPU", 0.7)
 assert outcome["retry_policies"][0]["attempts"] == "4"'
@@ -40,7 +40,7 @@ squall: 2
 name: disk
 time: {warmup: 2s, limit: 12s}
 system: {model: sqlite-single, nodes: 1, options: {journal: wal, synchronous: full}}
-disk: {sync: 10ms}
+disk: {default: {fsync: 10ms}}
 load:
   writes: {rate: 20/s, workload: {updateProportion: 100%}}
 seeds: 1
@@ -51,7 +51,7 @@ sed 's/name: known/name: share/; s|rate: 70/s|utilization: 70%|' known.yaml >sha
 chosen='^    web +100/s +70\.0% +70/s$'
 expect 0 "$chosen" "main CPU$seventy" -- squall run share.yaml -j1
 expect 0 "$chosen" -- squall run share.yaml -j2 --seeds 7..9 --out seeds
-expect 0 "$chosen" -- squall run share.yaml --shard 2/2 --out shard
+expect 3 "$chosen" -- squall run share.yaml --shard 2/2 --out shard
 for name in known share; do
     squall replay $name.yaml --seed 2 | grep -o 'digest [0-9a-f]*' | head -n 1 >$name.digest
 done
@@ -82,7 +82,7 @@ expect 0 '^    web +4 +1s ' '!web \(rate' 'main CPU \(rate=20/s\) +20\.0% ' -- s
 expect 0 '' -- squall new api-tier
 expect 1 'metastable \.+ failed in 3' '^    users +(99\.[0-9]|10[01])/s +70\.0% ' 'api -> store +[0-9]+ +[0-9]+ +3\.[0-9]+$' \
     'users -> api +[0-9]+ +[0-9]+ +1\.00$' '!warning' -- squall run api-tier.yaml
-expect 1 '' -- squall report api-tier
+expect 0 '' -- squall report api-tier
 holds 'the page has both charts' sh -c 'ls out/api-tier/report/data/tiers-1-2.csv out/api-tier/report/data/utilization-1-1.csv'
 expect 0 'all runs +stable' -- squall run api-tier.yaml --set system.groups.api.client.retry.preset=aws-standard --out aws
 # Every attempt fails at once, so each request takes all 4.
