@@ -96,7 +96,7 @@ expect 0 'link.yaml: upgraded to version 2' 'new.yaml: already in version 2' -- 
 holds 'a file is upgraded in its place' diff upgrade/wanted.yaml upgrade/old.yaml
 holds 'and keeps its mode and its links' [ "$(stat -c %a upgrade/old.yaml) $(readlink upgrade/link.yaml)" = '640 old.yaml' ]
 expect 2 'add --in-place' -- squall check --upgrade tiny.yaml echo.yaml
-expect 2 'without --normalise' -- squall check --upgrade --set seeds=1 tiny.yaml
+expect 2 'cannot be combined with --normalise' -- squall check --upgrade --set seeds=1 tiny.yaml
 expect 2 'requires --upgrade' -- squall check --in-place tiny.yaml
 sed 's/$/\r/' upgrade/wanted.yaml >upgrade/dos.yaml
 sed 's/^squall: 2/squall: 1/; s/"violations"/"failures"/; s/$/\r/' upgrade/wanted.yaml >upgrade/old.yaml
