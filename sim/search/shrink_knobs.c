@@ -143,8 +143,9 @@ void shrink_nodes(struct shrink *shrink)
 static const struct yaml_node *put_burst(struct shrink *shrink, const struct shrink_knob *knob,
                                          int64_t value)
 {
-    static const char *const others[] = {"rate",     "timeUnit", "arrivals",  "startRate", "stages",
-                                         "startVUs", "vus",      "thinkTime", "duration",  "utilization"};
+    static const char *const others[] = {"rate",     "timeUnit",   "arrivals", "startRate",
+                                         "stages",   "startVUs",   "vus",      "thinkTime",
+                                         "duration", "utilization"};
     struct arena *arena = &shrink->arena;
     const struct yaml_node *load = tree_edit_at(knob->base, knob->path);
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
