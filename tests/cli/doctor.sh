@@ -14,9 +14,9 @@ for what in stack heap counter environment memory; do
 done
 line=$(sed -n 's/^ *look: \(squall replay .*\)/\1/p' "$log" | head -n 1)
 expect 0 'n1 +send +to n1: message \(8 bytes\)' -- sh -c "$line"
-expect 4 'NONDETERMINISM: [0-9]+ runs? gave another digest' 'NONDETERMINISM \(exit 4\)' -- \
+expect 4 'NONDETERMINISM: [0-9]+ runs? gave a different digest' 'NONDETERMINISM \(exit 4\)' -- \
     squall run leaky.yaml --set system.options.what=counter --recheck 100% --out nd
-expect 4 'NONDETERMINISM: [0-9]+ runs? gave another digest' '10 of the runs were reused' -- \
+expect 4 'NONDETERMINISM: [0-9]+ runs? gave a different digest' '10 of the runs were reused' -- \
     squall run leaky.yaml --set system.options.what=counter --recheck 100% --out nd
 
 finish
