@@ -37,6 +37,7 @@ enum {
     KEY_HALT,
     KEY_BISECT,
     KEY_LOG,
+    KEY_NO_SYSCALLS,
     KEY_GIT,
     KEY_ORDER
 };
@@ -75,6 +76,8 @@ static const struct argp_option options[] = {
      "model 'process' it also has a line per system call. Without --log, only the stdout and "
      "stderr of plugins are printed",
      0},
+    {"no-syscalls", KEY_NO_SYSCALLS, NULL, 0,
+     "with --log: omit the system calls of real programs and print only their output", 0},
     {"git", KEY_GIT, "DIR", 0,
      "write the disk contents to new git repositories (DIR/n1.git, ...), with a commit per event "
      "that changed a disk. Files may have up to 256 MiB",
@@ -153,6 +156,9 @@ static void parse_episode(struct argp_state *state, const char *text)
 /* A trajectory is one of clocks alone: it has none of the parts of a run. */
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
 {
+    if (arguments->hides_syscalls && (arguments->logged == NULL || arguments->is_traced)) {
+        argp_error(state, "--no-syscalls needs --log, such as --log all, and no --trace");
+    }
     const char *other = arguments->has_episode      ? "--episode"
                         : arguments->has_arm        ? "--arm"
                         : arguments->is_stopping    ? "--stop-before-failure"
@@ -195,6 +201,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
             argp_error(state, "%s", err.text);
         }
         arguments->git = argument;
+        return 0;
+    case KEY_NO_SYSCALLS:
+        arguments->hides_syscalls = true;
         return 0;
     case KEY_HALT:
         arguments->halt = parse_number(state, argument);

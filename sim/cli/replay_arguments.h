@@ -32,6 +32,7 @@ struct replay_arguments {
     uint64_t halt; /* record at which gdb waits for this process; 0: there is none */
     char **argv;
     const char *logged; /* names of nodes */
+    bool hides_syscalls;
     bool is_traced;
     int64_t from_ns;
     const char *expected;

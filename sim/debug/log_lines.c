@@ -28,12 +28,25 @@ static bool is_named(const char *names, const char *name)
     return false;
 }
 
+/* Matches the lines that models/process writes for a system call, whether made or refused. */
+static bool is_syscall(uint64_t source, const char *line)
+{
+    if (source == TRACE_SAID) {
+        return text_glob("refused *", line);
+    }
+    const size_t name = strspn(line, "abcdefghijklmnopqrstuvwxyz0123456789_?");
+    return source == TRACE_DETAIL && name > 0 && text_glob("(*, 0x*, *) = *", line + name);
+}
+
 static void on_record(struct trace_sink *sink, uint64_t number, const struct trace_record *record,
                       const void *subject)
 {
     const struct log_lines *lines = (const struct log_lines *)sink;
     (void)number;
     if (record->kind != TRACE_LOG || lines->is_silent) {
+        return;
+    }
+    if (lines->hides_syscalls && is_syscall(record->word, subject)) {
         return;
     }
     const char *name = trace_who(lines->world, record->node);

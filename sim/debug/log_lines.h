@@ -12,6 +12,7 @@ struct log_lines {
     const char *nodes; /* names, joined by commas; each may be a pattern. NULL: all nodes, but only
                           what they print to stdout and stderr */
     bool is_silent;
+    bool hides_syscalls;
 };
 
 /* Parses the value of --log, "node=n1,n2" or "all", and sets `nodes` to the names. */
