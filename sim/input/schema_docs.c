@@ -229,7 +229,7 @@ static void explain_object(struct text *out, const struct schema_object *object,
                            struct printed *printed)
 {
     for (uint32_t index = 0; index < printed->count; index++) {
-        if (printed->objects[index] == object) {
+        if (printed->objects[index]->keys == object->keys) {
             text_printf(out, "    keys: the same as in %s\n", printed->paths[index]);
             return;
         }
