@@ -216,13 +216,13 @@ $(OUT)/matrix-witness.so: tests/matrix/witness.c sim/include/squall.h sim/includ
 	$(Q)$(CC) $(STRICT) -O2 -fPIC -shared -Isim/include -o $@ $<
 
 MATRIX := $(patsubst %,$(OUT)/%,broken-sqlite-single.so broken-raft-sqlite.so broken-crdt.so matrix-node matrix-witness.so)
-matrix: all $(MATRIX) ## run every check against broken stores
+matrix: all $(MATRIX) ## run every checker against deliberately broken stores
 	$(Q)tests/matrix/matrix.py $(SQUALL)
 
-bugs: $(SQUALL) ## plant bugs and see each one found by the check that is there for it
+bugs: $(SQUALL) ## inject known bugs and verify that the intended check finds each
 	$(Q)tests/bugs/bugs.sh $(SQUALL)
 
-demo: deps ## install what is missing, build, run the flagship scenarios, write a report
+demo: deps ## install what is missing, build, run the main example scenarios, write a report
 	$(Q)$(MAKE) --no-print-directory -j2 all
 	$(Q)scenarios/demo.sh $(SQUALL)
 
@@ -245,11 +245,11 @@ check-fresh: ## make demo and make check on the last commit in a minimal Debian 
 unit: $(OUT)/unit ## run the unit tests (T=module or T=module.name)
 	$(Q)$(OUT)/unit $(T)
 
-tidy: ## layers, banned symbols, line and function length, lints
+tidy: ## check layering, banned symbols, line and function length, and lints
 	$(Q)$(MAKE) --no-print-directory all
 	$(Q)tests/tidy/tidy.sh $(OUT)
 
-golden: $(SQUALL) ## record the golden digests anew (review the difference!)
+golden: $(SQUALL) ## regenerate the golden digests; review the diff
 	$(Q)tests/golden/golden.sh record $(SQUALL)
 
 # The code under test alone, beside squall (tests/bench/bare/): the linker leads the models' calls through record.c.
@@ -276,17 +276,17 @@ bench-base: $(OUT)/bench
 	$(Q).ci/deps.sh valgrind
 	$(Q)CC='$(CC)' tests/bench/base.sh $(OUT) $(BASE)
 
-bench: $(if $(BASE),bench-base,$(if $(filter bare,$(B)),bench-bare,$(OUT)/bench $(SQUALL))) ## measure (B=name for one, BASE=commit to compare)
+bench: $(if $(BASE),bench-base,$(if $(filter bare,$(B)),bench-bare,$(OUT)/bench $(SQUALL))) ## run the benchmarks (B=name for one, BASE=commit to compare)
 	$(Q)$(if $(BASE)$(filter bare,$(B)),:,$(OUT)/bench $(B))
 
-bench-peers: $(OUT)/bench ## the same PHOLD on ns-3, SimGrid and SimPy, side by side
+bench-peers: $(OUT)/bench ## run the PHOLD benchmark on ns-3, SimGrid and SimPy for comparison
 	$(Q)tests/bench/peers.sh $(OUT)/bench
 
 $(OUT)/calibration-node: tests/calibration/node.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(STRICT) -O2 -D_GNU_SOURCE= -o $@ $< -lraft -luv
 
-calibrate: ## measure anew how long real nodes are away after cuts: as root, half an hour
+calibrate: ## measure the recovery time of real nodes after partitions; needs root and 30 minutes
 	$(Q).ci/deps.sh libraft-dev libuv1-dev iproute2
 	$(Q)$(MAKE) --no-print-directory $(OUT)/calibration-node
 	$(Q)python3 tests/calibration/measure.py $(OUT)/calibration-node tests/calibration/measured.csv
@@ -294,10 +294,10 @@ calibrate: ## measure anew how long real nodes are away after cuts: as root, hal
 replay: $(SQUALL) ## replay the golden seeds and compare digests
 	$(Q)tests/golden/golden.sh check $(SQUALL)
 
-fuzz: $(OUT)/fuzz ## mutate scenarios at the parser (N=iterations)
+fuzz: $(OUT)/fuzz ## fuzz the scenario parser (N=iterations)
 	$(Q)$(OUT)/fuzz $(or $(N),20000) 1 scenarios
 
-soak: $(SQUALL) $(OUT)/bench ## longer campaigns: a thousand seeds of leader-crash and the real defects
+soak: $(SQUALL) $(OUT)/bench ## longer campaigns: 1,000 seeds of leader-crash, and the known real bugs
 	$(Q)tests/soak.sh $(SQUALL)
 
 docs: $(SQUALL) ## regenerate the generated pages of docs/reference
@@ -325,7 +325,7 @@ $(MANUAL): $(SQUALL)
 
 ROOT := $(DESTDIR)$(PREFIX)
 ZSH := $(ROOT)/share/zsh/$(if $(filter /usr,$(PREFIX)),vendor-completions,site-functions)
-install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PREFIX (DESTDIR is honoured)
+install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PREFIX (DESTDIR is supported)
 	install -D -m 755 $(SQUALL) $(ROOT)/bin/squall
 	install -D -m 644 -t $(ROOT)/lib/squall $(OUT)/squall-node.so
 	install -D -m 644 -t $(ROOT)/include/squall sim/include/squall.h sim/include/squall_check.h
@@ -343,7 +343,7 @@ install: $(SQUALL) $(OUT)/squall-node.so $(SCHEMA) $(MANUAL) ## install into PRE
 	$(SQUALL) completion fish >$(ROOT)/share/fish/vendor_completions.d/squall.fish
 	$(SQUALL) completion zsh >$(ZSH)/_squall
 
-uninstall: ## remove what install put there
+uninstall: ## remove the installed files
 	rm -rf $(ROOT)/bin/squall $(ROOT)/lib/squall $(ROOT)/include/squall $(ROOT)/share/squall $(ROOT)/share/doc/squall $(ROOT)/share/man/man1/squall.1 \
 	  $(ROOT)/share/man/man1/squall-*.1 $(ROOT)/share/man/man5/squall-scenario.5 $(ROOT)/share/pkgconfig/squall.pc \
 	  $(ROOT)/share/bash-completion/completions/squall $(ROOT)/share/fish/vendor_completions.d/squall.fish $(ZSH)/_squall

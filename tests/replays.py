@@ -51,7 +51,7 @@ def replay_cells(squall: str, results: Path) -> list[bool]:
             values = [f"{row[1]}: unavailability {row[2]:.6g}," for row in exact if row[0] == run_id]
             is_same = is_same and bool(values) and all(value in output for value in values)
         else:
-            is_same = is_same and "digest is the stored one" in output
+            is_same = is_same and "digest matches the stored digest" in output
         if not is_same:
             print(f"FAIL {results.name} '{label}': stored {verdict}, digest {digest}\n{output[:1500]}")
         outcomes.append(is_same)

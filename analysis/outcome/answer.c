@@ -270,7 +270,7 @@ static void say_all(struct answering *answering)
     } else if (outcome->status == EXIT_INTERRUPTED) {
         answer_cite(answering, OUTCOME_ASKS_OTHER, decisive);
         answer_say(answering, "the campaign was interrupted after %lld of %s",
-                   (long long)outcome->runs, answer_runs(answering, (int64_t)outcome->asked));
+                   (long long)outcome->runs, answer_total(answering, (int64_t)outcome->asked));
         answer_failed_checks(answering);
     } else if (decisive != NULL && (outcome->runs == 0 || is_about_setup(decisive))) {
         answer_claim(answering, decisive);
@@ -279,7 +279,7 @@ static void say_all(struct answering *answering)
         say_results(answering, decisive);
         if (outcome->missing > 0 && (decisive == NULL || decisive->kind != OUTCOME_SEEDS)) {
             answer_say(answering, "only %lld of %s were completed", (long long)outcome->runs,
-                       answer_runs(answering, (int64_t)outcome->asked));
+                       answer_total(answering, (int64_t)outcome->asked));
         }
     }
 }

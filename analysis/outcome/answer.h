@@ -34,6 +34,8 @@ void answer_cite(struct answering *answering, enum outcome_question question,
 /* answer_phrases.c: parts of sentences, in the arena. */
 /* "1 run", "20 runs" */
 const char *answer_runs(struct answering *answering, int64_t runs);
+/* The total in "1 of 20 runs", which is always plural. */
+const char *answer_total(struct answering *answering, int64_t runs);
 /* "14%", "99.97%": never rounded to 0% or 100%. */
 const char *answer_percent(struct answering *answering, double fraction);
 /* "a", "a and b", "a, b and c" */

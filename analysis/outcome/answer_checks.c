@@ -175,7 +175,7 @@ bool answer_failed_checks(struct answering *answering)
     answer_cite(answering, question_of(chosen), chosen);
     answer_say(answering, "%s%s in %lld of %s%s", answer_with_all(answering, failed.is_member),
                failed_phrase(answering, chosen->name), (long long)failed.violated,
-               answer_runs(answering, failed.runs), amount);
+               answer_total(answering, failed.runs), amount);
     if (passed.runs > 0) {
         answer_say(answering, "%s%s in %s", answer_with_all(answering, passed.is_member),
                    passed_phrase(answering, chosen->name), answer_runs(answering, passed.runs));
@@ -232,7 +232,7 @@ static bool say_known_bug(struct answering *answering)
             answer_about(answering, OUTCOME_ASKS_CORRECTNESS, OUTCOME_WHOLE, NULL);
             answer_say(answering, "%s in %lld of %s, which the scenario lists as a known bug",
                        failed_phrase(answering, check->name), (long long)check->known,
-                       answer_runs(answering, outcome->runs));
+                       answer_total(answering, outcome->runs));
             return true;
         }
     }

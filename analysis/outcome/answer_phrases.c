@@ -12,6 +12,11 @@
 #define FAULTS_NAMED 4
 #define DECIMALS_MAX 9
 
+const char *answer_total(struct answering *answering, int64_t runs)
+{
+    return arena_printf(answering->arena, "%lld runs", (long long)runs);
+}
+
 const char *answer_runs(struct answering *answering, int64_t runs)
 {
     return arena_printf(answering->arena, "%lld %s", (long long)runs, runs == 1 ? "run" : "runs");

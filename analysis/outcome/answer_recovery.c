@@ -120,7 +120,7 @@ static void say_not_recovered(struct answering *answering, const struct subset *
                trigger_of(answering),
                observed_s >= 1 ? arena_printf(answering->arena, " within %.0f s", floor(observed_s))
                                : "",
-               (long long)subset->matching, answer_runs(answering, subset->runs));
+               (long long)subset->matching, answer_total(answering, subset->runs));
 }
 
 static const char *seconds(struct answering *answering, double value)
@@ -154,7 +154,7 @@ static void say_recovered(struct answering *answering, const struct subset *subs
                is_first ? arena_printf(answering->arena, "the system recovered from the %s",
                                        trigger_of(answering))
                         : "it recovered",
-               (long long)subset->matching, answer_runs(answering, subset->runs),
+               (long long)subset->matching, answer_total(answering, subset->runs),
                subset->matching > 1 ? "on average " : "", time);
 }
 
@@ -172,7 +172,7 @@ bool answer_recovery(struct answering *answering)
                    "%sthe system could not serve its load in %lld of %s, even without "
                    "the %s",
                    answer_with_all(answering, unstable.is_member), (long long)unstable.matching,
-                   answer_runs(answering, unstable.runs), trigger_of(answering));
+                   answer_total(answering, unstable.runs), trigger_of(answering));
     }
     if (recovered.matching > 0) {
         say_recovered(answering, &recovered, stuck.matching + unstable.matching == 0);

@@ -71,7 +71,7 @@ static const char *runs_clause(struct answering *answering, const struct outcome
     }
     return arena_printf(answering->arena, "%lld of %s %s%s%s%s",
                         (long long)(cell->error > 0 ? cell->error : cell->unknown),
-                        answer_runs(answering, cell->runs),
+                        answer_total(answering, cell->runs),
                         cell->error > 0 ? "ended with an error" : "had no verdict",
                         claim->message[0] != '\0' ? " (" : "", claim->message,
                         claim->message[0] != '\0' ? ")" : "");

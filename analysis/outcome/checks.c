@@ -210,8 +210,7 @@ static const char *describe(struct judging *judging, const struct check_row *row
     /* A model's own invariant has rows only for the runs that violate it. */
     const long long runs = check != NULL ? row->runs : judging->outcome->cells[row->cell].runs;
     if (row->violated > 0) {
-        return arena_printf(arena, "failed in %lld of %lld %s", (long long)row->violated, runs,
-                            runs == 1 ? "run" : "runs");
+        return arena_printf(arena, "failed in %lld of %lld runs", (long long)row->violated, runs);
     }
     if (row->runs == 0) {
         return "not evaluated in any run";
@@ -224,8 +223,9 @@ static const char *describe(struct judging *judging, const struct check_row *row
     if (row->is_idle) {
         return arena_printf(arena, "compared nothing in %lld %s", runs, runs == 1 ? "run" : "runs");
     }
-    return arena_printf(arena, "passed in %lld %s, %lld comparisons%s", runs,
+    return arena_printf(arena, "passed in %lld %s, %lld comparison%s%s", runs,
                         runs == 1 ? "run" : "runs", (long long)row->comparisons,
+                        row->comparisons == 1 ? "" : "s",
                         row->known > 0 ? ", except for a known bug" : "");
 }
 

@@ -412,10 +412,9 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         claim.is_open = true;
     } else if (effect->changed > 0) {
         judging_take_effect(judging, claim.topic, claim.name);
-        claim.observed = arena_printf(arena, "changed %s in %lld of %lld %s",
+        claim.observed = arena_printf(arena, "changed %s in %lld of %lld runs",
                                       count_things(judging, effect->fault, effect->changed),
-                                      (long long)effect->changed_runs, (long long)runs,
-                                      runs == 1 ? "run" : "runs");
+                                      (long long)effect->changed_runs, (long long)runs);
     } else if (effect->counted < runs) {
         claim.observed = arena_printf(
             arena, "was measured in only %lld of %lld runs, and changed nothing in them",

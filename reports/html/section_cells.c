@@ -113,8 +113,8 @@ static void add_recovery(struct page *page, const struct outcome_cell *cell)
 static const char *runs_text(struct arena *arena, const struct outcome_cell *cell)
 {
     const char *text =
-        arena_printf(arena, "failed in %s of %s run%s", number_grouped(arena, cell->fail),
-                     number_grouped(arena, cell->runs), cell->runs == 1 ? "" : "s");
+        arena_printf(arena, "failed in %s of %s runs", number_grouped(arena, cell->fail),
+                     number_grouped(arena, cell->runs));
     if (cell->error > 0) {
         text = arena_printf(arena, "%s, %s ended in an error", text,
                             number_grouped(arena, cell->error));

@@ -22,8 +22,8 @@ static const char *runs_text(struct page *page, const struct outcome_check *chec
     struct arena *arena = page->arena;
 
     const char *text =
-        arena_printf(arena, "failed in %s of %s run%s", number_grouped(arena, check->violated),
-                     number_grouped(arena, check->runs), check->runs == 1 ? "" : "s");
+        arena_printf(arena, "failed in %s of %s runs", number_grouped(arena, check->violated),
+                     number_grouped(arena, check->runs));
     if (check->known > 0) {
         text = arena_printf(arena, "%s, %s hit a known bug", text,
                             number_grouped(arena, check->known));

@@ -360,7 +360,8 @@ static const char *caption_of(struct map_figure *map)
     struct arena *arena = &map->context->data->arena;
     const char *seeds =
         map->seeds_min == map->seeds_max
-            ? arena_printf(arena, "%llu seeds", (unsigned long long)map->seeds_max)
+            ? arena_printf(arena, "%llu seed%s", (unsigned long long)map->seeds_max,
+                           map->seeds_max == 1 ? "" : "s")
             : arena_printf(arena, "%llu to %llu seeds", (unsigned long long)map->seeds_min,
                            (unsigned long long)map->seeds_max);
     return arena_printf(
@@ -395,10 +396,12 @@ static bool draw(struct map_figure *map, struct err *err)
             arena_printf(&data->arena, "%s: recovery by load and trigger size", data->scenario));
         plot_label_add(&figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
                        arena_printf(&data->arena,
-                                    "%u loads, %u triggers, %llu seeds each; yellow: no run "
+                                    "%u load%s, %u trigger%s, %llu seed%s each; yellow: no run "
                                     "recovers, dark blue: all runs recover",
-                                    map->loads->count, map->sizes->count,
-                                    (unsigned long long)map->seeds_max));
+                                    map->loads->count, map->loads->count == 1 ? "" : "s",
+                                    map->sizes->count, map->sizes->count == 1 ? "" : "s",
+                                    (unsigned long long)map->seeds_max,
+                                    map->seeds_max == 1 ? "" : "s"));
         plot_axis_label(&figure, &panel, report_axis_title(data, map->sizes));
         plot_label_add(&figure, (LEFT + RIGHT) / 2, BOTTOM + 44, 13, "center",
                        report_axis_title(data, map->loads));

@@ -184,7 +184,7 @@ static void add_texts(struct figure *figure, const struct bars *bars, struct rep
                 plot_label_add(figure, (uint32_t)at, middle, 10,
                                terms[t].is_light ? "center front textcolor rgb '#222222'"
                                                  : "center front textcolor rgb 'white'",
-                               arena_printf(&data->arena, "%.0f %%", 100 * share));
+                               arena_printf(&data->arena, "%.0f%%", 100 * share));
             }
             from += share;
         }

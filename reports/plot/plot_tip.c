@@ -284,9 +284,11 @@ static bool draw(struct tip_figure *tip, struct err *err)
                                     data->scenario));
         plot_label_add(&figure, LEFT, 44, 11, "left textcolor rgb '#555555'",
                        tip->loads != NULL
-                           ? arena_printf(&data->arena, "%lld seeds at each of %u loads",
-                                          (long long)tip->experiment.seeds, tip->loads->count)
-                           : arena_printf(&data->arena, "%u seeds at one load", tip->seed_count));
+                           ? arena_printf(&data->arena, "%lld seed%s per load",
+                                          (long long)tip->experiment.seeds,
+                                          tip->experiment.seeds == 1 ? "" : "s")
+                           : arena_printf(&data->arena, "%u seed%s at one load", tip->seed_count,
+                                          tip->seed_count == 1 ? "" : "s"));
         plot_axis_label(&figure, &panel,
                         tip->loads != NULL ? report_axis_title(data, tip->sizes)
                                            : "runs that do not recover");

@@ -25,9 +25,8 @@ void comebacks_add(struct text *out, const struct comebacks *comebacks)
     const int64_t known = comebacks->back + comebacks->never;
     const char *comma = "";
     if (comebacks->never > 0) {
-        text_printf(out, "none in %lld of %lld %s%s%s", (long long)comebacks->never,
-                    (long long)known, known == 1 ? "run" : "runs",
-                    comebacks->looked != NULL ? " within " : "",
+        text_printf(out, "none in %lld of %lld runs%s%s", (long long)comebacks->never,
+                    (long long)known, comebacks->looked != NULL ? " within " : "",
                     comebacks->looked != NULL ? comebacks->looked : "");
         comma = ", ";
     }

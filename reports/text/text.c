@@ -104,11 +104,11 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
     /* A model's own invariant has counts only for the runs that violate it. */
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
-        fprintf(page->out, "failed in %lld of %lld %s%s", (long long)check->violated, runs,
-                runs_word(runs), is_expected(page->outcome, check) ? ", as expected" : "");
+        fprintf(page->out, "failed in %lld of %lld runs%s", (long long)check->violated, runs,
+                is_expected(page->outcome, check) ? ", as expected" : "");
     } else {
-        fprintf(page->out, "passed in %lld of %lld %s",
-                (long long)(runs - check->known - check->unknown), runs, runs_word(runs));
+        fprintf(page->out, "passed in %lld of %lld runs",
+                (long long)(runs - check->known - check->unknown), runs);
     }
     if (check->known > 0) {
         fprintf(page->out, ", known bug in %lld", (long long)check->known);
@@ -117,7 +117,8 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         fprintf(page->out, ", unknown in %lld", (long long)check->unknown);
     }
     if (check->is_asked && check->violated == 0 && strcmp(check->topic, "always") == 0) {
-        fprintf(page->out, ", %lld comparisons", (long long)check->comparisons);
+        fprintf(page->out, ", %lld comparison%s", (long long)check->comparisons,
+                check->comparisons == 1 ? "" : "s");
     }
     if (check->idle > 0) {
         fprintf(page->out, ", not exercised in %lld of %u configurations", (long long)check->idle,
@@ -136,9 +137,8 @@ static void print_check(const struct page *page, const struct outcome_check *che
     fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
     dotted(page, check->topic, check->name);
     if (check->missing != NULL && !is_bad) {
-        fprintf(page->out, "not evaluated in %lld of %lld %s\n      %s\n",
-                (long long)check->unknown, (long long)check->runs, runs_word(check->runs),
-                check->missing);
+        fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",
+                (long long)check->unknown, (long long)check->runs, check->missing);
     } else if (check->runs == 0 && !is_bad) {
         fputs("not evaluated in any run\n", page->out);
     } else if (check->idle > 0 && check->comparisons == 0 && !is_bad) {
@@ -540,8 +540,8 @@ static void print_failures(const struct page *page)
     if (outcome->failing == 0) {
         return;
     }
-    fprintf(page->out, "%s  %lld of %lld %s did not pass%s:\n", page->is_quiet ? "" : "\n",
-            (long long)outcome->failing, (long long)outcome->runs, runs_word(outcome->runs),
+    fprintf(page->out, "%s  %lld of %lld runs did not pass%s:\n", page->is_quiet ? "" : "\n",
+            (long long)outcome->failing, (long long)outcome->runs,
             outcome->failing > FAILING_SHOWN ? ". The shortest ones" : "");
     for (uint32_t i = 0; i < outcome->failure_count && i < FAILING_SHOWN; i++) {
         const struct outcome_failure *failure = &outcome->failures[i];

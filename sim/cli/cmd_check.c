@@ -130,8 +130,8 @@ static void print_plan(const struct opened *opened, const char *file, bool is_no
         return;
     }
     printf("%s: valid; %u %s, %llu %s each\n", file, plan->cell_count,
-           plan->cell_count == 1 ? "cell" : "cells", (unsigned long long)plan->seed_count,
-           plan->seed_count == 1 ? "seed" : "seeds");
+           plan->cell_count == 1 ? "configuration" : "configurations",
+           (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
 }
 
 int cmd_check(int argc, char **argv)

@@ -22,10 +22,10 @@ static const char doc[] =
     "Saves failing seeds as regression tests, in " CORPUS_FILE
     " next to their scenario. Commit that file. `squall run` runs its seeds first.\v"
     "Subcommands:\n"
-    "  add RESULTS [--seed SEEDS]  save the shortest failure per check and cell\n"
+    "  add RESULTS [--seed SEEDS]  save one failure per check and configuration\n"
     "  add SCENARIO --seed SEEDS   run these seeds, then do the same\n"
     "  list [NAME]                 print a replay command for each saved seed\n"
-    "  prune [NAME]                remove seeds whose cell or check is gone\n"
+    "  prune [NAME]                drop seeds whose configuration or check is gone\n"
     "  prune --passing             also remove seeds that pass now\n\n"
     "NAME is a scenario, its results, or a directory of scenarios (default: the current "
     "directory).\n\n"

@@ -140,7 +140,7 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
     const bool is_known =
         results != NULL && stored_digest_find(results, &question, &stored, &err) &&
         (stored.hex[0] != '\0' ||
-         err_set(&err, ERR_INPUT, "'%s' has no run with this cell and seed", path));
+         err_set(&err, ERR_INPUT, "'%s' has no run with this configuration and seed", path));
     results_close(results, NULL); /* nothing was written */
     if (!is_known) {
         return fail(&err);

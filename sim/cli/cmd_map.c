@@ -250,9 +250,10 @@ static void print_head(const struct map_view *map, bool has_cells, int width)
 {
     const struct plan *plan = &map->experiment->opened.plan;
     const struct experiment_axis *sizes = map->sizes;
-    printf("%s: %u loads (%s) × %u triggers (%s), %llu seeds each\n\n", plan->name,
-           map->loads->count, map->loads->path, sizes->count, sizes->path,
-           (unsigned long long)plan->seed_count);
+    printf("%s: %u load%s (%s) × %u trigger%s (%s), %llu seed%s each\n\n", plan->name,
+           map->loads->count, map->loads->count == 1 ? "" : "s", map->loads->path, sizes->count,
+           sizes->count == 1 ? "" : "s", sizes->path, (unsigned long long)plan->seed_count,
+           plan->seed_count == 1 ? "" : "s");
     const char *last = sizes->values[sizes->count - 1];
     int room = (int)(has_cells ? sizes->count : 0);
     int between = room - (int)strlen(sizes->values[0]) - (int)strlen(last);

@@ -117,9 +117,9 @@ static void print(const struct arguments *arguments, const struct shard_merge *j
                   uint32_t file_count, const struct folder *folder)
 {
     if (!arguments->is_quiet) {
-        printf("%llu runs added from %u %s, %llu already stored\n",
-               (unsigned long long)joining->added, file_count, file_count == 1 ? "file" : "files",
-               (unsigned long long)joining->known);
+        printf("%llu run%s added from %u %s, %llu already stored\n",
+               (unsigned long long)joining->added, joining->added == 1 ? "" : "s", file_count,
+               file_count == 1 ? "file" : "files", (unsigned long long)joining->known);
     }
     if (joining->dropped > 0 && !arguments->is_quiet) {
         printf("  %llu were not needed and were omitted\n", (unsigned long long)joining->dropped);

@@ -73,7 +73,7 @@ static void print_points(const struct pinpoint_found *found, uint32_t continuati
         const struct interval interval = interval_wilson(point->failed, continuations, CONFIDENCE);
         const uint32_t percent = 100 * point->failed / continuations;
         const uint32_t length = BAR * point->failed / continuations;
-        printf("  %-14s %3u %%  %3.0f .. %3.0f %%   %.*s%s\n",
+        printf("  %-14s %3u%%   %3.0f .. %3.0f%%    %.*s%s\n",
                units_format_instant(point->at_ns, when, sizeof(when)), percent, 100 * interval.low,
                100 * interval.high, (int)length, "####################",
                found->points.count > 1 && i == found->step ? "  <- decided here" : "");

@@ -145,8 +145,9 @@ static void print_plan(struct plan *plan, const struct arguments *arguments)
     const double runs = (double)plan->seed_count * plan->cell_count;
     const double cost_s = find_cost_s(plan, arguments->out);
     printf("%s  %u %s × %llu %s (%s) = %.0f runs\n", plan->name, plan->cell_count,
-           plan->cell_count == 1 ? "cell" : "cells", (unsigned long long)plan->seed_count,
-           plan->seed_count == 1 ? "seed" : "seeds", question_seeds(plan), runs);
+           plan->cell_count == 1 ? "configuration" : "configurations",
+           (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds",
+           question_seeds(plan), runs);
     if (cost_s <= 0) {
         printf("  no stored runs to estimate the CPU time from; run `squall run --quick` first\n");
         return;

@@ -286,8 +286,10 @@ static int run(struct experiment *experiment, void *arguments)
     recovery.trigger_count = experiment->axis_count > 1 ? experiment->axes[1].count : 1;
     if (!given->is_quiet) {
         const struct plan *plan = &experiment->opened.plan;
-        printf("%s  %u loads × %u triggers × %llu seeds\n", plan->name, experiment->axes[0].count,
-               recovery.trigger_count, (unsigned long long)plan->seed_count);
+        printf("%s  %u load%s × %u trigger%s × %llu seed%s\n", plan->name,
+               experiment->axes[0].count, experiment->axes[0].count == 1 ? "" : "s",
+               recovery.trigger_count, recovery.trigger_count == 1 ? "" : "s",
+               (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "" : "s");
         fflush(stdout);
     }
     status = experiment_run(experiment, NULL);

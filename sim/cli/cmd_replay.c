@@ -70,7 +70,7 @@ static struct stored_digest find_stored(const struct replay_arguments *arguments
 static int judge_digest(const char *hex, const char *other, const char *whose)
 {
     if (strcmp(hex, other) == 0) {
-        printf("  digest is the %s one\n", whose);
+        printf("  digest matches the %s digest\n", whose);
         return EXIT_HELD;
     }
     printf("  NONDETERMINISM: the %s digest is %s\n", whose, other);
@@ -134,7 +134,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
            has_reason ? result->reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
-        printf(", until %s, %llu operations offered, %llu ok",
+        printf(", until %s, %llu requests, %llu succeeded",
                units_format_instant(result->sim_ns, until, sizeof(until)),
                (unsigned long long)result->offered, (unsigned long long)result->ok);
     }
@@ -389,6 +389,7 @@ static bool open_readers(struct readers *readers, const struct replay_arguments 
 {
     struct trace_text *trace = &readers->trace;
     log_lines_begin(&readers->log, world, arguments->logged);
+    readers->log.hides_syscalls = arguments->hides_syscalls;
     readers->log.is_silent = arguments->is_traced; /* they are part of that */
     if (arguments->halt != 0) {
         breakpoint_at(&readers->halt, world, arguments->halt);

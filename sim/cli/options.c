@@ -105,7 +105,7 @@ int choose_cell(const struct plan *plan, const char *whose, const char *label, u
             return EXIT_HELD;
         }
     }
-    fprintf(stderr, "squall: no cell '%s' in '%s'; the cells are:\n", label, whose);
+    fprintf(stderr, "squall: no configuration '%s' in '%s'; the cell labels are:\n", label, whose);
     for (uint32_t i = 0; i < plan->cell_count; i++) {
         fprintf(stderr, "  %s\n", plan->cells[i].label);
     }

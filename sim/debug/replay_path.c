@@ -147,8 +147,8 @@ static int compare(const char *hex, const char *other, const char *whose)
         return EXIT_HELD;
     }
     const bool is_same = strcmp(hex, other) == 0;
-    printf(is_same ? "  digest is the %s one\n" : "  NONDETERMINISM: the %s digest is %s\n", whose,
-           other);
+    printf(is_same ? "  digest matches the %s digest\n" : "  NONDETERMINISM: the %s digest is %s\n",
+           whose, other);
     return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
 }
 

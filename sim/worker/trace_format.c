@@ -101,7 +101,7 @@ void trace_add_operation(struct text *out, const struct world *world,
 
 static void add_answer(struct text *out, const struct world *world, const struct packet *packet)
 {
-    text_printf(out, "answer: %s", status_word(packet->status));
+    text_printf(out, "response: %s", status_word(packet->status));
     if (packet->leader != SQ_NODE_NONE) {
         text_printf(out, ", ask %s", trace_who(world, packet->leader));
     }
@@ -143,12 +143,12 @@ void trace_add_packet(struct text *out, const struct world *world, const struct 
 static const char *loss_word(uint64_t why)
 {
     static const char *const names[] = {"?",
-                                        "lost on the way",
-                                        "the queue for the wire is full",
-                                        "no process takes it",
-                                        "no machine takes it",
+                                        "lost in the network",
+                                        "the send queue is full",
+                                        "no process is listening",
+                                        "the host is unreachable",
                                         "the inbox is full",
-                                        "given up"};
+                                        "retransmission abandoned"};
     return why < ARRAY_COUNT(names) ? names[why] : names[0];
 }
 
@@ -178,8 +178,8 @@ static void add_message(struct text *out, const struct world *world,
 
 static const char *life_word(uint64_t what)
 {
-    static const char *const names[] = {"boots",   "is ready",   "pauses",   "goes on",
-                                        "crashed", "lost power", "is wiped", "has ended"};
+    static const char *const names[] = {"boots",   "is ready",   "pauses",   "resumes",
+                                        "crashed", "lost power", "is wiped", "exited"};
     return what < ARRAY_COUNT(names) ? names[what] : "?";
 }
 
@@ -336,13 +336,13 @@ void trace_add_words(struct text *out, const struct world *world, const struct t
         return;
     case TRACE_WAKE:
     case TRACE_DISK: /* it has waited for the disk */
-        text_printf(out, "fiber %" PRIu64 " goes on", record->word);
+        text_printf(out, "fiber %" PRIu64 " resumes", record->word);
         return;
     case TRACE_STUB:
         text_add(out, "timer of a call");
         return;
     case TRACE_LOAD:
-        text_printf(out, "%" PRIu64 " operations so far", record->extra);
+        text_printf(out, "%" PRIu64 " requests so far", record->extra);
         return;
     default:
         text_printf(out, "%" PRIu64 " %016" PRIx64, record->word, record->extra);

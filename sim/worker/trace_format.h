@@ -15,7 +15,7 @@ const char *trace_who(const struct world *world, uint32_t who);
 /* "update key 7 := 596 -> ok"; without an end: "update key 7 := 596". */
 void trace_add_operation(struct text *out, const struct world *world,
                          const struct sq_operation *operation);
-/* "AppendEntries, term 2, entry 17, commit 16", "request: read key 7", "answer: ok". */
+/* "AppendEntries, term 2, entry 17, commit 16", "request: read key 7", "response: ok". */
 void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet);
 /* A fault's targets: "n1,n2 | n3". Long lists are shortened: "n1,n2,n3,... (500 nodes)". */
 void trace_add_target(struct text *out, const char *target);

@@ -71,7 +71,7 @@ has_found()
 {
     for one in $check; do
         [ "$one" = model.always ] ||
-            grep -Eq "^ +[^ ]+ +(always|eventually) +$one [. ]*failed in 1 of 1 run" "$work/text" || return 1
+            grep -Eq "^ +[^ ]+ +(always|eventually) +$one [. ]*failed in 1 of 1 runs" "$work/text" || return 1
     done
 }
 

@@ -54,7 +54,7 @@ expect 0 'longest outage [0-9.]+ h: squall replay fleet.yaml' -- \
 for name in any-copy writes; do
     line=$(sed -n "s/^ *longest outage .* h: \\(squall replay .* --service $name\\)\$/\\1/p" "$log" | head -n 1)
     cp "$log" split.log
-    expect 0 'machine [0-2] fails' 'of 3 available  DOWN' 'longest outage' 'digest is the stored one' -- sh -c "$line"
+    expect 0 'machine [0-2] fails' 'of 3 available  DOWN' 'longest outage' 'digest matches the stored digest' -- sh -c "$line"
     expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- sh -c "$line --expect-hash 0123456789abcdef"
     cp split.log "$log"
 done
@@ -66,7 +66,7 @@ expect 2 "no service 'reads'" -- squall replay fleet.yaml --set availability.est
 expect 2 'has no availability estimate' -- squall replay tiny.yaml --seed 42/3
 expect 2 '18/1/9 is a trajectory path of the .restart. estimator' -- \
     squall replay fleet.yaml --set availability.estimator=crude --seed 18/1/9
-expect 0 'writes: unavailability 0.000[0-9]+' 'digest is the stored one' -- squall replay fleet.yaml --seed 3 --out f-is
+expect 0 'writes: unavailability 0.000[0-9]+' 'digest matches the stored digest' -- squall replay fleet.yaml --seed 3 --out f-is
 for estimator in crude is restart; do
     expect 0 'same 1 records' '8 seeds with -j1 and -j4 +same results' '^deterministic: nothing leaked' -- \
         squall doctor fleet.yaml --seed 3 --set availability.estimator=$estimator
@@ -167,14 +167,14 @@ expect 0 "$parts_digest" -- squall run parts.yaml --seed 1..2 -j2 --out parts2
 expect 0 -- squall run parts.yaml --seed 1 --out parts3
 expect 0 "$parts_digest" '1 of the runs were reused' -- squall run parts.yaml --seed 1..2 --out parts3
 for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
-    expect 0 'digest is the stored one' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
+    expect 0 'digest matches the stored digest' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
         squall replay parts.yaml --out parts1 --seed 2 --episode $episode
 done
 expect 1 'always +metastable-candidate .* failed in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \
     squall run parts.yaml --seed 1 --set availability.episodes.window=1ms --out parts-stuck
 line=$(sed -n 's/^ *\(squall replay .* --episode .*\)/\1/p' "$log" | head -n 1)
-expect 0 'digest is the stored one' 'NOT RECOVERED' -- sh -c "$line"
+expect 0 'digest matches the stored digest' 'NOT RECOVERED' -- sh -c "$line"
 expect 3 'NOT VALIDATED: too few failures' -- \
     squall run parts.yaml --seed 1 --set availability.validate.duration=1m --out parts-short
 # Who is not served while nothing is wrong does not fail to recover.

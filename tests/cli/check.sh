@@ -9,7 +9,7 @@ wrong()
     scenario bad.yaml
     expect 2 "$1" '^[0-9]+ errors?$' -- squall check bad.yaml
 }
-expect 0 'tiny.yaml: valid; 1 cell, 4 seeds each' -- squall check tiny.yaml
+expect 0 'tiny.yaml: valid; 1 configuration, 4 seeds each' -- squall check tiny.yaml
 expect 0 ': valid' '!error' -- squall check tiny echo
 for name in hello-raft hello-raft.yaml start/hello-raft scenarios/start/hello-raft.yaml; do
     expect 0 "^$name: valid" -- sh -c "cd '$root' && squall check $name"
@@ -17,7 +17,7 @@ done
 mkdir -p installed/bin installed/share/squall
 cp "$squall_path" installed/bin/squall
 ln -s "$root/scenarios" installed/share/squall/scenarios
-expect 0 '^three-tiers: valid; 2 cells' -- installed/bin/squall check three-tiers
+expect 0 '^three-tiers: valid; 2 configurations' -- installed/bin/squall check three-tiers
 expect 0 'hello-raft.yaml: valid' -- installed/bin/squall check scenarios/start/hello-raft.yaml
 for name in hello-ratf start/helo-raft.yaml storage/hello-raft; do
     expect 2 "^$name: error: .*did you mean the scenario 'hello-raft'" '^1 error$' -- installed/bin/squall check $name
@@ -77,7 +77,7 @@ expect 2 '^--set system.options.jornal=delete:1:[0-9]+: error: .*did you mean .j
 expect 2 'is not an override: write PATH=VALUE' -- squall check tiny.yaml --set system
 sed 's/squall: 1/squall: 2/' tiny.yaml >second.yaml
 expect 0 'second.yaml: valid' '!is a draft' -- squall check tiny.yaml second.yaml
-holds 'version 2 prints only the result' [ "$(squall check second.yaml 2>"$log")" = 'second.yaml: valid; 1 cell, 4 seeds each' ]
+holds 'version 2 prints only the result' [ "$(squall check second.yaml 2>"$log")" = 'second.yaml: valid; 1 configuration, 4 seeds each' ]
 mkdir upgrade
 sed 's/^name: .*/name: old # a name/; $a network: {default: {transport: datagram}}' tiny.yaml >upgrade/old.yaml
 echo 'thresholds: {"failures": "rate < 50%"} # of the seeds' >>upgrade/old.yaml
@@ -103,7 +103,7 @@ sed 's/^squall: 2/squall: 1/; s/"violations"/"failures"/; s/$/\r/' upgrade/wante
 squall check --upgrade upgrade/old.yaml >upgrade/new.yaml 2>"$log"
 holds 'lines of Windows keep their ends' cmp upgrade/dos.yaml upgrade/new.yaml
 python3 -c 'import sys; sys.stdout.buffer.write(open("tiny.yaml").read().encode("utf-16"))' >wide.yaml
-expect 0 'wide.yaml: valid; 1 cell, 4 seeds each' -- squall check wide.yaml
+expect 0 'wide.yaml: valid; 1 configuration, 4 seeds each' -- squall check wide.yaml
 scenario layout.yaml <<'END'
 system: {model: raft}
 labels: &both {failures: "rate < 1%"}

@@ -29,7 +29,7 @@ expect 2 'contains no matching run that failed' -- squall shrink lossy --seed 99
 
 # ---------------------------------------------------------------------------------------------- pinpoint
 # The power fails at 6s, whatever chance does: what it leaves of the disk is drawn then.
-expect 0 'violates no-lost-acked-write at' '^  6s .* <- decided here' ' 100 %   8[0-9] \.\. 100 %' \
+expect 0 'violates no-lost-acked-write at' '^  6s .* <- decided here' ' 100%    8[0-9] \.\. 100%' \
     'fault    blackout: power-loss of n1 begins' -- squall pinpoint lossy.yaml --seed 2 -n 20 -j2
 cp "$log" pinpoint2
 expect 0 -- squall pinpoint lossy.yaml --seed 2 -n 20 -j1
@@ -92,7 +92,7 @@ expect 0 '!.' -- squall trace tiny.yaml --seed 1 --to perfetto -o tiny.json
 holds 'a trace for Perfetto is JSON' python3 -c 'import json; json.load(open("tiny.json"))["traceEvents"][0]'
 expect 1 'no-lost-acked-write' -- squall run echo.yaml --out told
 expect 0 "$told" -- squall trace told --seed 1
-expect 1 'digest is the stored one' "$told" -- squall replay told
+expect 1 'digest matches the stored digest' "$told" -- squall replay told
 expect 1 '<summary>Events before the failure of no-lost-acked-write, seed 0x' '^```mermaid$' 'kill: kill of n1' -- squall gate told --format markdown
 expect 0 "$told" -- squall trace echo.yaml -o told
 expect 2 'an output file or a results directory' -- squall trace told -o .

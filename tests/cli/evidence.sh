@@ -19,7 +19,7 @@ faults: [{name: erase, kind: NodeChaos, action: wipe, mode: all, at: 4s, duratio
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
-expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 1 of 1 run$' \
+expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 1 of 1 runs$' \
     '^ +4 of 4 acknowledged keys could not be read back$' -- squall run erased.yaml
 expect 3 '4 of 4 acknowledged keys could not be read back' -- squall gate erased
 for format in json junit tap github markdown; do
@@ -96,7 +96,7 @@ expect 3 'line=7.*bolt.compacts' -- squall run compaction.yaml --format github
 sed 's/bolt.compacts/model.always/' compaction.yaml >pooled.yaml
 expect 3 '\? always +model.always \.+ compared nothing' -- squall run pooled.yaml --out out/pooled
 echo 'faults: [{name: tidy, kind: AppChaos, action: signal, signal: compact, value: 1, at: 1s}]' >>compaction.yaml
-expect 0 '✓ always +bolt.compacts \.+ passed in 1 of 1 runs?, 1 comparisons' -- squall run compaction.yaml
+expect 0 '✓ always +bolt.compacts \.+ passed in 1 of 1 runs, 1 comparison\b' -- squall run compaction.yaml
 
 # Earlier releases stored the invariants of a model as one row.
 python3 -c 'import sqlite3

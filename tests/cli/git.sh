@@ -28,7 +28,7 @@ seeds: 1..10
 END
     squall replay lossy-files.yaml --seed 5 >"$log" 2>&1
     digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
-    expect 1 'digest is the expected one' '^  its disks: git clone disks/n1.git' -- \
+    expect 1 'digest matches the expected digest' '^  its disks: git clone disks/n1.git' -- \
         squall replay lossy-files.yaml --seed 5 --git disks --expect-hash "$digest"
     holds 'git finds nothing wrong' sh -c '[ -z "$(git -C disks/n1.git fsck --strict 2>&1)" ]'
     holds 'a run can be cloned' git clone -q disks/n1.git clone

@@ -28,9 +28,9 @@ cp mine.so echo.yaml project
     squall run -q echo.yaml --seed 1..3 >/dev/null
 )
 cd elsewhere || exit 2
-expect 1 'digest is the stored one' -- squall replay ../project/out/echo
+expect 1 'digest matches the stored digest' -- squall replay ../project/out/echo
 cd .. || exit 2
-expect 0 'digest is the expected one' -- squall replay sql.yaml --seed 1 --out nowhere --expect-hash "$digest" \
+expect 0 'digest matches the expected digest' -- squall replay sql.yaml --seed 1 --out nowhere --expect-hash "$digest" \
     --set 'checks=[{always: {invariant: sqlite.integrity}}]'
 # asked STATUS PATTERN STATEMENT
 asked()
@@ -60,7 +60,7 @@ checked 2 'mine.so. does not export squall_checker_v1' './mine.so'
 checked 2 "cannot read plugin '.*gone.so'" './gone.so'
 expect 2 "the plugin './late.so' was not loaded" -- squall check sql.yaml --no-plugins \
     --set 'checks=[{always: {plugin: ./late.so, options: 9}}]'
-expect 0 'digest is the expected one' -- squall replay sql.yaml --seed 1 --out nowhere --expect-hash "$digest" \
+expect 0 'digest matches the expected digest' -- squall replay sql.yaml --seed 1 --out nowhere --expect-hash "$digest" \
     --set 'checks=[{always: {plugin: ./late.so, options: 250}}]'
 # With other bytes it judges anew.
 plugin -O0 -o late.so "$root/models/example/late.c"

@@ -34,10 +34,10 @@ expect 0 'maxAttempts=1 +stable +5 of 5 ' 'maxAttempts=1 +0.0% +0.0% to 43.4% +o
     'expected failure with maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
 storm_digest=$(digest_of "$log")
 expect 0 "$storm_digest" -- squall run storm.yaml --seed 1..5 -j3 --out storm3
-expect 1 'arm control +held +success rate 100.0%' 'arm probe +recovered' '^  verdict metastable' 'digest is the stored one' -- \
+expect 1 'arm control +held +success rate 100.0%' 'arm probe +recovered' '^  verdict metastable' 'digest matches the stored digest' -- \
     squall replay storm.yaml --out storm1 --cell maxAttempts=2 --seed 4
 for arm in trigger control doubled probe; do
-    expect 0 "arm $arm: pass" 'digest is the stored one' -- \
+    expect 0 "arm $arm: pass" 'digest matches the stored digest' -- \
         squall replay storm.yaml --out storm1 --cell maxAttempts=2 --seed 4 --arm $arm
 done
 expect 1 'always +metastable .* failed in 2' '^FAIL' -- squall run storm.yaml --seed 1..2 --set expect=pass --out storm-pass
@@ -104,9 +104,9 @@ expect 0 '^clock: 3 loads \(load.web.rate\) . 4 triggers \(faults.freeze.duratio
 map_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 line=$(sed -n 's/^  replay    //p' "$log" | sed 's/duration=[^ ]*/duration=2s/')
 for arm in trigger control doubled probe; do
-    expect 0 "arm $arm: pass" 'digest is the stored one' -- sh -c "$line --arm $arm"
+    expect 0 "arm $arm: pass" 'digest matches the stored digest' -- sh -c "$line --arm $arm"
 done
-expect 1 'verdict metastable' 'digest is the stored one' -- sh -c "$line"
+expect 1 'verdict metastable' 'digest matches the stored digest' -- sh -c "$line"
 holds 'map: its data' grep -q '^200,1.5,.*,1,NaN,NaN,2,0,2,0,2,0,0,1,' out/clock-map/report/data/map.csv
 cp -r out/clock-map/report first-report
 expect 0 'out/clock-map/report/index.html' -- squall report out/clock-map
@@ -214,7 +214,7 @@ expect 0 '5 levels, 85/s to 310/s and back, 65s each  2 configurations × 1 seed
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 --table
 loop_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\)$/\1/p' "$log")
 loop_run=$(sed -n 's/^  replay    //p' "$log")
-expect 0 'digest is the stored one' -- sh -c "$loop_run"
+expect 0 'digest matches the stored digest' -- sh -c "$loop_run"
 expect 0 '2 runs were reused' "digest $loop_digest" -- \
     squall hysteresis "$loop" --load 85/s,100/s,135/s,200/s,310/s --seeds 1 -j1
 holds 'hysteresis: a picture for each cell' [ "$(ls out/hysteresis-hysteresis/report/img | grep -c hysteresis-)" -eq 2 ]

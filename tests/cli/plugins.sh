@@ -19,7 +19,7 @@ for how in segfault:crash:SIGSEGV overflow:crash:SIGSEGV double-free:crash:SIGAB
     expect 1 "✗ always +$reason \\.+ failed in 1" "^ *$reason: .*n1 .*: (request|deeper) in broken.so" 'seed 0x0000000000000002$' \
         '[0-9]+ connection-refused' '^FAIL \(exit 1\)' -- squall run broken.yaml --set system.options.how=$how --out "b-$how"
     line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
-    expect 1 "seed 0x0000000000000002: fail, $reason" "FAIL   $reason at .*, n1: " 'digest is the stored one' -- sh -c "$line"
+    expect 1 "seed 0x0000000000000002: fail, $reason" "FAIL   $reason at .*, n1: " 'digest matches the stored digest' -- sh -c "$line"
 done
 expect 1 'stack overflow in n1' -- squall run broken.yaml --set system.options.how=overflow --out b-overflow
 expect 0 '^PASS' -- squall run broken.yaml --set 'expect.violated=["crash:SIGSEGV"]' --out expected-crash

@@ -31,9 +31,9 @@ expect 1 '^    The mitigation was extended from 8s to at most 128s in 2 of 2 run
     run --out extended --recheck 100 --format text --format json=extended.json --format junit=extended.xml
 holds 'the JSON has the probe length' grep -q '"probe_s": *128' extended.json
 holds 'JUnit has a failure' grep -q '<testsuites .* failures="1" errors="0"' extended.xml
-expect 1 '^  probe length 128s$' '^  verdict metastable' 'digest is the stored one' -- squall replay extended
-expect 0 'probe length 128s' 'digest is the stored one' -- squall replay extended --arm probe
-expect 0 'digest is the stored one' -- squall replay storm.yaml --seed 2 --arm probe --out extended
+expect 1 '^  probe length 128s$' '^  verdict metastable' 'digest matches the stored digest' -- squall replay extended
+expect 0 'probe length 128s' 'digest matches the stored digest' -- squall replay extended --arm probe
+expect 0 'digest matches the stored digest' -- squall replay storm.yaml --seed 2 --arm probe --out extended
 expect 1 'mitigation was extended from 8s' -- squall gate extended
 expect 1 'recovers after 128s of load shedding$' '!extended from' -- run --set metastability.probe.for=128s --out long
 probes="SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM arm WHERE arm='probe' ORDER BY 1)"
@@ -44,7 +44,7 @@ holds 'an extended probe is the run that the same length gives in the file' \
 expect 1 'did-not-recover: .* backlog remains after 16s of load shedding \(extended from 1s\)' '^FAIL' -- \
     run --set metastability.probe.for=1s --out limit
 expect 1 'did-not-recover: .*set metastability.probe' '^FAIL' -- run --set $none --out none
-expect 1 'fail, did-not-recover' 'digest is the stored one' -- squall replay none
+expect 1 'fail, did-not-recover' 'digest matches the stored digest' -- squall replay none
 expect 0 '^did-not-recover ' -- squall list checks
 
 # A probe arm that outlasts the control arm can still show permanent damage.
@@ -63,7 +63,7 @@ expect 1 'rejected' -- run --set $none --set 'metastability.gate={}' --seed 1..5
 
 # Experiments count such runs and do not fail. Their results replay.
 expect 0 '20/s +\.# ' -- squall map storm.yaml -j1 --load 20/s --trigger 100ms,4s --arms stuck --seed 1 --out map
-expect 1 'fail, did-not-recover' 'digest is the stored one' -- squall replay map
+expect 1 'fail, did-not-recover' 'digest matches the stored digest' -- squall replay map
 expect 0 -- squall tip storm.yaml -j1 --load 20/s --arms stuck --seed 1 --out tip
 
 # Two seeds cannot decide a comparison with a baseline.

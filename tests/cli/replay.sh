@@ -11,8 +11,8 @@ squall run -q thresholds.yaml >"$log"
 # ---------------------------------------------------------------------------------------------- replay
 squall replay tiny.yaml --seed 2 --out nowhere >"$log" 2>&1
 digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
-expect 0 'tiny seed 0x0000000000000002: pass' 'digest is the stored one' -- squall replay tiny.yaml --seed 2
-expect 0 'digest is the expected one' '!stored' -- squall replay tiny --seed 0x2 --out nowhere --expect-hash "$digest"
+expect 0 'tiny seed 0x0000000000000002: pass' 'digest matches the stored digest' -- squall replay tiny.yaml --seed 2
+expect 0 'digest matches the expected digest' '!stored' -- squall replay tiny --seed 0x2 --out nowhere --expect-hash "$digest"
 expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- \
     squall replay tiny.yaml --seed 2 --expect-hash 0123456789abcdef
 expect 2 'takes 16 hexadecimal digits' -- squall replay tiny.yaml --expect-hash 12
@@ -26,12 +26,12 @@ db = sqlite3.connect("tiny/results.sqlite")
 for table in "outcome_cell", "claim", "outcome":
     db.execute("DROP TABLE " + table)
 db.commit()'
-expect 0 'digest is the stored one' -- squall replay tiny/results.sqlite --seed 2
+expect 0 'digest matches the stored digest' -- squall replay tiny/results.sqlite --seed 2
 rm -r tiny
 # Thresholds of the cells that were not picked stay in what is stored.
 squall run "$root/scenarios/talk/way-of-the-light.yaml" --set labels.way=direct --seed 1 --out one-way >/dev/null 2>&1
-expect 0 'digest is the stored one' -- squall replay one-way
-expect 0 'med < 8ms' '!no cell' -- squall gate one-way
+expect 0 'digest matches the stored digest' -- squall replay one-way
+expect 0 'med < 8ms' '!no (cell|configuration)' -- squall gate one-way
 cp -r out/tiny changed
 python3 -c 'import sqlite3
 db = sqlite3.connect("changed/results.sqlite")
@@ -49,7 +49,7 @@ expect 0 '!n1 ' -- squall replay tiny.yaml --trace none
 expect 2 "not 'xml'" -- squall replay tiny.yaml --trace xml
 expect 0 'first violation: no-lost-acked-write' 'n1 +(deliver|send|cpu)' 'stopped' -- \
     squall replay echo.yaml --seed 1 --stop-before-failure
-expect 0 ' complete ' '! of work$' '! goes on$' -- squall replay echo.yaml --seed 1 --stop-before-failure
+expect 0 ' complete ' '! of work$' '! resumes$' -- squall replay echo.yaml --seed 1 --stop-before-failure
 expect 0 'the violation: no-lost-acked-write' 'stopped' -- \
     squall replay echo.yaml --seed 1 --stop-before-failure=no-lost-acked-write
 expect 0 'no failure to stop before: no check fails' 'pass' -- squall replay tiny.yaml --stop-before-failure
@@ -58,7 +58,7 @@ expect 0 "no failure to stop before: the run has no check 'linear'" -- squall re
 expect 0 'no failure to stop before: no check fails' -- squall replay tiny.yaml --gdb
 expect 5 'gdb is not installed. Install it with .apt-get install gdb' -- env PATH="$work/bin" squall replay echo.yaml --gdb
 if gdb -q -batch -ex run --args true 2>&1 | grep -q 'exited normally'; then
-    expect 0 '^n1 at 1\.[0-9]*s, event [0-9]+: send to steady: answer: ok' '^#[0-9]+ .* request ' -- \
+    expect 0 '^n1 at 1\.[0-9]*s, event [0-9]+: send to steady: response: ok' '^#[0-9]+ .* request ' -- \
         sh -c 'echo backtrace | squall replay echo.yaml --seed 1 --gdb'
     expect 0 '^n1 at 5[0-9]*ns, event ' 'backtrace    show the call stack' -- \
         squall replay echo.yaml --seed 1 --gdb --until 500ms </dev/null
@@ -81,11 +81,24 @@ digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
 expect 0 '  n2       puts$' '  n2       log$' '!  n1  ' -- \
     squall replay prints.yaml --log node=n2,n3 --expect-hash "$digest"
 expect 0 ' [0-9]+  n1       log      puts$' '!^   0.001000000  n1 ' -- squall replay prints.yaml --trace text
+expect 2 'no-syscalls needs --log' -- squall replay prints.yaml --no-syscalls
+cat >greets.yaml <<'END'
+squall: 2
+name: greets
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 1
+  options: {command: [sh, -c, 'echo "hello (again)"; exec sleep 9'], protocol: none}
+load: {all: {rate: 1/s}}
+END
+expect 0 'n1 +hello \(again\)$' 'n1 +write\(1, ' -- squall replay greets.yaml --allow-processes --log all
+expect 0 'n1 +hello \(again\)$' '!\) = ' -- squall replay greets.yaml --allow-processes --log all --no-syscalls
 expect 2 "takes 'node=n1,n2' or 'all', not 'n1'" -- squall replay prints.yaml --log n1
 expect 0 '!puts|printf|unended' -- squall run prints.yaml
 expect 0 'has 2 configurations' 'pass' -- squall replay thresholds.yaml
-expect 0 'digest is the stored one' -- squall replay thresholds.yaml --cell rate=60/s
-expect 2 "no cell 'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s
+expect 0 'digest matches the stored digest' -- squall replay thresholds.yaml --cell rate=60/s
+expect 2 "no configuration 'rate=1/s'" 'rate=40/s' -- squall replay thresholds.yaml --cell rate=1/s
 
 # ---------------------------------------------------------------------------------------------- histories
 expect 0 '^\{:type :invoke, :f :(read|write), :value \[[0-9]+ ' 'operations, for --model register$' -- \

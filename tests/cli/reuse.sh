@@ -60,7 +60,7 @@ expect 0 '3 configurations × 10 seeds' '20 of the runs were reused' '✓ latenc
 digest=$(digest_of "$log")
 expect 0 "digest $digest" -- squall run known.yaml --out anew
 expect 0 '^3$' -- sql 'SELECT count(*) FROM v_cell'
-expect 0 'digest is the stored one' -- squall replay known.yaml --cell rate=60/s --seed 3
+expect 0 'digest matches the stored digest' -- squall replay known.yaml --cell rate=60/s --seed 3
 expect 0 'index.html' -- squall report known
 expect 0 'in 3 configurations: 30 runs' -- cat out/known/report/index.html
 # A limit on what was not stored needs other runs; once they are there, no limit needs others.
@@ -78,7 +78,7 @@ expect 0 '!were reused' -- squall run known.yaml
 cp "$squall_path" rebuilt
 printf 'x' >>rebuilt
 expect 0 '30 of the runs were reused' '!another build' -- ./rebuilt run known.yaml
-expect 0 'digest is the stored one' -- squall replay known.yaml --seed 3
+expect 0 'digest matches the stored digest' -- squall replay known.yaml --seed 3
 expect 3 '30 runs were not done' -- squall run known.yaml --time-budget 1ms
 expect 0 '30 of the runs were reused' -- ./rebuilt run known.yaml
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
@@ -98,7 +98,7 @@ aged()
 fleet='availability={life: {mean: 99h}, repair: {mean: 1h}, estimator: crude}'
 squall run known.yaml --seed 1..5 >"$log" 2>&1
 aged
-expect 0 'digest is the stored one' -- squall replay known.yaml --seed 3
+expect 0 'digest matches the stored digest' -- squall replay known.yaml --seed 3
 expect 0 'report/index.html' -- squall report known
 expect 0 '!were reused' -- squall run known.yaml
 expect 0 '^6$' -- sql 'SELECT count(*) FROM v_cell'
@@ -122,7 +122,7 @@ expect 0 '30 of the runs were reused' -- squall run built.yaml
 build 'value / 2'
 expect 1 'the stored run used different code' -- squall replay built.yaml
 expect 1 '!were reused' '✗ always +linearizable' -- squall run built.yaml
-expect 1 'digest is the stored one' -- squall replay built.yaml
+expect 1 'digest matches the stored digest' -- squall replay built.yaml
 build value
 expect 0 '30 of the runs were reused' -- squall run built.yaml
 

@@ -40,11 +40,11 @@ holds 'which is a digest' [ -n "$(digest_of j1.log)" ]
 # a failing run, and the command that repeats it
 expect 1 '✗ always +no-lost-acked-write \.+ failed in 4 of 4 runs' '4 of [0-9]+ runs did not pass' '^FAIL \(exit 1\)$' -- squall run echo.yaml
 line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
-expect 1 'echo seed 0x0000.*: fail, no-lost-acked-write' 'digest is the stored one' -- sh -c "$line"
-expect 1 'digest is the stored one' -- sh -c "$line"
+expect 1 'echo seed 0x0000.*: fail, no-lost-acked-write' 'digest matches the stored digest' -- sh -c "$line"
+expect 1 'digest matches the stored digest' -- sh -c "$line"
 squall run echo.yaml --out 'a folder' --set 'system.options.think=20us' --set "description=it's" >"$log" 2>&1
 line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
-expect 1 'digest is the stored one' -- sh -c "$line"
+expect 1 'digest matches the stored digest' -- sh -c "$line"
 expect 1 '!stored' -- squall replay echo.yaml --seed 1 --set system.options.think=30us
 expect 1 '1 of the runs|runs? (was|were) not done \(fail-fast\)' -- \
     squall run echo.yaml --seed 1..200 --jobs 1 --fail-fast --out ff

@@ -36,7 +36,7 @@ with sqlite3.connect(\"old/results.sqlite\") as old: old.execute(\"DROP TABLE ou
 expect 2 'no job scheduler has set a shard index' -- env -u CI_NODE_TOTAL squall run tiny.yaml --shard auto
 expect 2 'from 1/N to N/N' -- squall run tiny.yaml --shard 4/3
 # The jobs that start them; words of the user's stay what they are.
-expect 0 '^two  2 cells × 20 seeds .1..20. = 40 runs' 'for each of 4 shards' -- squall plan two.yaml --seed 1..20 --out at-once --shards 4
+expect 0 '^two  2 configurations × 20 seeds .1..20. = 40 runs' 'for each of 4 shards' -- squall plan two.yaml --seed 1..20 --out at-once --shards 4
 squall plan two.yaml --seed 1..20 --set 'description=$(HOME) {} ${{ a }}' --out made --shards 3 --export make >shards.make
 expect 0 '^40 runs added from 3 files' '^PASS' -- make -k -j2 -f shards.make
 holds 'make: the words of the user' [ "$(rows made/results.sqlite "SELECT yaml LIKE '%\$(HOME) {} \${{ a }}%' FROM scenario")" = 1 ]

@@ -66,7 +66,7 @@ with sqlite3.connect("earlier/results.sqlite") as database:
     database.execute("UPDATE outcome SET yaml = replace(yaml, 'type: register', "
                      "'type: register' || char(10) || '      recordCount: 1000')")
 END
-expect 1 'digest is the stored one' -- squall replay earlier --seed 1 --cell type=queue
+expect 1 'digest matches the stored digest' -- squall replay earlier --seed 1 --cell type=queue
 rm types.yaml
 squall replay earlier --seed 1 --cell type=queue >earlier.log
 expect 0 'to run it from the scenario file: squall replay types.yaml' -- cat earlier.log

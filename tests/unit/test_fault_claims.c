@@ -83,11 +83,11 @@ TEST(fault_claims, a_fault_of_any_kind_that_does_something_holds)
         {PAIR, "kind: NodeChaos, action: kill" FOR_A_SECOND, EXIT_HELD, "changed 2 processes in 1"},
         {PAIR, "kind: NodeChaos, action: pause" FOR_A_SECOND, EXIT_HELD, "changed 2 processes"},
         {PAIR, "kind: NodeChaos, action: restart, at: 1s", EXIT_HELD,
-         "changed 1 process in 1 of 1 run"},
+         "changed 1 process in 1 of 1 runs"},
         {PAIR,
          "kind: NodeChaos, action: restart, when: {event: leader, after: 1s}, selector: {as: "
          "event}",
-         EXIT_HELD, "changed 1 process in 1 of 1 run"},
+         EXIT_HELD, "changed 1 process in 1 of 1 runs"},
         {PAIR, "kind: NodeChaos, action: power-loss" FOR_A_SECOND, EXIT_HELD, "changed 2 process"},
         {PAIR, "kind: NodeChaos, action: wipe" FOR_A_SECOND, EXIT_HELD, "changed 2 processes"},
         {PAIR, "kind: NetworkChaos, action: partition, at: 1s, duration: 1s", EXIT_HELD, " messag"},

@@ -1062,7 +1062,7 @@ TEST(report, only_the_newest_build_is_shown_and_the_others_are_counted)
     CHECK(report_write(lab.results, &options, &err));
     CHECK(file_has(lab.report, "index.html", "squall 0.2.0"));
     CHECK(file_has(lab.report, "index.html", "commit unknown"));
-    CHECK(file_has(lab.report, "index.html", "failed in 0 of 1 run<"));
+    CHECK(file_has(lab.report, "index.html", "failed in 0 of 1 runs<"));
     CHECK(file_has(lab.report, "index.html",
                    "omits 2 other configurations in the same results file"));
     CHECK(!file_has(lab.report, "index.html", "preset=naive"));
