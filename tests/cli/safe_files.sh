@@ -167,7 +167,7 @@ meaning family/*.yaml >meant
 for order in 'base slow stated' 'stated slow base' 'slow' 'slow base'; do
     family
     # shellcheck disable=SC2046,SC2086
-    expect 0 '!is in version' '!now read as' -- squall check --upgrade --in-place $(printf 'family/%s.yaml ' $order)
+    expect 0 '!already in version' '!now read as' -- squall check --upgrade --in-place $(printf 'family/%s.yaml ' $order)
     meaning family/*.yaml >"means"
     holds "an upgrade of $order keeps every meaning" cmp meant means
 done
