@@ -240,6 +240,7 @@ bool usage_summarize(const struct usage *usage, const struct usage_group *group,
     const int64_t length_ns = usage->sampled_ns - usage->warmup_ns;
     uint64_t sum = 0;
     bool is_used = false;
+    ASSERT(group->count > 0);
     *summary = (struct usage_summary){0};
     for (uint32_t i = 0; i < group->count && length_ns > 0; i++) {
         const uint64_t ns = usage->nodes[group->first + i].measured_ns[resource];
