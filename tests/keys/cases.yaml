@@ -189,6 +189,7 @@ contexts:
   - {keys: load.*.duration, values: [300ms]}
   - {keys: "load.*.{startRate,stages*}", with: {load.*: {stages: [{target: 90/s, duration: 500ms}]}}}
   - {keys: load.*.startRate, values: [50/s]}
+  - {keys: load.*.utilization, with: {system.host.cpu.perMessage: 2ms, load.*: {utilization: 10%}}, values: [20%]}
   - {keys: load.*.startVUs, with: {load.*: {stages: [{target: 2, duration: 500ms}], thinkTime: 50ms}}}
   - {keys: "load.*.{vus,thinkTime,workload.order}", with: {load.*: {vus: 3, thinkTime: 50ms}}}
   - {keys: load.*.thinkTime, values: [70ms]}
