@@ -134,9 +134,10 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
            has_reason ? result->reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
-        printf(", until %s, %llu requests, %llu succeeded",
+        printf(", until %s, %llu request%s, %llu succeeded",
                units_format_instant(result->sim_ns, until, sizeof(until)),
-               (unsigned long long)result->offered, (unsigned long long)result->ok);
+               (unsigned long long)result->offered, result->offered == 1 ? "" : "s",
+               (unsigned long long)result->ok);
     }
     putchar('\n');
     print_violations(&result->violations);
@@ -713,9 +714,9 @@ static int replay_seed(int argc, char **argv)
         arguments.path != NULL ||
         (!arguments.has_episode && asked_is_estimate(&opened.plan.cells[arguments.cell].spec));
     status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
-    if (status == EXIT_HELD && !is_estimate && !arguments.has_seed && arguments.set_count == 0 &&
-        !are_only_results(arguments.scenario)) {
-        failure_suggest(&opened.plan, arguments.out);
+    if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
+        !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {
+        failure_suggest(&opened.plan, arguments.out, arguments.seed, arguments.cell);
     }
     close_plan(&opened);
     return status;

@@ -416,7 +416,7 @@ void failure_close(struct failure *failure)
     close_plan(&failure->opened);
 }
 
-void failure_suggest(const struct plan *plan, const char *out)
+void failure_suggest(const struct plan *plan, const char *out, uint64_t seed, uint32_t cell)
 {
     const struct failure_options any = {.label = NULL};
     struct choice choice = {.label = NULL};
@@ -426,15 +426,19 @@ void failure_suggest(const struct plan *plan, const char *out)
     arena_init(&choice.arena);
     const bool is_chosen =
         find_results_of(plan, out, &path) && choose_run(text_of(&path), &any, &choice, &err);
+    (void)fflush(stdout); /* the hint comes last; main reports a failure */
     if (is_chosen && has_other_settings(plan, &choice)) {
         fputs("squall: a run with different settings failed; replay it with: squall replay ",
               stderr);
         print_quoted(stderr, text_of(&path));
         fputc('\n', stderr);
-    } else if (is_chosen) {
+    } else if (is_chosen &&
+               (choice.seed != seed ||
+                (plan->cell_count > 1 && strcmp(choice.label, plan->cells[cell].label) != 0))) {
         fprintf(stderr,
-                "squall: this was the first seed; to replay a failed run, pass --seed 0x%llx",
-                (unsigned long long)choice.seed);
+                "squall: replayed the default seed, 0x%llx; for the shortest failed run, pass "
+                "--seed 0x%llx",
+                (unsigned long long)seed, (unsigned long long)choice.seed);
         if (plan->cell_count > 1) {
             fputs(" --cell ", stderr);
             print_quoted(stderr, choice.label);

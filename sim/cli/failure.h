@@ -50,9 +50,9 @@ struct failure {
 int failure_open(struct failure *failure, const struct failure_options *asked);
 void failure_close(struct failure *failure);
 
-/* Suggests the shortest failing run in a scenario's results, after the user saw another run
- * pass. */
-void failure_suggest(const struct plan *plan, const char *out);
+/* Suggests the shortest failing run in a scenario's results, unless it is the run that
+ * was just replayed: `seed` of `cell`. */
+void failure_suggest(const struct plan *plan, const char *out, uint64_t seed, uint32_t cell);
 
 /* Reports that the run does not violate the check, so there is nothing `to_do`. Returns
  * EXIT_USAGE. */

@@ -19,7 +19,7 @@ gate 0 ✓ eventually recovers
 EOF
 expect 0 '^PASS' -- squall run lost-writes.yaml --set system.options.synchronous=full --out full
 sed 's/^seeds: 1/seeds: 3/' lost-writes.yaml >later.yaml
-expect 0 'first seed; to replay a failed run, pass --seed 0x9$' -- squall replay later.yaml
+expect 0 'replayed the default seed, 0x[0-9a-f]+; for the shortest failed run, pass --seed 0x9$' -- squall replay later.yaml
 # What led to a failure is found by making its run again: of one that takes long only where many others were made.
 python3 -c 'import sqlite3
 with sqlite3.connect("out/lost-writes/results.sqlite") as long:

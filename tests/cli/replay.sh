@@ -82,6 +82,11 @@ expect 0 '  n2       puts$' '  n2       log$' '!  n1  ' -- \
     squall replay prints.yaml --log node=n2,n3 --expect-hash "$digest"
 expect 0 ' [0-9]+  n1       log      puts$' '!^   0.001000000  n1 ' -- squall replay prints.yaml --trace text
 expect 2 'no-syscalls needs --log' -- squall replay prints.yaml --no-syscalls
+cat >greets.c <<'END'
+#include <unistd.h>
+int main(void) { if (write(1, "hello (again)\n", 14) == 14) for (;;) pause(); }
+END
+cc -o greets greets.c
 cat >greets.yaml <<'END'
 squall: 2
 name: greets
@@ -89,7 +94,7 @@ time: {warmup: 0s, limit: 1s}
 system:
   model: process
   nodes: 1
-  options: {command: [sh, -c, 'echo "hello (again)"; exec sleep 9'], protocol: none}
+  options: {command: [./greets], protocol: none}
 load: {all: {rate: 1/s}}
 END
 expect 0 'n1 +hello \(again\)$' 'n1 +write\(1, ' -- squall replay greets.yaml --allow-processes --log all
