@@ -651,7 +651,7 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
     }
     text_printf(out,
                 "for %s after the trigger, goodput is %.1f%% of the control run's, with %.1f "
-                "attempts per request",
+                "attempts per request by the outermost clients",
                 units_format_duration(arm->looked_ns, time, sizeof(time)),
                 100 * metastability_ratio(arm), metastability_amplification(arm));
     if (result->metastability != METASTABILITY_DEGRADED) {
