@@ -123,6 +123,29 @@ static void say_not_recovered(struct answering *answering, const struct subset *
                (long long)subset->matching, answer_total(answering, subset->runs));
 }
 
+/* Names the tier with the most attempts per request, if it at least doubles its load. */
+static void say_retries(struct answering *answering, const struct subset *subset)
+{
+    enum { TIER = 0, ATTEMPTS_PER_REQUEST = 3 };
+    const struct outcome *outcome = answering->outcome;
+    const char *tier = NULL;
+    double most = 2;
+    for (uint32_t i = 0; i < outcome->table_count; i++) {
+        const bool is_tiers = strcmp(outcome->tables[i].schema->name, "tiers") == 0;
+        for (const struct table_row *row = outcome->tables[i].first; is_tiers && row != NULL;
+             row = row->next) {
+            if (subset->is_member[row->cell] && row->values[ATTEMPTS_PER_REQUEST].number >= most) {
+                tier = row->values[TIER].text;
+                most = row->values[ATTEMPTS_PER_REQUEST].number;
+            }
+        }
+    }
+    if (tier != NULL) {
+        answer_say(answering, "retries multiplied the load (%s: %.1f attempts per request)", tier,
+                   most);
+    }
+}
+
 static const char *seconds(struct answering *answering, double value)
 {
     return arena_printf(answering->arena, value < 100 ? "%.3g s" : "%.0f s", value);
@@ -165,6 +188,9 @@ bool answer_recovery(struct answering *answering)
     const struct subset recovered = subset_of(answering, RECOVERED);
     if (stuck.matching > 0) {
         say_not_recovered(answering, &stuck);
+    }
+    if (stuck.matching > 0 && unstable.matching + recovered.matching == 0) {
+        say_retries(answering, &stuck);
     }
     if (unstable.matching > 0) {
         cite(answering, &unstable);

@@ -3,7 +3,7 @@ name: election-after-crash
 summary: libraft wastes one election term after every leader crash
 description: >
   The leader of 5 nodes crashes. A libraft 0.15.0 follower that has heard from a leader refuses all
-  votes until its own timer expires, so nobody wins the first term. With a one-way latency of 0.01
+  votes until its own timer expires, so no node wins the first term. With a one-way latency of 0.01
   T, the election takes 2.356 election timeouts T on average. The formula in Ongaro's dissertation
   gives 0.971 T. With pre-vote, the third of the four timeouts decides and no term is wasted.
 labels: {class: availability, tier: pr}

@@ -2,6 +2,7 @@
 
 Code spans in the manual and strings without a space are not read, because they are keys or names."""
 
+import os
 import re
 import subprocess
 from collections.abc import Iterator
@@ -40,6 +41,8 @@ READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*'] + [
     f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
 # Text that must stay: it is part of a run's digest, or other programs read it.
 KEPT: dict[str, str] = {
+    'scenarios/merging/bitemporal-query.yaml': r'name: everybody',  # the name of a fault
+    'scenarios/metastable/osdi-garbage-collection.yaml': r'gcUses: processor',  # the value of an option
     'sim/input/build_host.c': r'uses: processor',  # the value of an option
     'models/server/options.c': r'uses:? processor|\(processor\)',  # the value of an option
     'analysis/results/results.c': r'ADD COLUMN judge',  # an SQL column
@@ -65,7 +68,7 @@ def offences() -> Iterator[str]:
     """One message for each nonstandard term."""
     listed = subprocess.run(['git', 'ls-files', *READ], check=True, capture_output=True, text=True)
     for name in listed.stdout.splitlines():
-        if name.startswith('tests/'):
+        if name.startswith('tests/') or os.path.islink(name):
             continue
         with open(name, encoding='utf-8') as file:
             text = file.read()
