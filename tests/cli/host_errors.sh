@@ -42,7 +42,7 @@ holds 'what was done before is kept' [ "$(rows full/results.sqlite 'SELECT count
 holds 'and sound' [ "$(rows full/results.sqlite 'PRAGMA integrity_check')" = ok ]
 expect 0 'of the runs were reused' '^PASS' -- squall run tiny.yaml --out full --seed 1..300
 mkdir tight
-if mount -t tmpfs -o size=400k none tight 2>/dev/null; then
+if mount -t tmpfs -o size=500k none tight 2>/dev/null; then
     squall run tiny.yaml --out tight/out --seed 1..100 -q >/dev/null
     expect 5 'the disk is full. Free some space' '!PASS' -- squall run tiny.yaml --out tight/out --seed 1..3000
     holds 'what fitted is kept' [ "$(rows tight/out/results.sqlite 'SELECT count(*) FROM run')" -ge 100 ]
