@@ -314,7 +314,7 @@ static void ask(struct sq_env *env, void *argument)
 {
     struct shm_thread *thread = argument;
     struct shm *shm = process_of(env)->shm;
-    struct shm_disk *disk = &shm->disk[thread - shm->thread];
+    struct shm_disk *disk = &shm->files.disk[thread - shm->thread];
     disk->result = serve(env, disk);
     env->fiber->post(env, answer, thread);
 }

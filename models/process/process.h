@@ -6,7 +6,7 @@
 #ifndef SQUALL_MODELS_PROCESS_PROCESS_H
 #define SQUALL_MODELS_PROCESS_PROCESS_H
 
-#include "shm.h"
+#include "shm_socket.h"
 #include "squall.h"
 
 #include <sys/types.h>

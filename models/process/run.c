@@ -3,6 +3,7 @@
  * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
  * watches for a dead or stuck process, and processes the outbox. */
 #include "process.h"
+#include "syscall_table.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -161,9 +162,8 @@ static void log_output(struct process *process, const char *data, size_t size)
 const char *run_syscall_name(uint32_t number)
 {
     static const char *const names[] = {
-#define CALL(name, handler) [SYS_##name] = #name,
+#define SYSCALL(name, class, note) [SYS_##name] = #name,
 #include "preload/syscalls.def"
-#undef CALL
     };
     return number < sizeof(names) / sizeof(names[0]) && names[number] != NULL ? names[number] : "?";
 }
@@ -188,10 +188,16 @@ static void trace_call(struct process *process, uint32_t number, const void *dat
 
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
-    switch ((enum shm_record_kind)record->kind) {
-    case RECORD_DISK:
+    if (record->kind >= SHM_RECORDS_FILE) {
         disk_record(process, record->socket);
         return;
+    }
+    if (record->kind >= SHM_RECORDS_NET) {
+        stream_record(process, record, data);
+        return;
+    }
+    SHM_ASSERT(record->kind <= RECORD_EXIT);
+    switch ((enum shm_record_kind)record->kind) {
     case RECORD_LOG:
         log_output(process, data, record->size);
         return;
@@ -207,14 +213,6 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_EXIT:
         snprintf(process->end, sizeof(process->end), "ended with status %u", record->word);
         return;
-    case RECORD_CONNECT:
-    case RECORD_LISTEN:
-    case RECORD_SEND:
-    case RECORD_TAKEN:
-    case RECORD_END:
-    case RECORD_CLOSE:
-        stream_record(process, record, data);
-        return;
     }
 }
 
@@ -226,7 +224,6 @@ static void read_outbox(struct process *process)
     for (uint32_t at = 0; at + sizeof(struct shm_record) <= shm->outbox_size;) {
         struct shm_record record;
         memcpy(&record, shm->outbox + at, sizeof(record));
-        SHM_ASSERT(record.kind <= RECORD_EXIT);
         SHM_ASSERT(record.size <= shm->outbox_size - at - sizeof(record));
         read_record(process, &record, shm->outbox + at + sizeof(record));
         at += (uint32_t)sizeof(record) + ((record.size + 7) & ~7U);

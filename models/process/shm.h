@@ -8,35 +8,17 @@
 #ifndef SQUALL_MODELS_PROCESS_SHM_H
 #define SQUALL_MODELS_PROCESS_SHM_H
 
-#include <signal.h>
-#include <stdbool.h>
-#include <stdint.h>
-#include <string.h>
+#include "shm_file.h"
+#include "shm_net.h"
 
-#define SHM_VERSION       4
+#include <signal.h>
+
+#define SHM_VERSION       5
 #define SHM_FILE          "SQUALL_NODE" /* variable with the descriptor of this memory */
 #define SHM_PAD           "SQUALL_PAD"  /* pads the environment, so that stack addresses repeat */
-#define SHM_THREADS       256
-#define SHM_SOCKETS       1024
-#define SHM_RING          (1U << 18) /* receive buffer of a socket, in bytes */
 #define SHM_OUTBOX        (1U << 20)
-#define SHM_NAME          256
-#define SHM_CHUNK         (1U << 16)          /* maximum bytes per disk request */
-#define SHM_NODES         0x0a000001          /* 10.0.0.1 is the first node */
-#define SHM_CLIENTS       0x0a800001          /* 10.128.0.1 is the first client */
 #define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD in shm_thread.signals */
 #define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, otherwise unused: squall samples a thread */
-#define SHM_NEVER         INT64_MAX
-
-/* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
- * squall exits with status 5 and prints the file and line. Never assert a condition that a program
- * can violate. Where one can, set shm->is_untracked first. */
-#define SHM_ASSERT(condition)                                                                      \
-    (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
-                                        : shm_assert_failed(#condition, __FILE__, __LINE__))
-/* Defined in notes.c for the model and in preload/preload.c for the library. Returns only if
- * shm->is_untracked is set. */
-void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
 /* The scheduler. The threads of a node are kernel threads, but only one of them, or squall, runs
  * at a time: the holder of the turn. Each thread has a slot with one futex word of this type,
@@ -71,30 +53,6 @@ enum shm_thread_state {
     THREAD_BLOCKED,
 };
 
-enum shm_disk_request {
-    DISK_NONE,
-    DISK_OPEN,  /* word: flags of open(2) */
-    DISK_WRITE, /* at `offset` */
-    DISK_READ,  /* at `offset` */
-    DISK_SYNC,
-    DISK_RESIZE, /* to `offset` */
-    DISK_REMOVE,
-    DISK_RENAME, /* to `other` */
-    DISK_SYNC_NAMES,
-};
-
-/* The disk request of one thread. */
-struct shm_disk {
-    uint32_t request; /* enum shm_disk_request */
-    int32_t result;   /* a byte count, 0 or -errno */
-    uint64_t offset;
-    uint32_t word;
-    uint32_t size;
-    char name[SHM_NAME];
-    char other[SHM_NAME];
-    uint8_t data[SHM_CHUNK];
-};
-
 struct shm_thread {
     shm_turn turn;
     uint32_t state;   /* enum shm_thread_state */
@@ -113,44 +71,7 @@ struct shm_thread {
     uint64_t queued;      /* position in the futex queue: the lowest wakes first */
 };
 
-enum shm_socket_state {
-    SOCKET_FREE,
-    SOCKET_NEW,
-    SOCKET_LISTENING,
-    SOCKET_CONNECTING,
-    SOCKET_OPEN,
-    SOCKET_CLOSED,
-};
-
-struct shm_socket {
-    uint32_t state; /* enum shm_socket_state */
-    uint32_t references;
-    int32_t error;
-    uint32_t is_blocking;
-    uint32_t is_ended; /* no more data will arrive */
-    uint32_t is_shut;  /* no more data can be sent */
-    uint32_t address;
-    uint32_t peer_address;
-    uint32_t port;
-    uint32_t peer_port;
-    uint32_t first; /* bytes read from the ring; `last` counts bytes written */
-    uint32_t last;
-    uint32_t taken;  /* bytes read since the last window update */
-    uint32_t window; /* send window in bytes */
-    uint32_t changes;
-    uint32_t backlog; /* accept queue, linked by `next`: socket index + 1 */
-    uint32_t next;
-    uint32_t waiting;
-};
-
 enum shm_record_kind {
-    RECORD_CONNECT, /* address, port */
-    RECORD_LISTEN,  /* port */
-    RECORD_SEND,    /* data */
-    RECORD_TAKEN,   /* window update; word: bytes */
-    RECORD_END,     /* shutdown for writing */
-    RECORD_CLOSE,   /* the last descriptor was closed */
-    RECORD_DISK,    /* socket: the thread with a disk request */
     RECORD_LOG,     /* data: log output */
     RECORD_REFUSED, /* socket: system call number; word: enum shm_refusal; data: argument */
     RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
@@ -174,7 +95,7 @@ enum shm_refusal {
 };
 
 struct shm_record {
-    uint32_t kind;   /* enum shm_record_kind */
+    uint32_t kind;   /* enum shm_record_kind, shm_net_record or shm_file_record */
     uint32_t socket; /* or a thread or system call number, by kind */
     uint32_t size;   /* bytes of data that follow, before padding to a multiple of 8 */
     uint32_t word;
@@ -238,10 +159,9 @@ struct shm {
     char folder[SHM_NAME];
     char names[4096]; /* node names, each with its NUL, in address order */
     struct shm_thread thread[SHM_THREADS];
-    struct shm_socket socket[SHM_SOCKETS];
     uint8_t outbox[SHM_OUTBOX];
-    struct shm_disk disk[SHM_THREADS];
-    uint8_t ring[SHM_SOCKETS][SHM_RING];
+    struct shm_files files;
+    struct shm_net net;
 };
 
 /* Passes the turn. True: the receiver is asleep, and the caller must wake it. */
@@ -346,58 +266,6 @@ static inline int64_t shm_next_time(const struct shm *shm)
         }
     }
     return next;
-}
-
-static inline uint32_t shm_unread(const struct shm_socket *socket)
-{
-    SHM_ASSERT(socket->last - socket->first <= SHM_RING);
-    return socket->last - socket->first;
-}
-
-/* Appends to the receive ring of a socket. The data must fit. */
-static inline void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
-{
-    SHM_ASSERT(index < SHM_SOCKETS);
-    struct shm_socket *socket = &shm->socket[index];
-    SHM_ASSERT(size <= SHM_RING - shm_unread(socket));
-    if (socket->first == socket->last) {
-        socket->first = socket->last = 0; /* reuse the same pages */
-    }
-    const uint32_t at = socket->last % SHM_RING;
-    const uint32_t until_end = SHM_RING - at < size ? SHM_RING - at : size;
-    memcpy(shm->ring[index] + at, data, until_end);
-    memcpy(shm->ring[index], (const char *)data + until_end, size - until_end);
-    socket->last += size;
-    socket->changes++;
-    shm->events++;
-}
-
-/* Copies up to `size` received bytes without consuming them. */
-static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *data, uint32_t size)
-{
-    SHM_ASSERT(index < SHM_SOCKETS);
-    const struct shm_socket *socket = &shm->socket[index];
-    const uint32_t count = shm_unread(socket) < size ? shm_unread(socket) : size;
-    const uint32_t at = socket->first % SHM_RING;
-    const uint32_t until_end = SHM_RING - at < count ? SHM_RING - at : count;
-    memcpy(data, shm->ring[index] + at, until_end);
-    memcpy((char *)data + until_end, shm->ring[index], count - until_end);
-    return count;
-}
-
-/* Allocates and initializes a socket; SHM_SOCKETS: none is free. */
-static inline uint32_t shm_socket_new(struct shm *shm, enum shm_socket_state state)
-{
-    SHM_ASSERT(state == SOCKET_NEW || state == SOCKET_OPEN);
-    uint32_t index = 0;
-    while (index < SHM_SOCKETS && shm->socket[index].state != SOCKET_FREE) {
-        index++;
-    }
-    if (index < SHM_SOCKETS) {
-        shm->socket[index] =
-            (struct shm_socket){.state = (uint32_t)state, .is_blocking = 1, .window = SHM_RING};
-    }
-    return index;
 }
 
 #endif

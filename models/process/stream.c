@@ -61,7 +61,7 @@ static void send_word(struct process *process, uint32_t socket, enum message_kin
 static struct shm_socket *socket_at(const struct process *process, uint32_t index)
 {
     SHM_ASSERT(index < SHM_SOCKETS);
-    return &process->shm->socket[index];
+    return &process->shm->net.socket[index];
 }
 
 static void tell(struct process *process, uint32_t socket)
@@ -90,14 +90,14 @@ static uint32_t add_accepted(struct process *process, const struct shm_socket *e
     if (index == SHM_SOCKETS) {
         return index;
     }
-    struct shm_socket *socket = &shm->socket[index];
+    struct shm_socket *socket = &shm->net.socket[index];
     socket->address = shm->address;
     socket->port = ends->port;
     socket->peer_address = ends->peer_address;
     socket->peer_port = ends->peer_port;
-    uint32_t *last = &shm->socket[listener].backlog;
+    uint32_t *last = &shm->net.socket[listener].backlog;
     while (*last != 0) {
-        last = &shm->socket[*last - 1].next;
+        last = &shm->net.socket[*last - 1].next;
     }
     *last = index + 1;
     process->streams[index] = (struct stream){.id = new_id(process, index)};

@@ -3,7 +3,7 @@
  * epoll(7). The library keeps the interest list for simulated descriptors, and the kernel keeps it
  * for the others. A thread that finds nothing ready blocks until the next event and checks again.
  */
-#include "preload.h"
+#include "fd.h"
 
 #include <sys/epoll.h>
 #include <time.h>
@@ -105,7 +105,7 @@ static long collect(long epoll, struct epoll_event *events, long room)
         }
         const struct descriptor *descriptor = fd_of(interest->file);
         const uint32_t changes = descriptor->kind == FD_SOCKET
-                                     ? shm->socket[descriptor->index].changes
+                                     ? shm->net.socket[descriptor->index].changes
                                  : descriptor->kind == FD_TIMER ? timerfd_changes(descriptor->index)
                                                                 : 0;
         const uint32_t ready = (uint32_t)(uint16_t)fd_ready(interest->file, 0) &

@@ -4,15 +4,20 @@
  * and ioctl(2). The readiness of simulated sockets is in the shared memory. Pipes and similar
  * descriptors between threads of the node belong to the kernel, which is polled without
  * blocking. */
-#include "preload.h"
+#include "fd.h"
+#include "file.h"
 
 #include <fcntl.h>
 #include <sys/poll.h>
 #include <sys/stat.h>
 #include <time.h>
 
-static struct descriptor first_descriptors[FILES];
-struct descriptor *descriptors = first_descriptors;
+void fd_begin(void)
+{
+    descriptors[0].kind = shm->has_console != 0 ? FD_SOCKET : FD_EMPTY;
+    descriptors[1].kind = shm->has_console != 0 ? FD_SOCKET : FD_LOG;
+    descriptors[2].kind = FD_LOG;
+}
 
 enum fd_kind fd_classify(long file)
 {
@@ -30,7 +35,7 @@ void fd_ref(long file)
 {
     const struct descriptor *descriptor = fd_of(file);
     if (descriptor->kind == FD_SOCKET) {
-        shm->socket[descriptor->index].references++;
+        shm->net.socket[descriptor->index].references++;
     } else if (descriptor->kind == FD_DISK) {
         file_ref(descriptor->index);
     } else if (descriptor->kind == FD_TIMER) {
@@ -57,13 +62,27 @@ void fd_unref(long file)
     }
 }
 
-void fd_ref_sockets(void)
+void fd_fork(uint32_t parent, uint32_t child)
 {
+    memcpy(shm->net.descriptor[child], shm->net.descriptor[parent], sizeof(*shm->net.descriptor));
     for (long file = 0; file < FILES; file++) {
-        if (descriptors[file].kind == FD_SOCKET) {
-            fd_ref(file);
+        const struct descriptor *descriptor = &shm->net.descriptor[child][file];
+        if (descriptor->kind == FD_SOCKET) {
+            shm->net.socket[descriptor->index].references++;
         }
     }
+}
+
+void fd_exit(uint32_t process)
+{
+    for (long file = 0; file < FILES; file++) {
+        struct descriptor *descriptor = &shm->net.descriptor[process][file];
+        if (descriptor->kind == FD_SOCKET) {
+            socket_unref(descriptor->index);
+        }
+        *descriptor = (struct descriptor){0};
+    }
+    notify_kernel_event();
 }
 
 short fd_ready_in_kernel(long file, short events)
@@ -161,7 +180,7 @@ long sys_fcntl(const long *arg)
         return copied(arg[0], result);
     }
     if (arg[1] == F_SETFL && descriptor->kind == FD_SOCKET) {
-        shm->socket[descriptor->index].is_blocking = (arg[2] & O_NONBLOCK) == 0;
+        shm->net.socket[descriptor->index].is_blocking = (arg[2] & O_NONBLOCK) == 0;
     }
     return result;
 }
@@ -170,11 +189,11 @@ long sys_ioctl(const long *arg)
 {
     const struct descriptor *descriptor = fd_of(arg[0]);
     if (descriptor->kind == FD_SOCKET && arg[1] == 0x541b) { /* FIONREAD */
-        *POINTER(int, arg[2]) = (int)shm_unread(&shm->socket[descriptor->index]);
+        *POINTER(int, arg[2]) = (int)shm_unread(&shm->net.socket[descriptor->index]);
         return 0;
     }
     if (descriptor->kind == FD_SOCKET && arg[1] == 0x5421) { /* FIONBIO */
-        shm->socket[descriptor->index].is_blocking = *POINTER(const int, arg[2]) == 0;
+        shm->net.socket[descriptor->index].is_blocking = *POINTER(const int, arg[2]) == 0;
     }
     return REAL(SYS_ioctl, arg[0], arg[1], arg[2]);
 }

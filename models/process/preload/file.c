@@ -4,7 +4,8 @@
  * holds a copy for the program, and each change also goes to squall, which can delay it or fail
  * it. After a power loss, squall refills the directory with the data that survived. Files
  * elsewhere are read-only. */
-#include "preload.h"
+#include "file.h"
+#include "fd.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -12,9 +13,11 @@
 #include <sys/poll.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <time.h>
 
-#define NAMES_MAX 1024
+#define NAMES_MAX  1024
+#define FREE_BYTES (UINT64_C(4) << 30)
 
 /* Open files on the simulated disk. */
 static struct name {
@@ -34,6 +37,24 @@ void file_unref(uint32_t index)
 {
     SHM_ASSERT(index < NAMES_MAX && names[index].references > 0);
     names[index].references--;
+}
+
+void file_begin(void)
+{
+    const long home = REAL(SYS_openat, AT_FDCWD, ARG(shm->folder), O_PATH | O_CLOEXEC);
+    REAL(SYS_dup2, home, HOME_FILE);
+    REAL(SYS_close, home);
+}
+
+/* The table of open files is in private memory, which the kernel copies and frees. */
+void file_fork(uint32_t parent, uint32_t child)
+{
+    (void)parent, (void)child;
+}
+
+void file_exit(uint32_t process)
+{
+    (void)process;
 }
 
 /* --------------------------------------------------------------------------------------- paths */
@@ -144,7 +165,7 @@ static struct shm_disk *ask_of(enum shm_disk_request request, const char *name)
 {
     SHM_ASSERT(has_turn());
     SHM_ASSERT(length_of(name) < SHM_NAME);
-    struct shm_disk *disk = &shm->disk[self];
+    struct shm_disk *disk = &shm->files.disk[self];
     disk->request = (uint32_t)request;
     disk->size = 0;
     disk->offset = 0;
@@ -256,7 +277,7 @@ static long read_part(long file, char *data, size_t size, int64_t at)
 }
 
 /* Reads at `offset`. If that is -1, reads at the file offset and advances it. */
-static long file_read(long file, const struct iovec *parts, int count, int64_t offset)
+long file_read(long file, const struct iovec *parts, int count, int64_t offset)
 {
     int64_t at = offset >= 0 ? offset : REAL(SYS_lseek, file, 0, SEEK_CUR);
     long got = 0;
@@ -293,95 +314,6 @@ long file_write(long file, const struct iovec *parts, int count, int64_t offset)
         }
     }
     return written;
-}
-
-static long read_parts(long file, const struct iovec *parts, int count)
-{
-    const struct descriptor *descriptor = fd_of(file);
-    long got = 0;
-    switch (fd_classify(file)) {
-    case FD_SOCKET:
-        return socket_receive(descriptor->index, &(struct bytes){parts, count, 0});
-    case FD_DISK:
-        return file_read(file, parts, count, -1);
-    case FD_RANDOM:
-        for (int i = 0; i < count; i++) {
-            random_fill(parts[i].iov_base, parts[i].iov_len);
-            got += (long)parts[i].iov_len;
-        }
-        return got;
-    case FD_LOG:
-    case FD_EMPTY:
-        return 0;
-    case FD_TIMER:
-        got = fd_await(file, POLLIN);
-        return got < 0 ? got
-               : fd_ready(file, POLLIN) == 0
-                   ? -EAGAIN
-                   : timerfd_read(descriptor->index, parts[0].iov_base, parts[0].iov_len);
-    case FD_PIPE:
-        got = fd_await(file, POLLIN);
-        if (got < 0) {
-            return got;
-        }
-        notify_kernel_event();
-        break;
-    default:
-        break;
-    }
-    return REAL(SYS_readv, file, ARG(parts), count);
-}
-
-static long write_parts(long file, const struct iovec *parts, int count)
-{
-    const struct descriptor *descriptor = fd_of(file);
-    long result = 0;
-    switch (fd_classify(file)) {
-    case FD_SOCKET:
-        return socket_send(descriptor->index, &(struct bytes){parts, count, 0});
-    case FD_DISK:
-        return file_write(file, parts, count, -1);
-    case FD_LOG:
-        for (int i = 0; i < count; i++) {
-            const size_t size = parts[i].iov_len < 65536 ? parts[i].iov_len : 65536;
-            outbox_add(&(struct shm_record){.kind = RECORD_LOG, .size = (uint32_t)size},
-                       parts[i].iov_base);
-            result += (long)parts[i].iov_len;
-        }
-        return result;
-    case FD_PIPE:
-        result = fd_await(file, POLLOUT);
-        if (result < 0) {
-            return result;
-        }
-        notify_kernel_event();
-        break;
-    default:
-        break;
-    }
-    return REAL(SYS_writev, file, ARG(parts), count);
-}
-
-long sys_read(const long *arg)
-{
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    return read_parts(arg[0], &part, 1);
-}
-
-long sys_write(const long *arg)
-{
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    return write_parts(arg[0], &part, 1);
-}
-
-long sys_readv(const long *arg)
-{
-    return read_parts(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2]);
-}
-
-long sys_writev(const long *arg)
-{
-    return write_parts(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2]);
 }
 
 long sys_pread(const long *arg)
@@ -425,24 +357,6 @@ long sys_pwritev2(const long *arg)
     return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
            : arg[3] == -1 ? sys_writev(arg)
                           : sys_pwritev(arg);
-}
-
-/* Copies from a file to a socket. */
-long sys_sendfile(const long *arg)
-{
-    char data[16384];
-    int64_t *offset = POINTER(int64_t, arg[2]);
-    const size_t size = (size_t)arg[3] < sizeof(data) ? (size_t)arg[3] : sizeof(data);
-    const int64_t at = offset != NULL ? *offset : REAL(SYS_lseek, arg[1], 0, SEEK_CUR);
-    const long got = REAL(SYS_pread64, arg[1], ARG(data), (long)size, at);
-    const struct iovec part = {data, got > 0 ? (size_t)got : 0};
-    const long sent = got > 0 ? write_parts(arg[0], &part, 1) : got;
-    if (sent > 0 && offset != NULL) {
-        *offset += sent;
-    } else if (sent > 0) {
-        REAL(SYS_lseek, arg[1], at + sent, SEEK_SET);
-    }
-    return sent;
 }
 
 /* Stores to a writable shared mapping would bypass the simulated disk. */
@@ -730,12 +644,6 @@ long sys_mkdir(const long *arg)
     return sys_mkdirat((const long[]){AT_FDCWD, arg[0], arg[1]});
 }
 
-long sys_link(const long *arg)
-{
-    (void)arg;
-    return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
-}
-
 /* Returns a path below HOME, because programs write their working directory into files. */
 long sys_getcwd(const long *arg)
 {
@@ -784,23 +692,43 @@ OWN(fchownat, arg[0], arg[1])
 OWN(futimesat, arg[0], arg[1])
 OWN(utimensat, arg[0], arg[1])
 
-/* Calls that affect only performance succeed without effect. */
-long sys_noop(const long *arg)
+/* The kernel looks up the path. squall only learns which files the program depends on. */
+static long look_up(long directory, long path, const long *arg)
 {
-    (void)arg;
-    return 0;
+    const long result = REAL(shm->call, arg[0], arg[1], arg[2], arg[3], arg[4]);
+    if (path != 0 && result != -EFAULT) {
+        file_report_input(directory, POINTER(const char, path), false);
+    }
+    return result;
 }
 
-/* Calls that would change the host. */
-long sys_eperm(const long *arg)
+long sys_lookup(const long *arg)
 {
-    (void)arg;
-    return outbox_refuse(REFUSAL_UNSUPPORTED, "", EPERM);
+    return look_up(AT_FDCWD, arg[0], arg);
 }
 
-/* Calls that the library cannot simulate. Programs have fallbacks for them. */
-long sys_enosys(const long *arg)
+long sys_lookup_at(const long *arg)
 {
-    (void)arg;
-    return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
+    return look_up(arg[0], arg[1], arg);
+}
+
+/* Reports fixed sizes, because the free space of the host varies. */
+static long plenty(long result, struct statfs *status)
+{
+    if (result == 0) {
+        status->f_bsize = status->f_frsize = 4096;
+        status->f_blocks = status->f_files = 2 * (FREE_BYTES / 4096);
+        status->f_bfree = status->f_bavail = status->f_ffree = FREE_BYTES / 4096;
+    }
+    return result;
+}
+
+long sys_statfs(const long *arg)
+{
+    return plenty(REAL(SYS_statfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
+}
+
+long sys_fstatfs(const long *arg)
+{
+    return plenty(REAL(SYS_fstatfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
 }

@@ -7,34 +7,16 @@
 
 #include <dlfcn.h>
 #include <link.h>
-#include <netdb.h>
-#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
-#include <sys/epoll.h>
 #include <sys/mman.h>
-#include <sys/socket.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
 /* The dynamic linker finds these symbols before those of libc. */
-ssize_t own_read(int file, void *data, size_t size) AS(read);
-ssize_t own_write(int file, const void *data, size_t size) AS(write);
-ssize_t own_readv(int file, const struct iovec *parts, int count) AS(readv);
-ssize_t own_writev(int file, const struct iovec *parts, int count) AS(writev);
-ssize_t own_recv(int file, void *data, size_t size, int flags) AS(recv);
-ssize_t own_send(int file, const void *data, size_t size, int flags) AS(send);
-int own_close(int file) AS(close);
-int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout) AS(epoll_wait);
-int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event) AS(epoll_ctl);
-int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
-                    const sigset_t *mask) AS(epoll_pwait);
-int own_poll(struct pollfd *files, nfds_t count, int timeout) AS(poll);
-int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
-              const sigset_t *mask) AS(ppoll);
 int own_sched_yield(void) AS(sched_yield);
 int own_nanosleep(const struct timespec *wanted, struct timespec *rest) AS(nanosleep);
 int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wanted,
@@ -50,13 +32,6 @@ int own_sched_getcpu(void) AS(sched_getcpu);
 int own_getcpu(unsigned *processor, unsigned *memory) AS(getcpu);
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
     AS(mallctl);
-int own_getaddrinfo(const char *restrict name, const char *restrict service,
-                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
-    AS(getaddrinfo);
-struct hostent *own_gethostbyname(const char *name) AS(gethostbyname);
-struct hostent *own_gethostbyname2(const char *name, int family) AS(gethostbyname2);
-int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
-                        struct hostent **found, int *why) AS(gethostbyname_r);
 int own_posix_spawn(pid_t *restrict pid, const char *restrict path,
                     const posix_spawn_file_actions_t *actions,
                     const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
@@ -70,80 +45,7 @@ int own_system(const char *command) AS(system);
 FILE *own_popen(const char *command, const char *type) AS(popen);
 pid_t own_vfork(void) AS(vfork);
 
-static long say(long result)
-{
-    if (result < 0 && result > -4096) {
-        errno = (int)-result;
-        return -1;
-    }
-    return result;
-}
-
-#define DISPATCH(number, ...) say(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
-
 /* ------------------------------------------------------------------------------ frequent calls */
-
-ssize_t own_read(int file, void *data, size_t size)
-{
-    return DISPATCH(SYS_read, file, ARG(data), (long)size);
-}
-
-ssize_t own_write(int file, const void *data, size_t size)
-{
-    return DISPATCH(SYS_write, file, ARG(data), (long)size);
-}
-
-ssize_t own_readv(int file, const struct iovec *parts, int count)
-{
-    return DISPATCH(SYS_readv, file, ARG(parts), count);
-}
-
-ssize_t own_writev(int file, const struct iovec *parts, int count)
-{
-    return DISPATCH(SYS_writev, file, ARG(parts), count);
-}
-
-ssize_t own_recv(int file, void *data, size_t size, int flags)
-{
-    return DISPATCH(SYS_recvfrom, file, ARG(data), (long)size, flags);
-}
-
-ssize_t own_send(int file, const void *data, size_t size, int flags)
-{
-    return DISPATCH(SYS_sendto, file, ARG(data), (long)size, flags);
-}
-
-int own_close(int file)
-{
-    return (int)DISPATCH(SYS_close, file);
-}
-
-int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout)
-{
-    return (int)DISPATCH(SYS_epoll_wait, epoll, ARG(events), room, timeout);
-}
-
-int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event)
-{
-    return (int)DISPATCH(SYS_epoll_ctl, epoll, operation, file, ARG(event));
-}
-
-int own_poll(struct pollfd *files, nfds_t count, int timeout)
-{
-    return (int)DISPATCH(SYS_poll, ARG(files), (long)count, timeout);
-}
-
-int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
-                    const sigset_t *mask)
-{
-    return (int)DISPATCH(SYS_epoll_pwait, epoll, ARG(events), room, timeout, ARG(mask));
-}
-
-int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
-              const sigset_t *mask)
-{
-    return (int)DISPATCH(SYS_ppoll, ARG(files), (long)count, ARG(timeout), ARG(mask));
-}
 
 int own_sched_yield(void)
 {
@@ -185,7 +87,7 @@ int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wante
 
 int own_nanosleep(const struct timespec *wanted, struct timespec *rest)
 {
-    return (int)say(-own_clock_nanosleep(CLOCK_REALTIME, 0, wanted, rest));
+    return (int)libc_result(-own_clock_nanosleep(CLOCK_REALTIME, 0, wanted, rest));
 }
 
 int own_usleep(useconds_t wanted_us)
@@ -201,17 +103,6 @@ unsigned own_sleep(unsigned wanted_s)
 }
 
 /* ------------------------------------------------------------------------------------ the host */
-
-/* The next definition of an interposed function (RTLD_NEXT), or NULL. */
-#define REAL_OF(own, name)                                                                         \
-    __extension__({                                                                                \
-        static __typeof__(&(own)) function;                                                        \
-        if (function == NULL) {                                                                    \
-            void *const symbol = dlsym(RTLD_NEXT, name);                                           \
-            memcpy(&function, &symbol, sizeof(function));                                          \
-        }                                                                                          \
-        function;                                                                                  \
-    })
 
 long own_sysconf(int name)
 {
@@ -258,69 +149,6 @@ int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t
     }
     return is_thread ? real(name, old, old_size, NULL, 0)
                      : real(name, old, old_size, new, new_size);
-}
-
-/* Resolves the names of the nodes, localhost and numeric addresses. */
-int own_getaddrinfo(const char *restrict name, const char *restrict service,
-                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
-{
-    __typeof__(&own_getaddrinfo) real = REAL_OF(own_getaddrinfo, "getaddrinfo");
-    char address[] = "10.000.000.000";
-    struct addrinfo asked = hints != NULL ? *hints : (struct addrinfo){0};
-    if (shm == NULL || name == NULL) {
-        return real(name, service, hints, result);
-    }
-    asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
-    const char *node = shm->names;
-    for (uint32_t i = 0; i < shm->nodes; i++, node += strlen(node) + 1) {
-        if (strcmp(name, node) == 0) {
-            const uint32_t number = shm->first + i;
-            snprintf(address, sizeof(address), "10.%u.%u.%u", number >> 16 & 255, number >> 8 & 255,
-                     number & 255);
-            return real(address, service, &asked, result);
-        }
-    }
-    const int error =
-        real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
-    if (error == EAI_NONAME && self >= 0) {
-        const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
-        outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
-    }
-    return error;
-}
-
-/* gethostbyname and its variants query DNS, whose socket is refused. Their failure is reported
- * as a lookup. */
-static void check_lookup(const char *name, const struct hostent *found)
-{
-    if (found == NULL && shm != NULL && self >= 0) {
-        outbox_refuse(REFUSAL_RESOLVE, name, 0);
-    }
-}
-
-struct hostent *own_gethostbyname(const char *name)
-{
-    struct hostent *found = REAL_OF(own_gethostbyname, "gethostbyname")(name);
-    check_lookup(name, found);
-    return found;
-}
-
-struct hostent *own_gethostbyname2(const char *name, int family)
-{
-    struct hostent *found = REAL_OF(own_gethostbyname2, "gethostbyname2")(name, family);
-    check_lookup(name, found);
-    return found;
-}
-
-int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
-                        struct hostent **found, int *why)
-{
-    const int error =
-        REAL_OF(own_gethostbyname_r, "gethostbyname_r")(name, entry, buffer, size, found, why);
-    if (error != ERANGE) { /* the caller tries again with a larger buffer */
-        check_lookup(name, *found);
-    }
-    return error;
 }
 
 /* libc also reads clocks internally through vdso(7), for example to name temporary files.

@@ -2,7 +2,7 @@
  *
  * poll(2) and select(2). A thread that finds nothing ready blocks until the next event and checks
  * again. */
-#include "preload.h"
+#include "fd.h"
 
 #include <sys/poll.h>
 #include <sys/select.h>

@@ -2,7 +2,8 @@
  *
  * The constructor of the library: it maps the shared memory, installs the seccomp filter and waits
  * for the first turn. */
-#include "preload.h"
+#include "fd.h"
+#include "file.h"
 
 #include <fcntl.h>
 #include <link.h>
@@ -39,13 +40,6 @@ void shm_assert_failed(const char *condition, const char *file, uint32_t line)
     REAL(SYS_exit_group, 125);
 }
 
-static void learn_console(const struct shm *memory)
-{
-    descriptors[0].kind = memory->has_console != 0 ? FD_SOCKET : FD_EMPTY;
-    descriptors[1].kind = memory->has_console != 0 ? FD_SOCKET : FD_LOG;
-    descriptors[2].kind = FD_LOG;
-}
-
 /* The dynamic linker loaded these before any call was trapped. */
 static int report_library(struct dl_phdr_info *object, size_t size, void *context)
 {
@@ -68,16 +62,16 @@ __attribute__((constructor)) static void begin(void)
         _exit(125);
     }
     mapped = memory;
-    dup2(open(memory->folder, O_PATH | O_CLOEXEC), HOME_FILE);
-    syscall(SYS_close_range, file, HOME_FILE - 1, 0); /* leave no other descriptor open */
+    syscall(SYS_close_range, file, ~0U, 0); /* leave no other descriptor open */
     unsetenv(SHM_FILE);
     unsetenv(SHM_PAD);
     unsetenv("LD_PRELOAD");
-    learn_console(memory);
     task_begin();
     libc_begin();
     seccomp_begin();
     memory->has_begun = 1;
     scheduler_begin(memory);
+    fd_begin();
+    file_begin();
     dl_iterate_phdr(report_library, NULL);
 }

@@ -10,19 +10,18 @@
 #ifndef SQUALL_PRELOAD_PRELOAD_H
 #define SQUALL_PRELOAD_PRELOAD_H
 
-#include "../shm.h"
+#include "../shm_socket.h"
+#include "../syscall_table.h"
 
 #include <errno.h>
 #include <signal.h>
 #include <stddef.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <time.h>
 
 #define NS_PER_S  INT64_C(1000000000)
 #define NS_PER_US INT64_C(1000)
-#define FILES     65536 /* descriptors per process */
-#define HOME_FILE 4095  /* descriptor of the node's directory; HOME is its path in every run */
-#define HOME      "/proc/self/fd/4095"
 
 /* Follows a declaration, and exports the function under this symbol. */
 #define AS(name) __asm__(#name) __attribute__((visibility("default")))
@@ -57,9 +56,38 @@ extern syscall_handler *const syscall_handlers[];
 extern const uint32_t syscall_count;
 long syscall_dispatch(long number, const struct syscall_args *args);
 
-#define CALL(name, handler) syscall_handler handler;
+#define SIMULATED(name, handler, note) syscall_handler handler;
 #include "syscalls.def"
-#undef CALL
+
+/* For interposed libc functions: makes the call, and converts -errno to -1 and errno. */
+#define DISPATCH(number, ...)                                                                      \
+    libc_result(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
+
+static inline long libc_result(long result)
+{
+    if (result < 0 && result > -4096) {
+        errno = (int)-result;
+        return -1;
+    }
+    return result;
+}
+
+/* The next definition of an interposed function (RTLD_NEXT), or NULL. Needs <dlfcn.h>. */
+#define REAL_OF(own, name)                                                                         \
+    __extension__({                                                                                \
+        static __typeof__(&(own)) function;                                                        \
+        if (function == NULL) {                                                                    \
+            void *const symbol = dlsym(RTLD_NEXT, name);                                           \
+            memcpy(&function, &symbol, sizeof(function));                                          \
+        }                                                                                          \
+        function;                                                                                  \
+    })
+
+/* The class of one value of a FLAG_VALUES set. A value without a row is CLASS_REFUSED. */
+enum call_class flag_class(enum flag_set set, long value);
+/* Returns 0 if the value, or each bit of it in a FLAG_BITS set, is simulated or harmless. Otherwise
+ * it reports the refusal by name and returns the -errno of the set. */
+long flag_check(enum flag_set set, long value);
 
 /* ----------------------------------------------------------------------------------- scheduler */
 
@@ -68,6 +96,12 @@ long syscall_dispatch(long number, const struct syscall_args *args);
 /* Blocks until the deadline, until shm->events differs from `has_seen`, or until another
  * condition in the thread's slot is met. Returns 0, or -EINTR after a signal. */
 long scheduler_wait(int64_t until_ns, uint64_t has_seen);
+/* A handler returns this instead of -EINTR if SA_RESTART applies to the call (signal(7)). */
+#define RESTART_CALL (-512)
+static inline long restartable(long result)
+{
+    return result == -EINTR ? RESTART_CALL : result;
+}
 /* Lets the scheduler choose among the runnable threads, including this one. */
 void scheduler_yield(void);
 /* Yields after a poll that found nothing. Repeated empty polls let virtual time advance. */
@@ -102,96 +136,13 @@ long outbox_refuse(enum shm_refusal reason, const char *argument, int error);
  * with a host error before it looks at anything else that the program did. */
 long host_checked(long result);
 
-/* --------------------------------------------------------------------------------- descriptors */
+/* ----------------------------------------------------------------- processes, signals and time */
 
-enum fd_kind {
-    FD_UNKNOWN, /* kernel descriptor, not classified yet */
-    FD_REGULAR, /* kernel descriptor that never blocks */
-    FD_PIPE,    /* kernel pipe, socket pair or similar, between threads of this node */
-    FD_DISK,    /* file on the simulated disk */
-    FD_SOCKET,
-    FD_TIMER, /* timerfd or signalfd */
-    FD_EPOLL,
-    FD_RANDOM,
-    FD_LOG,
-    FD_EMPTY, /* always at end-of-file */
-};
-
-struct descriptor {
-    uint8_t kind;
-    uint16_t index; /* of the socket, timerfd or open file; for epoll, the number of kernel
-                       descriptors watched */
-};
-extern struct descriptor *descriptors; /* FILES entries */
-
-static inline struct descriptor *fd_of(long file)
+/* The index of the calling process, below SHM_PROCESSES. A later process may reuse it. */
+static inline uint32_t process_self(void)
 {
-    static struct descriptor none;
-    return file >= 0 && file < FILES ? &descriptors[file] : &none;
+    return thread_self()->process % SHM_PROCESSES;
 }
-
-/* Records that the readiness of a kernel descriptor may have changed. */
-static inline void notify_kernel_event(void)
-{
-    shm->events++;
-    shm->kernel_events++;
-}
-
-/* Returns the kind of a descriptor. Classifies an unknown one with fstat(2). */
-enum fd_kind fd_classify(long file);
-/* Blocks until the descriptor is ready. Returns 0 or -EINTR. With O_NONBLOCK it returns 0
- * immediately, and the caller gets EAGAIN later. */
-long fd_await(long file, short events);
-/* Add or drop a reference to the object behind a descriptor. */
-void fd_ref(long file);
-void fd_unref(long file);
-void fd_ref_sockets(void);
-/* The current poll(2) events of a descriptor. */
-short fd_ready(long file, short events);
-/* The same from the kernel, without blocking. */
-short fd_ready_in_kernel(long file, short events);
-/* True if the library decides whether the descriptor is ready, and not the kernel. */
-bool fd_is_simulated(long file);
-/* Removes a descriptor from every epoll instance. If it is one itself, empties it. */
-void epoll_forget(long file);
-
-struct bytes {
-    const struct iovec *parts;
-    int count;
-    int flags; /* flags of send(2) and recv(2) */
-};
-long socket_send(uint32_t index, const struct bytes *bytes);
-long socket_receive(uint32_t index, const struct bytes *bytes);
-short socket_ready(uint32_t index);
-void socket_unref(uint32_t index);
-
-long file_write(long file, const struct iovec *parts, int count, int64_t offset);
-/* Reports a path that the program read or looked up, unless it is in the node's directory. */
-void file_report_input(long directory, const char *path, bool is_listed);
-void file_unref(uint32_t index);
-void file_ref(uint32_t index);
-
-/* A timerfd or a signalfd. */
-struct timerfd {
-    uint64_t signals; /* mask of a signalfd; 0: this is a timerfd */
-    int64_t next_ns;  /* next expiration; SHM_NEVER: disarmed */
-    int64_t interval_ns;
-    uint32_t references;
-    bool is_date; /* absolute times use CLOCK_REALTIME */
-};
-
-/* Returns a descriptor for a new entry, or -errno. `flags` are those of open(2). */
-long timerfd_open(struct timerfd timerfd, long flags);
-/* NULL: the descriptor is neither a timerfd nor a signalfd. */
-struct timerfd *timerfd_of(long file);
-long timerfd_read(uint32_t index, void *data, size_t size);
-short timerfd_ready(uint32_t index);
-/* A value that changes with each new expiration or signal (EPOLLET). */
-uint32_t timerfd_changes(uint32_t index);
-/* The earliest future expiration of any timerfd, or SHM_NEVER. */
-int64_t timerfd_next(void);
-void timerfd_ref(uint32_t index);
-void timerfd_unref(uint32_t index);
 
 /* Closes the sockets of children that a signal terminated. */
 void task_reap(void);
@@ -204,6 +155,17 @@ int32_t task_pid(uint32_t process);
 uint32_t task_slot_of(long tid);
 /* Applies SIGKILL to the process of a thread. It must not be the calling process. */
 void task_kill(const struct shm_thread *thread);
+
+/* Sends a signal, such as SIGPIPE, to the calling thread. It is delivered when the call ends. */
+void signal_raise(int signal);
+/* Replaces the signal mask until the call ends, as ppoll(2) does. `mask` may be NULL. */
+void signal_use_mask(const uint64_t *mask);
+/* The signals that are pending for the calling thread or its process. Bit i is signal i + 1. */
+uint64_t signal_pending_set(void);
+/* Removes the lowest pending signal of the set and returns it; 0: none is pending. */
+int signal_take(uint64_t signals, siginfo_t *info);
+/* A count that changes whenever a signal is sent to the calling process (EPOLLET). */
+uint32_t signal_changes(void);
 
 extern uint64_t signal_pending;
 extern uint32_t signal_arrivals;
@@ -224,6 +186,22 @@ void seccomp_begin(void);
 
 void random_fill(void *data, size_t size);
 int64_t time_now(void); /* reads the monotonic clock, and counts the read */
+
+/* True if the value is one that the kernel accepts as a timeout. */
+static inline bool time_is_valid(const struct timespec *time)
+{
+    return time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < NS_PER_S;
+}
+
+/* `from_ns` plus a valid time, or SHM_NEVER if the sum is too large. */
+static inline int64_t time_add(int64_t from_ns, const struct timespec *time)
+{
+    int64_t sum = 0;
+    const bool overflows = __builtin_mul_overflow(time->tv_sec, NS_PER_S, &sum) ||
+                           __builtin_add_overflow(sum, time->tv_nsec, &sum) ||
+                           __builtin_add_overflow(sum, from_ns, &sum);
+    return overflows ? SHM_NEVER : sum;
+}
 
 /* The deadline for a timeout of poll(2) or ppoll(2). 0: do not block; SHM_NEVER: no timeout. */
 int64_t time_deadline_ms(long ms);

@@ -2,7 +2,7 @@
  *
  * The library's side of the scheduler, which shm.h explains. Threads block here for futexes,
  * deadlines, descriptors and the disk. */
-#include "preload.h"
+#include "fd.h"
 
 #include <linux/futex.h>
 #include <signal.h>

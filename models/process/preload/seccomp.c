@@ -22,16 +22,9 @@
 /* A thread yields after this many calls. Otherwise threads that nothing waits for, such as a
  * JVM's compiler threads, would starve. */
 #define CALLS_IN_A_ROW 64
-#define MAPPING_SIZE   7 /* instructions from add_status and add_mapping */
+#define MAPPING_SIZE   4 /* instructions from add_mapping */
 #define STACK_SIZE     (1U << 18)
 #define FOREIGN_CALLS  0x40000000 /* first number of the x32 ABI */
-
-syscall_handler *const syscall_handlers[] = {
-#define CALL(name, handler) [SYS_##name] = (handler),
-#include "syscalls.def"
-#undef CALL
-};
-const uint32_t syscall_count = sizeof(syscall_handlers) / sizeof(syscall_handlers[0]);
 
 /* ---------------------------------------------------------------------------------- real calls */
 
@@ -119,7 +112,8 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     const uint32_t running = shm->running;
     shm->running = 0;
     shm->call = (uint32_t)number;
-    const long result = syscall_handlers[number](args->arg);
+    long result = syscall_handlers[number](args->arg);
+    result = result == RESTART_CALL ? -EINTR : result;
     const bool is_long = ++shm->calls % CALLS_IN_A_ROW == 0;
     shm->history = (shm->history ^ (uint64_t)number << 48 ^ (uint64_t)result) * 0x9e3779b97f4a7c15;
     if (shm->is_tracing != 0) {
@@ -133,44 +127,10 @@ long syscall_dispatch(long number, const struct syscall_args *args)
 }
 
 /* ------------------------------------------------------------------------------- watched calls
- * The kernel handles these, and they are not part of the digest. They are trapped only to see
- * which files a program looks up and, under a memory limit, whether it hits the limit. */
+ * The kernel handles these, and they are not part of the digest. They are trapped only under
+ * a memory limit, to see whether the program hits it. */
 
 static bool has_memory_limit;
-
-/* The index of the path argument; -1: the call is not a path lookup. */
-static int path_argument(long number)
-{
-    switch (number) {
-    case SYS_stat:
-    case SYS_lstat:
-    case SYS_access:
-    case SYS_readlink:
-        return 0;
-    case SYS_newfstatat:
-    case SYS_statx:
-    case SYS_faccessat:
-    case SYS_faccessat2:
-    case SYS_readlinkat:
-        return 1;
-    default:
-        return -1;
-    }
-}
-
-static long watch_path(long number, const struct syscall_args *args)
-{
-    const long result = real_syscall(number, args);
-    const int argument = path_argument(number);
-    const char *path = POINTER(const char, args->arg[argument]);
-    if (shm != NULL && self >= 0 && path != NULL && result != -EFAULT) {
-        const uint32_t running = shm->running;
-        shm->running = 0;
-        file_report_input(argument == 0 ? AT_FDCWD : args->arg[0], path, false);
-        shm->running = running;
-    }
-    return result;
-}
 
 static bool is_allocation(long number, const struct syscall_args *args)
 {
@@ -199,10 +159,6 @@ static void on_trap(int signal, siginfo_t *info, void *context)
                                        registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
     if (is_allocation(info->si_syscall, &args)) { /* inside malloc: avoid thread-local variables */
         registers[REG_RAX] = watch_allocation(info->si_syscall, &args);
-        return;
-    }
-    if (path_argument(info->si_syscall) >= 0) {
-        registers[REG_RAX] = watch_path(info->si_syscall, &args);
         return;
     }
     ucontext_t *outer = seccomp_context;
@@ -266,22 +222,13 @@ static void add(struct code *code, struct sock_filter item)
 #define LOAD(field)                                                                                \
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offsetof(struct seccomp_data, field))
 
-/* libc's fstat is newfstatat with AT_EMPTY_PATH, which needs no trap. */
-static void add_status(struct code *code)
-{
-    add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_newfstatat, 0, 2));
-    add(code, (struct sock_filter)LOAD(args[3]));
-    add(code, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, AT_EMPTY_PATH, 4, 5));
-}
-
 /* True if the call is trapped regardless of its arguments. */
 static bool is_trapped(uint32_t number)
 {
     if (number == SYS_mmap || number == SYS_mremap) {
         return has_memory_limit;
     }
-    return (number < syscall_count && syscall_handlers[number] != NULL) ||
-           (path_argument(number) >= 0 && number != SYS_newfstatat);
+    return number < syscall_count && syscall_handlers[number] != NULL;
 }
 
 /* Traps mmap for shared file mappings only. */
@@ -315,7 +262,6 @@ static void build(struct code *code)
             left--;
         }
     }
-    add_status(code);
     add_mapping(code, 1);
     add(code, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
     add(code, (struct sock_filter)BPF_STMT(

@@ -110,7 +110,9 @@ long sys_sigaction(const long *arg)
 bool signal_queue(int signal)
 {
     const uint64_t bit = UINT64_C(1) << (signal - 1);
-    if ((wanted & bit) == 0) {
+    uint64_t blocked = 0;
+    REAL(SYS_rt_sigprocmask, SIG_BLOCK, 0, ARG(&blocked), sizeof(blocked));
+    if (((wanted | blocked) & bit) == 0) {
         return false;
     }
     signal_pending |= bit;
@@ -206,27 +208,6 @@ long sys_pause(const long *arg)
     return scheduler_wait(SHM_NEVER, NO_DESCRIPTORS);
 }
 
-long sys_signalfd4(const long *arg)
-{
-    const uint64_t signals = *POINTER(const uint64_t, arg[1]);
-    struct timerfd *timerfd = timerfd_of(arg[0]);
-    wanted |= signals;
-    if ((int)arg[0] == -1) {
-        return timerfd_open((struct timerfd){.next_ns = SHM_NEVER, .signals = signals}, arg[3]);
-    }
-    if (timerfd == NULL) {
-        return -EINVAL;
-    }
-    timerfd->signals = signals;
-    return arg[0];
-}
-
-/* signalfd is signalfd4 without flags. */
-long sys_signalfd(const long *arg)
-{
-    return sys_signalfd4((const long[]){arg[0], arg[1], arg[2], 0});
-}
-
 long sys_sigtimedwait(const long *arg)
 {
     const uint64_t signals = *POINTER(const uint64_t, arg[0]);
@@ -247,4 +228,30 @@ long sys_sigtimedwait(const long *arg)
         *POINTER(siginfo_t, arg[1]) = (siginfo_t){.si_signo = signal};
     }
     return signal;
+}
+
+void signal_raise(int signal)
+{
+    send_to(thread_self(), signal);
+}
+
+void signal_use_mask(const uint64_t *mask)
+{
+    (void)mask;
+}
+
+uint64_t signal_pending_set(void)
+{
+    return signal_pending;
+}
+
+int signal_take(uint64_t signals, siginfo_t *info)
+{
+    *info = (siginfo_t){.si_signo = signal_dequeue(signals)};
+    return info->si_signo;
+}
+
+uint32_t signal_changes(void)
+{
+    return signal_arrivals;
 }

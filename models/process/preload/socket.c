@@ -4,7 +4,7 @@
  * the socket. The descriptor is an unconnected Unix domain socket, so the kernel manages
  * numbers, duplicates and flags. Only addresses of simulated nodes are reachable. Any other is
  * refused and reported. */
-#include "preload.h"
+#include "fd.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -22,7 +22,7 @@
 static struct shm_socket *socket_at(uint32_t index)
 {
     SHM_ASSERT(index < SHM_SOCKETS);
-    struct shm_socket *socket = &shm->socket[index];
+    struct shm_socket *socket = &shm->net.socket[index];
     SHM_ASSERT(socket->references > 0);
     SHM_ASSERT(socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED);
     return socket;
@@ -36,7 +36,7 @@ static struct shm_socket *socket_of(long file)
 
 static uint32_t index_of(const struct shm_socket *socket)
 {
-    return (uint32_t)(socket - shm->socket);
+    return (uint32_t)(socket - shm->net.socket);
 }
 
 /* ---------------------------------------------------------------------------- connection setup */
@@ -47,7 +47,7 @@ static long describe(uint32_t index, long flags)
     if (index == SHM_SOCKETS) {
         return -ENFILE;
     }
-    struct shm_socket *socket = &shm->socket[index];
+    struct shm_socket *socket = &shm->net.socket[index];
     const long file =
         REAL(SYS_socket, AF_UNIX, SOCK_STREAM | (flags & (SOCK_NONBLOCK | SOCK_CLOEXEC)), 0);
     if (file < 0 || file >= FILES) {
@@ -76,7 +76,7 @@ static uint32_t free_port(void)
 {
     uint32_t port = PORT_FIRST;
     for (uint32_t i = 0; i < SHM_SOCKETS; i++) {
-        if (shm->socket[i].state != SOCKET_FREE && shm->socket[i].port == port) {
+        if (shm->net.socket[i].state != SOCKET_FREE && shm->net.socket[i].port == port) {
             port++;
             i = UINT32_MAX; /* restart the scan */
         }
@@ -93,7 +93,7 @@ long sys_bind(const long *arg)
     }
     const uint32_t port = ntohs(wanted->sin_port);
     for (uint32_t i = 0; i < SHM_SOCKETS && port != 0; i++) {
-        if (shm->socket[i].state == SOCKET_LISTENING && shm->socket[i].port == port) {
+        if (shm->net.socket[i].state == SOCKET_LISTENING && shm->net.socket[i].port == port) {
             return -EADDRINUSE;
         }
     }
@@ -207,11 +207,11 @@ static long accept_one(const long *arg, long flags)
     if (listener->state != SOCKET_LISTENING) { /* another thread closed it during the wait */
         shm->is_untracked = 1;
     }
-    SHM_ASSERT(index < SHM_SOCKETS && shm->socket[index].references == 0);
+    SHM_ASSERT(index < SHM_SOCKETS && shm->net.socket[index].references == 0);
     const long file = describe(index, flags);
     if (file >= 0) {
-        listener->backlog = shm->socket[index].next;
-        say_address(shm->socket[index].peer_address, shm->socket[index].peer_port, arg);
+        listener->backlog = shm->net.socket[index].next;
+        say_address(shm->net.socket[index].peer_address, shm->net.socket[index].peer_port, arg);
     } else { /* the backlog still links the socket, which is now free */
         shm->is_untracked = 1;
     }
@@ -412,7 +412,7 @@ void socket_unref(uint32_t index)
 long sys_shutdown(const long *arg)
 {
     const struct descriptor *descriptor = fd_of(arg[0]);
-    struct shm_socket *socket = &shm->socket[descriptor->index];
+    struct shm_socket *socket = &shm->net.socket[descriptor->index];
     if (descriptor->kind != FD_SOCKET) {
         notify_kernel_event();
         return REAL(SYS_shutdown, arg[0], arg[1]);

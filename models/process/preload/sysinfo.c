@@ -6,7 +6,6 @@
 
 #include <sched.h>
 #include <sys/resource.h>
-#include <sys/statfs.h>
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 #include <sys/utsname.h>
@@ -86,25 +85,4 @@ long sys_getparam(const long *arg)
 {
     POINTER(struct sched_param, arg[1])->sched_priority = 0;
     return 0;
-}
-
-/* Reports fixed sizes, because the free space of the host varies. */
-static long plenty(long result, struct statfs *status)
-{
-    if (result == 0) {
-        status->f_bsize = status->f_frsize = 4096;
-        status->f_blocks = status->f_files = 2 * (MEMORY / 4096);
-        status->f_bfree = status->f_bavail = status->f_ffree = MEMORY / 4096;
-    }
-    return result;
-}
-
-long sys_statfs(const long *arg)
-{
-    return plenty(REAL(SYS_statfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
-}
-
-long sys_fstatfs(const long *arg)
-{
-    return plenty(REAL(SYS_fstatfs, arg[0], arg[1]), POINTER(struct statfs, arg[1]));
 }

@@ -3,7 +3,8 @@
  * Threads and processes of a node: creation, exit, wait(2) and virtual ids. A forked process has
  * its own thread slots and inherits the parent's sockets. execve(2) is refused, because the
  * seccomp filter would trap the new program before this library is loaded. */
-#include "preload.h"
+#include "fd.h"
+#include "file.h"
 
 #include <dlfcn.h>
 #include <pthread.h>
@@ -15,9 +16,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define PROCESSES_MAX    64
-#define DESCRIPTORS_SIZE (FILES * sizeof(struct descriptor))
-#define TIDS_FIRST       100000 /* base of the virtual tids of threads other than main threads */
+#define PROCESSES_MAX 64
+#define TIDS_FIRST    100000 /* base of the virtual tids of threads other than main threads */
 
 typedef void *routine(void *argument);
 
@@ -37,12 +37,11 @@ static struct start_args {
 static struct child {
     int32_t pid; /* real pid; 0: none */
     uint32_t process;
-    struct descriptor *descriptors; /* its table, shared with the parent; NULL: reaped */
+    bool is_open; /* its descriptors are not closed yet */
 } children[PROCESSES_MAX];
 
 static int32_t own_pid; /* real pid */
 static int child_slot;  /* slot of the process being forked */
-static struct descriptor *child_descriptors;
 static bool is_forking; /* inside own_fork, which counts the references to sockets */
 
 static void *thread_start(void *argument)
@@ -86,15 +85,10 @@ static void before_fork(void)
         shm->is_untracked = 1;
     }
     child_slot = shm == NULL ? -1 : scheduler_new_slot(++shm->processes);
-}
-
-static bool is_same_table(const struct descriptor *left, const struct descriptor *right)
-{
-    uint32_t i = 0;
-    while (i < FILES && left[i].kind == right[i].kind && left[i].index == right[i].index) {
-        i++;
+    if (child_slot >= 0) {
+        fd_fork(process_self(), shm->processes % SHM_PROCESSES);
+        file_fork(process_self(), shm->processes % SHM_PROCESSES);
     }
-    return i == FILES;
 }
 
 static void in_child(void)
@@ -103,10 +97,6 @@ static void in_child(void)
         own_pid = (int32_t)REAL(SYS_getpid);
         REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
         memset(children, 0, sizeof(children));
-        if (child_descriptors != NULL && !is_same_table(child_descriptors, descriptors)) {
-            shm->is_untracked = 1; /* another thread changed the table during the fork */
-        }
-        descriptors = child_descriptors != NULL ? child_descriptors : descriptors;
         scheduler_enter(child_slot);
     }
 }
@@ -126,15 +116,6 @@ pid_t own_fork(void)
     if (shm == NULL) {
         return real();
     }
-    const long copy = REAL(SYS_mmap, 0, DESCRIPTORS_SIZE, PROT_READ | PROT_WRITE,
-                           MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (host_checked(copy) < 0) {
-        errno = ENOMEM;
-        return -1;
-    }
-    fd_ref_sockets(); /* count the child's references before it runs */
-    child_descriptors = POINTER(struct descriptor, copy);
-    memcpy(child_descriptors, descriptors, DESCRIPTORS_SIZE);
     is_forking = true;
     const pid_t pid = real();
     is_forking = false;
@@ -143,8 +124,8 @@ pid_t own_fork(void)
         return pid;
     }
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
-        if (children[i].pid == 0 && children[i].descriptors == NULL) {
-            children[i] = (struct child){pid, shm->thread[child_slot].process, child_descriptors};
+        if (children[i].pid == 0 && !children[i].is_open) {
+            children[i] = (struct child){pid, shm->thread[child_slot].process, true};
             break;
         }
     }
@@ -209,17 +190,13 @@ void task_reap(void)
 {
     for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
         struct child *child = &children[i];
-        if (child->descriptors == NULL || is_running(child->process)) {
+        if (!child->is_open || is_running(child->process)) {
             continue;
         }
         check_death(child);
-        for (uint32_t file = 0; file < FILES; file++) {
-            if (child->descriptors[file].kind == FD_SOCKET) {
-                socket_unref(child->descriptors[file].index);
-            }
-        }
-        REAL(SYS_munmap, ARG(child->descriptors), DESCRIPTORS_SIZE);
-        child->descriptors = NULL;
+        fd_exit(child->process % SHM_PROCESSES);
+        file_exit(child->process % SHM_PROCESSES);
+        child->is_open = false;
     }
 }
 

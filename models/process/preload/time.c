@@ -90,13 +90,6 @@ long sys_clock_nanosleep(const long *arg)
     return sleep_until(arg[0] == CLOCK_REALTIME ? ns - shm->date_ns : ns, NULL);
 }
 
-/* Timer signals are refused, because they could interrupt any instruction. */
-long sys_no_timer(const long *arg)
-{
-    (void)arg;
-    return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
-}
-
 int64_t time_deadline_ms(long ms)
 {
     return ms == 0 ? 0 : (int)ms < 0 ? SHM_NEVER : shm->now_ns + (int)ms * INT64_C(1000000);

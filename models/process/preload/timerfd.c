@@ -3,7 +3,7 @@
  * timerfd_create(2). A signalfd (signal.c) is an entry of the same table, with a signal mask and
  * no expiration. A thread that is blocked on descriptors wakes at the next expiration and checks
  * them again. */
-#include "preload.h"
+#include "fd.h"
 
 #include <signal.h>
 #include <sys/poll.h>
@@ -76,7 +76,7 @@ int64_t timerfd_next(void)
 short timerfd_ready(uint32_t index)
 {
     const struct timerfd *timerfd = &timerfds[index];
-    return (timerfd->signals & signal_pending) != 0 || expirations_of(timerfd) > 0
+    return (timerfd->signals & signal_pending_set()) != 0 || expirations_of(timerfd) > 0
                ? POLLIN | POLLRDNORM
                : 0;
 }
@@ -84,7 +84,7 @@ short timerfd_ready(uint32_t index)
 uint32_t timerfd_changes(uint32_t index)
 {
     const struct timerfd *timerfd = &timerfds[index];
-    return timerfd->signals != 0 ? signal_arrivals
+    return timerfd->signals != 0 ? signal_changes()
                                  : (uint32_t)(timerfd->next_ns + (int64_t)expirations_of(timerfd));
 }
 
@@ -96,8 +96,9 @@ long timerfd_read(uint32_t index, void *data, size_t size)
         return -EINVAL;
     }
     if (timerfd->signals != 0) {
+        siginfo_t info;
         const struct signalfd_siginfo told = {.ssi_signo =
-                                                  (uint32_t)signal_dequeue(timerfd->signals)};
+                                                  (uint32_t)signal_take(timerfd->signals, &info)};
         memcpy(data, &told, sizeof(told));
         return sizeof(told);
     }
@@ -156,4 +157,24 @@ long sys_timerfd_settime(const long *arg)
                                                            : ns;
     shm->events++; /* blocked threads check again */
     return 0;
+}
+
+long sys_signalfd4(const long *arg)
+{
+    const uint64_t signals = *POINTER(const uint64_t, arg[1]);
+    struct timerfd *timerfd = timerfd_of(arg[0]);
+    if ((int)arg[0] == -1) {
+        return timerfd_open((struct timerfd){.next_ns = SHM_NEVER, .signals = signals}, arg[3]);
+    }
+    if (timerfd == NULL) {
+        return -EINVAL;
+    }
+    timerfd->signals = signals;
+    return arg[0];
+}
+
+/* signalfd is signalfd4 without flags. */
+long sys_signalfd(const long *arg)
+{
+    return sys_signalfd4((const long[]){arg[0], arg[1], arg[2], 0});
 }

@@ -45,7 +45,7 @@ struct connection *connection_for_signals(struct process *process,
 uint32_t connection_room(const struct process *process, const struct connection *connection)
 {
     SHM_ASSERT(connection->socket < SHM_SOCKETS);
-    return SHM_RING - shm_unread(&process->shm->socket[connection->socket]);
+    return SHM_RING - shm_unread(&process->shm->net.socket[connection->socket]);
 }
 
 bool connection_send(struct process *process, struct connection *connection, const void *data,
@@ -54,8 +54,8 @@ bool connection_send(struct process *process, struct connection *connection, con
     if (size > connection_room(process, connection)) {
         return false;
     }
-    SHM_ASSERT(process->shm->socket[connection->socket].state != SOCKET_FREE);
-    SHM_ASSERT(process->shm->socket[connection->socket].state != SOCKET_FREE);
+    SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
+    SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
     shm_put(process->shm, connection->socket, data, (uint32_t)size);
     return true;
 }

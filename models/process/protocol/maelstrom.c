@@ -46,7 +46,7 @@ static enum workload workload_of(const struct process *process)
 
 static void write_line(struct process *process, const char *line, size_t size)
 {
-    const struct shm_socket *socket = &process->shm->socket[CONSOLE];
+    const struct shm_socket *socket = &process->shm->net.socket[CONSOLE];
     if (size + 1 > SHM_RING - shm_unread(socket)) {
         process->env->trace->log(process->env, "lost, as the node does not read: %.*s",
                                  (int)(size < 100 ? size : 100), line);
