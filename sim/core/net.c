@@ -475,14 +475,18 @@ static int64_t draw_delay(struct link *link)
     return time_add(jitter, detour);
 }
 
-bool net_send(struct net *net, struct packet *packet)
+static inline void trace_send(struct world *world, struct packet *packet)
 {
-    struct world *world = net->world;
-    int64_t now = world_now(world);
     packet->number = world->trace.count + 1;
     trace_about(&world->trace, packet);
     world_trace(world, TRACE_SEND, packet->from, ((uint64_t)packet->to << 32) | packet->size,
                 hash_bytes(packet->data, packet->size));
+}
+
+bool net_send(struct net *net, struct packet *packet)
+{
+    int64_t now = world_now(net->world);
+    trace_send(net->world, packet);
     if (packet->from == packet->to) {
         schedule(net, packet, now);
         return true;
@@ -518,6 +522,17 @@ bool net_send(struct net *net, struct packet *packet)
 }
 
 /* --------------------------------------------------------------------------------- connections */
+
+struct tcp *net_tcp(struct net *net, struct net_way way)
+{
+    return link_at(net, way.from, way.to)->tcp;
+}
+
+void net_send_over(struct net *net, struct tcp *tcp, struct packet *packet)
+{
+    trace_send(net->world, packet);
+    tcp_send(tcp, packet);
+}
 
 struct world *net_world(const struct net *net)
 {
@@ -591,6 +606,9 @@ void net_hang_up(struct net *net, sq_node node, bool has_power)
         struct tcp *peer = tcp_between(net, other, node);
         if (own != NULL) {
             tcp_end(own);
+        }
+        if (own != NULL && !has_power) {
+            tcp_end_private(own);
         }
         if (peer != NULL) {
             tcp_hang_up(peer, !has_power);

@@ -24,6 +24,8 @@ enum packet_kind {
     PACKET_HANG_UP, /* to a caller: what it asked `from` before sent_ns is not answered any more */
 };
 
+#define NET_SLOT_KERNEL 1 /* packet.slot of a message for a network stack (sim/host/kernel.h) */
+
 /* What travels. Reference-counted, from the world's pool; the payload follows. */
 struct packet {
     struct packet *next;       /* free list; over TCP: sent after it and not acknowledged */
@@ -179,6 +181,12 @@ void net_make_link(struct net *net, struct net_way way);
 
 struct link; /* one way, from one endpoint to another */
 
+struct tcp;
+
+/* The shared connection of a link; NULL: the link carries datagrams. */
+struct tcp *net_tcp(struct net *net, struct net_way way);
+/* net_send over a private connection. */
+void net_send_over(struct net *net, struct tcp *tcp, struct packet *packet);
 struct world *net_world(const struct net *net);
 enum net_port net_port_of(const struct net *net, const struct packet *packet);
 /* When the packet arrives that is sent now over its link, behind all before it when `is_ordered`;

@@ -67,6 +67,9 @@ struct tcp {
     int64_t ticking_ns;  /* for how long the ticks of the sender had been counted at time 0 */
     int64_t smoothed_ns; /* SRTT; 0: nothing measured on this connection */
     int64_t variation_ns;
+    struct tcp *sibling;    /* the next private connection of the link */
+    struct tcp_owner owner; /* on_broken is NULL unless it is private and claimed */
+    bool is_private;
     /* the sender's side */
     uint32_t connection;  /* its number, from 1 */
     uint32_t timeouts;    /* without an answer */
@@ -78,6 +81,7 @@ struct tcp {
     struct packet *last;
     struct packet *unheard; /* the first of them of which no acknowledgement is on its way */
     int64_t timer_since_ns;
+    int64_t progress_ns;     /* the last acknowledgement, or when `first` was sent after a rest */
     int64_t resent_since_ns; /* first retransmission without an answer; 0: none */
     sched_handle timer;
     int64_t timer_at_ns;
@@ -171,6 +175,7 @@ static void settle(struct tcp *tcp)
         struct packet *packet = tcp->first;
         measure(tcp, packet->acked_ns - packet->sent_ns);
         tcp->timer_since_ns = packet->acked_ns;
+        tcp->progress_ns = packet->acked_ns;
         tcp->timeouts = 0;
         tcp->resent_since_ns = 0;
         tcp->first = packet->next;
@@ -207,6 +212,13 @@ static void break_off(struct tcp *tcp, enum sq_status how)
 {
     const bool was_used = tcp->sent > 0; /* else nobody has noticed */
     forget(tcp);
+    if (tcp->is_private) {
+        const struct tcp_owner owner = tcp->owner;
+        if (owner.on_broken != NULL) {
+            owner.on_broken(&owner, how);
+        }
+        return;
+    }
     tcp->is_broken = was_used && !net_tell_broken(tcp->net, tcp->way, how);
 }
 
@@ -356,6 +368,7 @@ static bool send_message(struct tcp *tcp, struct packet *packet)
     if (tcp->first == NULL) {
         tcp->first = packet;
         tcp->timer_since_ns = now;
+        tcp->progress_ns = now;
     } else {
         tcp->last->next = packet;
         tcp->is_stalled |= tcp->smoothed_ns == 0 && !tcp->first->has_arrived;
@@ -624,16 +637,20 @@ void tcp_end(struct tcp *tcp)
 
 void tcp_renew_chance(struct tcp *tcp, uint64_t chance)
 {
-    rng_renew(&tcp->chance, chance);
+    for (; tcp != NULL; tcp = tcp->sibling) {
+        rng_renew(&tcp->chance, chance);
+    }
 }
 
 void tcp_hurry(struct tcp *tcp)
 {
-    settle(tcp);
-    if (tcp->first != NULL) {
-        tcp->timeouts = 0;
-        tcp->timer_since_ns = world_now(tcp->world);
-        keep_timer(tcp);
+    for (; tcp != NULL; tcp = tcp->sibling) {
+        settle(tcp);
+        if (tcp->first != NULL) {
+            tcp->timeouts = 0;
+            tcp->timer_since_ns = world_now(tcp->world);
+            keep_timer(tcp);
+        }
     }
 }
 
@@ -647,15 +664,82 @@ void tcp_hang_up(struct tcp *tcp, bool is_silent)
 
 bool tcp_is_open(const struct tcp *tcp)
 {
-    return tcp->sent > 0 || tcp->has_called;
+    bool is_open = tcp->sent > 0 || tcp->has_called;
+    for (tcp = tcp->sibling; tcp != NULL && !is_open; tcp = tcp->sibling) {
+        is_open = tcp->owner.on_broken != NULL;
+    }
+    return is_open;
 }
 
 void tcp_reset(struct tcp *tcp)
 {
-    tcp->dead = tcp->connection;
-    tcp->cut = tcp->connection;
+    /* An owner may reconnect as soon as it is notified, and the new connection must survive. */
+    for (struct tcp *each = tcp; each != NULL; each = each->sibling) {
+        each->dead = each->connection;
+        each->cut = each->connection;
+    }
     break_off(tcp, SQ_E_REFUSED);
     if (tcp->has_called) {
         tell_caller(tcp);
     }
+    for (tcp = tcp->sibling; tcp != NULL; tcp = tcp->sibling) {
+        if (tcp->cut == tcp->connection) {
+            break_off(tcp, SQ_E_REFUSED);
+        }
+    }
+}
+
+/* -------------------------------------------------------------------------- private connections */
+
+static bool is_reusable(struct tcp *tcp)
+{
+    if (tcp->owner.on_broken != NULL) {
+        return false;
+    }
+    settle(tcp);
+    return tcp->first == NULL;
+}
+
+struct tcp *tcp_claim(struct tcp *shared, const struct tcp_owner *owner)
+{
+    ASSERT(!shared->is_private);
+    struct tcp **at = &shared->sibling;
+    while (*at != NULL && !is_reusable(*at)) {
+        at = &(*at)->sibling;
+    }
+    if (*at == NULL) {
+        *at = arena_alloc(&shared->world->arena, sizeof(**at));
+        **at = (struct tcp){
+            .net = shared->net,
+            .world = shared->world,
+            .link = shared->link,
+            .way = shared->way,
+            .give_up_ns = shared->give_up_ns,
+            .chance = rng_keyed(rng_u64(&shared->chance), 0, 0, hash_text("acknowledgement")),
+            .ticking_ns = shared->ticking_ns,
+            .is_private = true};
+    }
+    forget(*at);
+    (*at)->owner = *owner;
+    return *at;
+}
+
+void tcp_release(struct tcp *tcp)
+{
+    ASSERT(tcp->is_private);
+    tcp->owner.on_broken = NULL;
+}
+
+void tcp_end_private(struct tcp *shared)
+{
+    for (struct tcp *tcp = shared->sibling; tcp != NULL; tcp = tcp->sibling) {
+        tcp_end(tcp);
+        tcp_release(tcp);
+    }
+}
+
+int64_t tcp_waited_ns(struct tcp *tcp)
+{
+    settle(tcp);
+    return tcp->first != NULL ? world_now(tcp->world) - tcp->progress_ns : -1;
 }

@@ -298,7 +298,9 @@ static void handle(struct node *node, struct item *item)
     node->running->priority = item->priority;
     switch (item->kind) {
     case ITEM_MESSAGE:
-        if (model->deliver != NULL) {
+        if (packet->slot == NET_SLOT_KERNEL) {
+            node->kernel.ops->wake(&node->env, NULL);
+        } else if (model->deliver != NULL) {
             model->deliver(&node->env, packet->from, packet->data, packet->size);
         }
         break;
@@ -538,11 +540,19 @@ static void refuse(struct node *node, struct packet *packet, enum sq_status stat
     packet_unref(node->world->net, packet);
 }
 
+static bool is_for_kernel(const struct packet *packet)
+{
+    return packet->kind == PACKET_MESSAGE && packet->slot == NET_SLOT_KERNEL;
+}
+
 enum net_port node_port(const struct node *node, const struct packet *packet)
 {
     const bool is_awaited = packet->kind >= PACKET_REPLY && node->state == NODE_BOOTING;
     if (node->host->is_off || node->host->is_suspended) {
         return NET_PORT_OFF;
+    }
+    if (is_for_kernel(packet) && node->kernel.ops == NULL) {
+        return NET_PORT_CLOSED;
     }
     return node->state == NODE_UP || is_awaited ? NET_PORT_OPEN : NET_PORT_CLOSED;
 }
@@ -561,6 +571,12 @@ void node_receive(struct node *node, struct packet *packet)
         return;
     }
     if (packet->channel != 0 && acceptor_receive(node, packet)) {
+        packet_unref(node->world->net, packet);
+        return;
+    }
+    /* The network stack keeps the data, so a full inbox loses nothing. */
+    if (is_for_kernel(packet) &&
+        (!kernel_receive(node, packet) || node->inbox_count >= node->group->host.queue_limit)) {
         packet_unref(node->world->net, packet);
         return;
     }
@@ -710,6 +726,7 @@ void node_renew_chance(struct node *node, uint64_t chance)
 void node_crash(struct node *node, enum sq_life how)
 {
     ASSERT(!node->is_running);
+    kernel_stop(node, how != SQ_LIFE_POWER);
     if (node->state == NODE_DOWN) {
         return;
     }

@@ -14,6 +14,7 @@
 #include "sim/host/clock.h"
 #include "sim/host/cpu.h"
 #include "sim/host/heap.h"
+#include "sim/host/kernel.h"
 #include "sim/host/plugin/statics.h"
 #include "sim/host/supervisor.h"
 
@@ -146,6 +147,7 @@ struct node {
     uint64_t dropped;    /* items that did not fit */
     struct text unended; /* what it has printed of a line */
     struct acceptor acceptor;
+    struct kernel kernel;
 };
 
 #define NODE_WARM_BYTES (offsetof(struct node, heap.free) + 24 * sizeof(void *))

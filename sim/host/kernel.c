@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Connects the network stack of a model to the network and the scheduler. Each of its connections
+ * is a private pair of sim/core/tcp.c, so a stalled connection delays no other one. */
+#include "sim/host/kernel.h"
+
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/core/tcp.h"
+#include "sim/host/node.h"
+
+#include <string.h>
+
+/* Makes the node current for a callback, and returns the node that was current before. */
+static struct node *enter(struct node *node)
+{
+    struct node *before = node_step_aside();
+    node_step_back(node);
+    return before;
+}
+
+static void wake(struct node *node)
+{
+    node_post(node, (struct item){.kind = ITEM_POST, .run = node->kernel.ops->wake});
+}
+
+void kernel_attach(struct sq_env *env, const struct kernel_ops *ops)
+{
+    node_of(env)->kernel.ops = ops;
+}
+
+int64_t kernel_now(struct sq_env *env)
+{
+    return world_now(node_of(env)->world);
+}
+
+static void on_timer(void *context, struct sched_event *event)
+{
+    struct node *node = CONTAINER_OF(context, struct node, kernel);
+    (void)event;
+    node->kernel.timer = 0;
+    if (node->host->is_suspended) {
+        kernel_set_timer(&node->env, world_now(node->world) + NS_PER_S);
+        return;
+    }
+    struct node *before = enter(node);
+    const bool has_work = node->kernel.ops->on_timer(&node->env);
+    node_step_back(before);
+    if (has_work) {
+        wake(node);
+    }
+}
+
+void kernel_set_timer(struct sq_env *env, int64_t at_ns)
+{
+    struct node *node = node_of(env);
+    struct kernel *kernel = &node->kernel;
+    const int64_t now = world_now(node->world);
+    const int64_t due_ns = at_ns > now ? at_ns : now;
+    ASSERT(kernel->ops != NULL);
+    if (kernel->timer == 0) {
+        struct sched_event *event = sched_push(&node->world->sched, due_ns, &kernel->timer);
+        event->fire = on_timer;
+        event->context = kernel;
+        event->kind = TRACE_RESEND;
+        event->words[0] = node->index;
+        kernel->timer_ns = due_ns;
+    } else if (due_ns < kernel->timer_ns) {
+        sched_rearm(&node->world->sched, kernel->timer, due_ns);
+        kernel->timer_ns = due_ns;
+    }
+}
+
+void *kernel_memory(struct sq_env *env, size_t size)
+{
+    struct node *node = node_of(env);
+    if (node->kernel.memory == NULL) {
+        node->kernel.memory = arena_alloc(&node->world->arena, size);
+    }
+    return node->kernel.memory;
+}
+
+static void on_broken(const struct tcp_owner *owner, enum sq_status how)
+{
+    struct node *node = owner->context;
+    if (node->kernel.ops == NULL) {
+        return;
+    }
+    struct node *before = enter(node);
+    const bool has_work = node->kernel.ops->on_broken(&node->env, owner->tag, how);
+    node_step_back(before);
+    if (has_work) {
+        wake(node);
+    }
+}
+
+struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag)
+{
+    struct node *node = node_of(env);
+    ASSERT(to < node->world->node_count);
+    ASSERT(to != node->index);
+    struct tcp *shared = net_tcp(node->world->net, (struct net_way){node->index, to});
+    return shared == NULL ? NULL : tcp_claim(shared, &(struct tcp_owner){on_broken, node, tag});
+}
+
+void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2])
+{
+    struct node *node = node_of(env);
+    struct tcp *used = tcp != NULL ? tcp : kernel_connect(env, to, 0);
+    struct packet *packet = packet_new(node->world->net, parts[0].size + parts[1].size);
+    packet->from = node->index;
+    packet->to = to;
+    packet->kind = PACKET_MESSAGE;
+    packet->slot = NET_SLOT_KERNEL;
+    memcpy(packet->data, parts[0].data, parts[0].size);
+    if (parts[1].size > 0) {
+        memcpy(packet->data + parts[0].size, parts[1].data, parts[1].size);
+    }
+    if (used == NULL) {
+        net_send(node->world->net, packet);
+        return;
+    }
+    net_send_over(node->world->net, used, packet);
+    if (tcp == NULL) {
+        kernel_abort(used);
+    }
+}
+
+void kernel_close(struct tcp *tcp)
+{
+    if (tcp != NULL) {
+        tcp_release(tcp);
+    }
+}
+
+void kernel_abort(struct tcp *tcp)
+{
+    if (tcp != NULL) {
+        tcp_end(tcp);
+        tcp_release(tcp);
+    }
+}
+
+int64_t kernel_waited_ns(struct tcp *tcp)
+{
+    return tcp != NULL ? tcp_waited_ns(tcp) : -1;
+}
+
+bool kernel_receive(struct node *node, const struct packet *packet)
+{
+    struct node *before = enter(node);
+    const bool has_work =
+        node->kernel.ops->on_message(&node->env, packet->from, packet->data, packet->size);
+    node_step_back(before);
+    return has_work;
+}
+
+void kernel_stop(struct node *node, bool has_power)
+{
+    struct kernel *kernel = &node->kernel;
+    if (kernel->ops != NULL && has_power && !net_is_stopped(node->world->net)) {
+        struct node *before = enter(node);
+        kernel->ops->on_exit(&node->env);
+        node_step_back(before);
+    }
+    if (kernel->timer != 0) {
+        sched_cancel(&node->world->sched, kernel->timer);
+    }
+    *kernel = (struct kernel){.memory = has_power ? kernel->memory : NULL};
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The network stack below the process of a node, for a built-in model that simulates sockets.
+ *
+ * Its callbacks run outside any fiber as soon as their event occurs, also while the process is
+ * paused or busy, and they cost no CPU time. They may call only the functions declared here.
+ * Times are those of the simulation, which clock faults do not change. */
+#ifndef SQUALL_SIM_KERNEL_H
+#define SQUALL_SIM_KERNEL_H
+
+#include "squall.h"
+
+struct node;
+struct packet;
+struct tcp; /* one direction of a connection */
+
+/* A callback that returns true has left work for the process, and `wake` follows in turn with the
+ * node's other input. */
+struct kernel_ops {
+    bool (*on_message)(struct sq_env *env, sq_node from, const void *data, size_t size);
+    /* The connection was reset (SQ_E_REFUSED) or timed out (SQ_E_TIMEOUT). */
+    bool (*on_broken)(struct sq_env *env, uint64_t tag, enum sq_status how);
+    bool (*on_timer)(struct sq_env *env);
+    /* The process has ended and the host still has power. Messages sent now are delivered. */
+    void (*on_exit)(struct sq_env *env);
+    /* Runs on the node's main fiber. */
+    void (*wake)(struct sq_env *env, void *unused);
+};
+
+struct kernel {
+    const struct kernel_ops *ops; /* NULL: the process has no network stack */
+    uint64_t timer;               /* 0: none */
+    int64_t timer_ns;
+    void *memory;
+};
+
+/* ------------------------------------------------------------------------------- for the model */
+
+/* Applies until the process ends. */
+void kernel_attach(struct sq_env *env, const struct kernel_ops *ops);
+int64_t kernel_now(struct sq_env *env);
+/* on_timer runs at this time or earlier. */
+void kernel_set_timer(struct sq_env *env, int64_t at_ns);
+/* Memory that survives the process and is zero after a power loss. `size` must not change. */
+void *kernel_memory(struct sq_env *env, size_t size);
+
+/* Opens a connection to another node, with its own order and retransmission timer. `tag` names it
+ * in on_broken. NULL: the link carries datagrams. The functions below accept NULL. */
+struct tcp *kernel_connect(struct sq_env *env, sq_node to, uint64_t tag);
+/* Sends a message to the stack of another node. Without a connection it is not retransmitted. */
+void kernel_send(struct sq_env *env, sq_node to, struct tcp *tcp, const struct sq_buffer parts[2]);
+/* Gives up the connection. Unacknowledged messages are still retransmitted. */
+void kernel_close(struct tcp *tcp);
+/* Gives up the connection and its unacknowledged messages. */
+void kernel_abort(struct tcp *tcp);
+/* How long messages have been waiting without any acknowledgement; -1: none is waiting. */
+int64_t kernel_waited_ns(struct tcp *tcp);
+
+/* ---------------------------------------------------------------------------------- for node.c */
+
+/* Passes a message to on_message. */
+bool kernel_receive(struct node *node, const struct packet *packet);
+/* The process ends, or the host loses power. */
+void kernel_stop(struct node *node, bool has_power);
+
+#endif
