@@ -166,7 +166,7 @@ $(OUT)/mine.so: models/example/echo.c sim/include/squall.h
 
 # What squall loads into the programs of the model process.
 $(OUT)/squall-node.so: $(sort $(wildcard models/process/preload/*.c)) $(wildcard models/process/preload/*.[hd]*) \
-    $(wildcard models/process/shm*.h) models/process/syscall_table.h
+    $(wildcard models/process/shm*.[ch]) models/process/syscall_table.h
 	@mkdir -p $(@D)
 	$(if $(Q),@echo "  LD $@")
 	$(Q)$(CC) $(STRICT) -g -O2 -D_GNU_SOURCE= -fPIC -fvisibility=hidden -shared -o $@ $(filter %.c,$^) -ldl

@@ -239,9 +239,6 @@ static void fill_shm(struct process *process, struct shm *shm)
         .state = THREAD_READY, .process = 1, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
     if (process->protocol->transport == TRANSPORT_STDIO) {
         shm->has_console = 1;
-        shm->net.socket[CONSOLE] = (struct shm_socket){
-            .state = SOCKET_OPEN, .references = 2, .is_blocking = 1, .window = SHM_RING};
-        process->streams[CONSOLE].kind = STREAM_CONSOLE;
     }
     snprintf(shm->folder, sizeof(shm->folder), "%s", process->folder);
     for (uint32_t i = 0; i < env->group_size; i++) {

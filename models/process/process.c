@@ -65,6 +65,7 @@ static enum sq_status boot(struct sq_env *env)
     if (!disk_restore(process) || !launch_start(process)) {
         return SQ_E_IO;
     }
+    stream_begin(process);
     if (process->protocol->start != NULL) {
         process->protocol->start(process);
     }
@@ -82,18 +83,17 @@ static void end(struct sq_env *env)
 static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
 {
     struct process *process = process_of(env);
+    (void)from;
     if (process->protocol->deliver != NULL) {
         process->protocol->deliver(process, data, size);
-    } else {
-        stream_deliver(process, from, data, size);
     }
     run_until_idle(process);
 }
 
+/* With this callback, a protocol's next message to the peer opens a new connection. */
 static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
 {
-    stream_broken(process_of(env), peer, how);
-    run_until_idle(process_of(env));
+    (void)env, (void)peer, (void)how;
 }
 
 static void request(struct sq_env *env, const struct sq_request *request)

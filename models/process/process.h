@@ -25,31 +25,12 @@ enum process_option {
     OPTION_COUNT,
 };
 
-enum stream_kind {
-    STREAM_NONE,
-    STREAM_NODE,   /* to another node or to this one */
-    STREAM_CLIENT, /* to a simulated client */
-    STREAM_CONSOLE,
-};
-
-/* The peer of one of the program's sockets. */
-struct stream {
-    enum stream_kind kind;
-    sq_node peer;
-    uint64_t id;      /* id of this end, unique across all boots of the node */
-    uint64_t peer_id; /* 0: not known yet */
-    uint32_t sent;    /* messages sent by this end; `heard` counts those received */
-    uint32_t heard;
-    struct connection *client;
-};
-
 struct process {
     struct sq_env *env;
     struct shm *shm;
     pid_t pid; /* 0: no process */
     char folder[SHM_NAME];
-    struct stream streams[SHM_SOCKETS];
-    uint64_t streams_made;
+    struct streams *streams;
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
@@ -117,13 +98,13 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
 /* ------------------------------------------------------------------------------------ stream.c */
 
+/* Starts the network stack of the node. */
+void stream_begin(struct process *process);
 /* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
 uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
                      struct connection *client);
 /* Handles an outbox record about a socket. */
 void stream_record(struct process *process, const struct shm_record *record, const void *data);
-void stream_deliver(struct process *process, sq_node from, const void *data, size_t size);
-void stream_broken(struct process *process, sq_node peer, enum sq_status how);
 void stream_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------------- disk.c */

@@ -1,61 +1,66 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Operations on the sockets in the shared memory, for the model and the library. */
+ * Operations on descriptions, queues and sockets in the shared memory. shm_socket.c is compiled
+ * into both the model and the library. */
 #ifndef SQUALL_MODELS_PROCESS_SHM_SOCKET_H
 #define SQUALL_MODELS_PROCESS_SHM_SOCKET_H
 
 #include "shm.h"
 
+#include <stddef.h>
+
+#define SHM_ALL_EVENTS UINT32_MAX
+
+/* ----------------------------------------------------------------------------------- readiness */
+
+/* The bit of a description in shm_fd.waits. */
+static inline uint64_t shm_wait_bit(uint32_t description)
+{
+    return UINT64_C(1) << description % 64;
+}
+
+/* Wakes the threads that wait for a description. */
+void shm_wake(struct shm *shm, uint32_t description);
+/* Also tells the epoll instances that watch it for one of these poll(2) events. */
+void shm_notify(struct shm *shm, uint32_t description, uint32_t events);
+/* Appends an interest to the ready list of its epoll instance, unless it is there. */
+void shm_list_ready(struct shm *shm, uint32_t interest);
+
+/* -------------------------------------------------------------------------------------- queues */
+
+/* Appends an empty page. 0: none is left, and the run ends with a host error. */
+uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind);
+/* Removes the first page with its remaining data. */
+void shm_queue_pop(struct shm *shm, struct shm_queue *queue);
+/* Appends up to `size` bytes that are adjacent in memory, for the caller to fill. Returns their
+ * number, or 0 like shm_queue_grow. */
+uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size, uint8_t **data);
+
+/* ------------------------------------------------------------------------------------- sockets */
+
 static inline uint32_t shm_unread(const struct shm_socket *socket)
 {
-    SHM_ASSERT(socket->last - socket->first <= SHM_RING);
-    return socket->last - socket->first;
+    return socket->queue.size;
 }
 
-/* Appends to the receive ring of a socket. The data must fit. */
-static inline void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
+static inline bool shm_is_loopback(uint32_t address)
 {
-    SHM_ASSERT(index < SHM_SOCKETS);
-    struct shm_socket *socket = &shm->net.socket[index];
-    SHM_ASSERT(size <= SHM_RING - shm_unread(socket));
-    if (socket->first == socket->last) {
-        socket->first = socket->last = 0; /* reuse the same pages */
-    }
-    const uint32_t at = socket->last % SHM_RING;
-    const uint32_t until_end = SHM_RING - at < size ? SHM_RING - at : size;
-    memcpy(shm->net.ring[index] + at, data, until_end);
-    memcpy(shm->net.ring[index], (const char *)data + until_end, size - until_end);
-    socket->last += size;
-    socket->changes++;
-    shm->events++;
+    return address >> 24 == 127;
 }
 
-/* Copies up to `size` received bytes without consuming them. */
-static inline uint32_t shm_peek(const struct shm *shm, uint32_t index, void *data, uint32_t size)
-{
-    SHM_ASSERT(index < SHM_SOCKETS);
-    const struct shm_socket *socket = &shm->net.socket[index];
-    const uint32_t count = shm_unread(socket) < size ? shm_unread(socket) : size;
-    const uint32_t at = socket->first % SHM_RING;
-    const uint32_t until_end = SHM_RING - at < count ? SHM_RING - at : count;
-    memcpy(data, shm->net.ring[index] + at, until_end);
-    memcpy((char *)data + until_end, shm->net.ring[index], count - until_end);
-    return count;
-}
-
-/* Allocates and initializes a socket; SHM_SOCKETS: none is free. */
-static inline uint32_t shm_socket_new(struct shm *shm, enum shm_socket_state state)
-{
-    SHM_ASSERT(state == SOCKET_NEW || state == SOCKET_OPEN);
-    uint32_t index = 0;
-    while (index < SHM_SOCKETS && shm->net.socket[index].state != SOCKET_FREE) {
-        index++;
-    }
-    if (index < SHM_SOCKETS) {
-        shm->net.socket[index] =
-            (struct shm_socket){.state = (uint32_t)state, .is_blocking = 1, .window = SHM_RING};
-    }
-    return index;
-}
+/* Allocates a zeroed socket in SOCKET_IDLE; 0: none is free. */
+uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type);
+/* Frees a socket and its unread data. */
+void shm_socket_free(struct shm *shm, uint32_t index);
+/* Appends received data to a socket, and notifies its readers. */
+void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size);
+/* Appends a socket to the accept queue of a listener, and notifies that. */
+void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index);
+/* Removes the first socket of the accept queue; 0: it is empty. */
+uint32_t shm_backlog_pop(struct shm *shm, struct shm_socket *listener);
+/* True if closing this connected TCP socket sends RST instead of FIN. */
+bool shm_close_resets(const struct shm_socket *socket);
+/* The entry that closing this TCP socket leaves for its port. until_ns is 0 if it leaves none. */
+struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t now_ns);
 
 #endif

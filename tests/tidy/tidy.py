@@ -36,7 +36,7 @@ LAYERS = {
     'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'squall'],
     'models/': ['squall.h', './'],
-    'models/process/stream': ['squall.h', './', 'sim/host/kernel.h'],
+    'models/process/stream': ['squall.h', './', '../../sim/host/kernel.h'],
     'models/example/': ['squall'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],

@@ -1,160 +1,286 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * epoll(7). The library keeps the interest list for simulated descriptors, and the kernel keeps it
- * for the others. A thread that finds nothing ready blocks until the next event and checks again.
- */
+ * epoll(7), after Linux's fs/eventpoll.c. An interest is identified by its instance, its descriptor
+ * number and the description behind that, and lasts until the description is closed. shm_notify
+ * puts it on the ready list. A level-triggered interest returns to the end of that list after each
+ * report, so descriptors take turns. */
 #include "fd.h"
 
+#include <fcntl.h>
+#include <limits.h>
 #include <sys/epoll.h>
-#include <time.h>
 
-#define INTERESTS_MAX 8192
+#define NESTING_MAX 4
+#define EXCLUSIVE_EVENTS                                                                           \
+    (EPOLLIN | EPOLLOUT | EPOLLERR | EPOLLHUP | EPOLLWAKEUP | EPOLLET | EPOLLEXCLUSIVE)
 
-/* Interest list entries for simulated descriptors, which the kernel cannot watch. */
-static struct interest {
-    int32_t epoll; /* the epoll descriptor + 1; 0: free */
-    int32_t file;
-    uint32_t events;
-    uint32_t seen; /* change count at the last report (EPOLLET) */
-    uint64_t data;
-} interests[INTERESTS_MAX];
-static uint32_t interest_count;
-/* By epoll descriptor: shm->kernel_events + 1 when the kernel last reported nothing ready. */
-static uint64_t was_quiet[FILES];
-
-void epoll_forget(long file)
+static struct shm_interest *interest_at(uint64_t index)
 {
-    for (uint32_t i = 0; i < interest_count; i++) {
-        if (interests[i].file == file || interests[i].epoll == file + 1) {
-            interests[i].epoll = 0;
+    SHM_ASSERT(index != 0);
+    return &shm->net.fd.interest[index];
+}
+
+static uint32_t events_of(const struct shm_interest *interest)
+{
+    return fd_poll(&shm->net.fd.description[interest->target]) & interest->events;
+}
+
+/* ---------------------------------------------------------------------------------- ready list */
+
+static void unlist(struct shm_description *epoll, uint32_t index)
+{
+    struct shm_interest *interest = interest_at(index);
+    uint32_t before = 0;
+    if (interest->is_listed == 0) {
+        return;
+    }
+    for (uint32_t i = (uint32_t)epoll->state[EPOLL_FIRST]; i != index;
+         i = interest_at(i)->next_ready) {
+        before = i;
+    }
+    if (before == 0) {
+        epoll->state[EPOLL_FIRST] = interest->next_ready;
+    } else {
+        interest_at(before)->next_ready = interest->next_ready;
+    }
+    if (epoll->state[EPOLL_LAST] == index) {
+        epoll->state[EPOLL_LAST] = before;
+    }
+    interest->is_listed = 0;
+}
+
+static uint32_t poll_epoll(struct shm_description *epoll)
+{
+    while (epoll->state[EPOLL_FIRST] != 0) {
+        if (events_of(interest_at(epoll->state[EPOLL_FIRST])) != 0) {
+            return EPOLLIN | EPOLLRDNORM;
         }
+        unlist(epoll, (uint32_t)epoll->state[EPOLL_FIRST]);
     }
-}
-
-long sys_epoll_create(const long *arg)
-{
-    const long file = REAL(SYS_epoll_create1, arg[0]);
-    if (file >= 0 && file < FILES) {
-        descriptors[file] = (struct descriptor){.kind = FD_EPOLL};
-    }
-    return file;
-}
-
-/* epoll_create(2) ignores its size argument. */
-long sys_epoll_create_old(const long *arg)
-{
-    (void)arg;
-    return sys_epoll_create((const long[]){0});
-}
-
-static struct interest *find_interest(long epoll, long file)
-{
-    SHM_ASSERT(interest_count <= INTERESTS_MAX);
-    struct interest *unused = NULL;
-    for (uint32_t i = 0; i < interest_count; i++) {
-        if (interests[i].epoll == epoll + 1 && interests[i].file == file) {
-            return &interests[i];
-        }
-        unused = interests[i].epoll == 0 && unused == NULL ? &interests[i] : unused;
-    }
-    if (unused == NULL && interest_count < INTERESTS_MAX) {
-        unused = &interests[interest_count++];
-        unused->epoll = 0;
-    }
-    return unused;
-}
-
-long sys_epoll_ctl(const long *arg)
-{
-    const struct epoll_event *event = POINTER(const struct epoll_event, arg[3]);
-    notify_kernel_event(); /* blocked threads check again */
-    if (!fd_is_simulated(arg[2])) {
-        const long result = REAL(SYS_epoll_ctl, arg[0], arg[1], arg[2], arg[3]);
-        if (result == 0 && arg[1] != EPOLL_CTL_MOD) {
-            fd_of(arg[0])->index += arg[1] == EPOLL_CTL_ADD ? 1 : -1;
-        }
-        return result;
-    }
-    struct interest *interest = find_interest(arg[0], arg[2]);
-    if (interest == NULL) {
-        return -ENOSPC;
-    }
-    const bool is_there = interest->epoll != 0;
-    if (is_there != (arg[1] != EPOLL_CTL_ADD)) {
-        return is_there ? -EEXIST : -ENOENT;
-    }
-    if (arg[1] == EPOLL_CTL_DEL) {
-        interest->epoll = 0;
-        return 0;
-    }
-    *interest = (struct interest){.epoll = (int32_t)arg[0] + 1,
-                                  .file = (int32_t)arg[2],
-                                  .events = event->events,
-                                  .seen = UINT32_MAX,
-                                  .data = event->data.u64};
     return 0;
 }
 
-static long collect(long epoll, struct epoll_event *events, long room)
+static long collect(struct shm_description *epoll, struct epoll_event *events, int room)
 {
+    const uint64_t last = epoll->state[EPOLL_LAST];
     long count = 0;
-    for (uint32_t i = 0; i < interest_count && count < room; i++) {
-        struct interest *interest = &interests[i];
-        if (interest->epoll != epoll + 1 || (interest->events & ~(uint32_t)EPOLLET) == 0) {
+    for (uint32_t index = 0; count < room && index != last && epoll->state[EPOLL_FIRST] != 0;) {
+        index = (uint32_t)epoll->state[EPOLL_FIRST];
+        struct shm_interest *interest = interest_at(index);
+        const uint32_t ready = events_of(interest);
+        unlist(epoll, index);
+        if (ready == 0) {
             continue;
         }
-        const struct descriptor *descriptor = fd_of(interest->file);
-        const uint32_t changes = descriptor->kind == FD_SOCKET
-                                     ? shm->net.socket[descriptor->index].changes
-                                 : descriptor->kind == FD_TIMER ? timerfd_changes(descriptor->index)
-                                                                : 0;
-        const uint32_t ready = (uint32_t)(uint16_t)fd_ready(interest->file, 0) &
-                               (interest->events | EPOLLERR | EPOLLHUP);
-        if (ready == 0 || ((interest->events & EPOLLET) != 0 && interest->seen == changes)) {
-            continue;
-        }
-        interest->seen = changes;
-        interest->events = (interest->events & EPOLLONESHOT) != 0 ? 0 : interest->events;
         events[count].events = ready;
         events[count++].data.u64 = interest->data;
-    }
-    if (fd_of(epoll)->index > 0 && count < room && was_quiet[epoll] != shm->kernel_events + 1) {
-        const long more = REAL(SYS_epoll_pwait, epoll, ARG(events + count), room - count, 0, 0, 8);
-        was_quiet[epoll] = more == 0 ? shm->kernel_events + 1 : 0;
-        count += more > 0 ? more : 0;
+        if ((interest->events & EPOLLONESHOT) != 0) {
+            interest->events = 0;
+        } else if ((interest->events & EPOLLET) == 0) {
+            shm_list_ready(shm, index);
+        }
     }
     return count;
 }
 
-/* An `until_ns` of 0 means that the call does not block. */
-static long wait_for_events(const long *arg, int64_t until_ns)
+/* ------------------------------------------------------------------------------- interest list */
+
+static void remove_interest(uint32_t index)
 {
-    struct epoll_event *events = POINTER(struct epoll_event, arg[1]);
-    scheduler_yield();
-    for (;;) {
-        const long count = collect(arg[0], events, arg[2]);
-        if (count > 0) {
-            return count;
-        }
-        if (until_ns == 0) {
-            scheduler_idle();
-            return collect(arg[0], events, arg[2]);
-        }
-        if (until_ns <= shm->now_ns) {
-            return 0;
-        }
-        if (scheduler_wait(until_ns, shm->events) == -EINTR) {
-            return -EINTR;
+    struct shm_fd *fd = &shm->net.fd;
+    struct shm_interest *interest = interest_at(index);
+    uint32_t *link = &fd->description[interest->target].watchers;
+    unlist(&fd->description[interest->epoll], index);
+    while (*link != index) {
+        link = &interest_at(*link)->next_watcher;
+    }
+    *link = interest->next_watcher;
+    *interest = (struct shm_interest){.next_ready = fd->interest_free};
+    fd->interest_free = index;
+}
+
+void epoll_forget(struct shm_description *description)
+{
+    while (description->watchers != 0) {
+        remove_interest(description->watchers);
+    }
+}
+
+static void close_epoll(struct shm_description *epoll)
+{
+    for (uint32_t i = 1; i <= shm->net.fd.interest_end; i++) {
+        if (interest_at(i)->epoll == fd_index(epoll)) {
+            remove_interest(i);
         }
     }
 }
 
+const struct fd_ops epoll_ops = {.seek = fd_seek_nowhere, .poll = poll_epoll, .close = close_epoll};
+
+/* 0: none is free. */
+static uint32_t add_interest(const struct shm_description *epoll, struct shm_description *target,
+                             int file)
+{
+    struct shm_fd *fd = &shm->net.fd;
+    uint32_t index = fd->interest_free;
+    if (index != 0) {
+        fd->interest_free = interest_at(index)->next_ready;
+    } else if (fd->interest_end + 1 < SHM_INTERESTS) {
+        index = ++fd->interest_end;
+    } else {
+        return 0;
+    }
+    *interest_at(index) = (struct shm_interest){.epoll = fd_index(epoll),
+                                                .target = fd_index(target),
+                                                .file = file,
+                                                .next_watcher = target->watchers};
+    target->watchers = index;
+    return index;
+}
+
+static uint32_t find_interest(const struct shm_description *epoll,
+                              const struct shm_description *target, int file)
+{
+    uint32_t index = target->watchers;
+    while (index != 0 &&
+           (interest_at(index)->epoll != fd_index(epoll) || interest_at(index)->file != file)) {
+        index = interest_at(index)->next_watcher;
+    }
+    return index;
+}
+
+/* True if `target` watches `epoll`, directly or not, or if the nesting above `epoll` is too deep.
+ * NOLINTNEXTLINE(misc-no-recursion): the depth is limited */
+static bool would_loop(const struct shm_description *epoll, uint32_t target, int depth)
+{
+    for (uint32_t i = epoll->watchers; i != 0; i = interest_at(i)->next_watcher) {
+        const uint32_t outer = interest_at(i)->epoll;
+        if (outer == target || depth == NESTING_MAX ||
+            would_loop(&shm->net.fd.description[outer], target, depth + 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static long set_interest(struct shm_description *epoll, struct shm_description *target,
+                         const long *arg)
+{
+    const struct epoll_event event = *POINTER(const struct epoll_event, arg[3]);
+    const bool adds = (int)arg[1] == EPOLL_CTL_ADD;
+    uint32_t index = find_interest(epoll, target, (int)arg[2]);
+    if ((event.events & EPOLLEXCLUSIVE) != 0 &&
+        (!adds || target->kind == FD_EPOLL || (event.events & ~(uint32_t)EXCLUSIVE_EVENTS) != 0)) {
+        return -EINVAL;
+    }
+    if (adds && target->kind == FD_EPOLL && would_loop(epoll, fd_index(target), 1)) {
+        return -ELOOP;
+    }
+    if (adds == (index != 0)) {
+        return adds ? -EEXIST : -ENOENT;
+    }
+    index = adds ? add_interest(epoll, target, (int)arg[2]) : index;
+    if (index == 0) {
+        return -ENOSPC;
+    }
+    struct shm_interest *interest = interest_at(index);
+    if ((interest->events & EPOLLEXCLUSIVE) != 0) {
+        return -EINVAL;
+    }
+    interest->events = event.events | EPOLLERR | EPOLLHUP;
+    interest->data = event.data.u64;
+    if (events_of(interest) != 0) {
+        shm_list_ready(shm, index);
+        fd_notify(epoll, EPOLLIN | EPOLLRDNORM);
+    } else if (target->kind == FD_SIGNAL) {
+        shm_wake(shm, fd_index(epoll)); /* a blocked thread must now wait for signals too */
+    }
+    return 0;
+}
+
+long sys_epoll_ctl(const long *arg)
+{
+    const int operation = (int)arg[1];
+    struct shm_description *epoll = fd_peek(arg[0]);
+    struct shm_description *target = fd_peek(arg[2]);
+    if (operation != EPOLL_CTL_DEL && arg[3] == 0) {
+        return -EFAULT;
+    }
+    if (!fd_is_open(arg[0]) || !fd_is_open(arg[2])) {
+        return -EBADF;
+    }
+    if (target == NULL || fd_ops_of(target)->poll == NULL) {
+        return -EPERM;
+    }
+    if (epoll == NULL || epoll->kind != FD_EPOLL || epoll == target) {
+        return -EINVAL;
+    }
+    if (operation != EPOLL_CTL_DEL) {
+        const bool is_known = operation == EPOLL_CTL_ADD || operation == EPOLL_CTL_MOD;
+        return is_known ? set_interest(epoll, target, arg) : -EINVAL;
+    }
+    const uint32_t index = find_interest(epoll, target, (int)arg[2]);
+    if (index == 0) {
+        return -ENOENT;
+    }
+    remove_interest(index);
+    return 0;
+}
+
+/* ------------------------------------------------------------------------ creation and waiting */
+
+long sys_epoll_create1(const long *arg)
+{
+    const uint32_t flags = (uint32_t)arg[0];
+    if ((flags & ~(uint32_t)EPOLL_CLOEXEC) != 0) {
+        return -EINVAL;
+    }
+    return fd_open(&(struct shm_description){.kind = FD_EPOLL, .flags = O_RDWR | flags});
+}
+
+long sys_epoll_create(const long *arg)
+{
+    return (int)arg[0] <= 0 ? -EINVAL : sys_epoll_create1((const long[]){0});
+}
+
+/* The first argument is the index of the description. */
+static long look(const long *arg, uint64_t *descriptions)
+{
+    *descriptions |= shm_wait_bit((uint32_t)arg[0]);
+    return collect(&shm->net.fd.description[arg[0]], POINTER(struct epoll_event, arg[1]),
+                   (int)arg[2]);
+}
+
+static long wait_for_events(const long *arg, int64_t until_ns)
+{
+    long error = -EFAULT;
+    if ((int)arg[2] <= 0 || (size_t)(int)arg[2] > INT_MAX / sizeof(struct epoll_event)) {
+        return -EINVAL;
+    }
+    const struct shm_description *epoll = fd_get_kind(arg[0], FD_EPOLL, EINVAL, &error);
+    if (epoll == NULL || arg[1] == 0) {
+        return error;
+    }
+    return fd_poll_until(look, (const long[]){fd_index(epoll), arg[1], arg[2]}, until_ns);
+}
+
 long sys_epoll_wait(const long *arg)
 {
-    return wait_for_events(arg, time_deadline_ms(arg[3]));
+    return wait_for_events(arg, time_deadline_ms((int)arg[3]));
+}
+
+long sys_epoll_pwait(const long *arg)
+{
+    signal_use_mask(POINTER(const uint64_t, arg[4]));
+    return sys_epoll_wait(arg);
 }
 
 long sys_epoll_pwait2(const long *arg)
 {
-    return wait_for_events(arg, time_deadline(POINTER(const struct timespec, arg[3])));
+    const struct timespec *timeout = POINTER(const struct timespec, arg[3]);
+    if (timeout != NULL && !time_is_valid(timeout)) {
+        return -EINVAL;
+    }
+    signal_use_mask(POINTER(const uint64_t, arg[4]));
+    return wait_for_events(arg, time_deadline(timeout));
 }

@@ -22,22 +22,9 @@
 /* Open files on the simulated disk. */
 static struct name {
     char text[SHM_NAME]; /* path relative to the node's directory */
-    uint32_t references;
+    uint32_t description; /* 0: the entry is free */
     bool is_gone; /* unlinked while open */
-    bool appends;
 } names[NAMES_MAX];
-
-void file_ref(uint32_t index)
-{
-    SHM_ASSERT(index < NAMES_MAX && names[index].references > 0);
-    names[index].references++;
-}
-
-void file_unref(uint32_t index)
-{
-    SHM_ASSERT(index < NAMES_MAX && names[index].references > 0);
-    names[index].references--;
-}
 
 void file_begin(void)
 {
@@ -229,9 +216,9 @@ static int64_t end_of(long file)
 /* Writes one chunk at `offset`, or at the file offset if that is -1. */
 static long write_part(long file, const char *data, size_t size, int64_t offset)
 {
-    struct name *name = &names[fd_of(file)->index];
+    struct name *name = &names[fd_peek(file)->object];
     const uint32_t count = size < SHM_CHUNK ? (uint32_t)size : SHM_CHUNK;
-    const int64_t at = name->appends ? end_of(file)
+    const int64_t at = (fd_peek(file)->flags & O_APPEND) != 0 ? end_of(file)
                        : offset >= 0 ? offset
                                      : REAL(SYS_lseek, file, 0, SEEK_CUR);
     long result = count;
@@ -255,7 +242,7 @@ static long write_part(long file, const char *data, size_t size, int64_t offset)
 /* Reads `size` bytes, or fewer at the end of the file. */
 static long read_part(long file, char *data, size_t size, int64_t at)
 {
-    const struct name *name = &names[fd_of(file)->index];
+    const struct name *name = &names[fd_peek(file)->object];
     long got = 0;
     if (name->is_gone) {
         return REAL(SYS_pread64, file, ARG(data), (long)size, at);
@@ -277,7 +264,7 @@ static long read_part(long file, char *data, size_t size, int64_t at)
 }
 
 /* Reads at `offset`. If that is -1, reads at the file offset and advances it. */
-long file_read(long file, const struct iovec *parts, int count, int64_t offset)
+static long file_read(long file, const struct iovec *parts, int count, int64_t offset)
 {
     int64_t at = offset >= 0 ? offset : REAL(SYS_lseek, file, 0, SEEK_CUR);
     long got = 0;
@@ -298,7 +285,7 @@ long file_read(long file, const struct iovec *parts, int count, int64_t offset)
     return got;
 }
 
-long file_write(long file, const struct iovec *parts, int count, int64_t offset)
+static long file_write(long file, const struct iovec *parts, int count, int64_t offset)
 {
     long written = 0;
     for (int i = 0; i < count; i++) {
@@ -316,54 +303,72 @@ long file_write(long file, const struct iovec *parts, int count, int64_t offset)
     return written;
 }
 
-long sys_pread(const long *arg)
+/* A description of the simulated disk has the index of its name, and its real descriptor. */
+static long read_file(struct shm_description *description, const struct fd_io *io)
 {
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    return fd_of(arg[0])->kind == FD_DISK ? file_read(arg[0], &part, 1, arg[3])
-                                          : REAL(SYS_pread64, arg[0], arg[1], arg[2], arg[3]);
+    (void)description;
+    return file_read(io->file, io->parts, io->count, io->offset);
 }
 
-long sys_pwrite(const long *arg)
+static long write_file(struct shm_description *description, const struct fd_io *io)
 {
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    return fd_of(arg[0])->kind == FD_DISK ? file_write(arg[0], &part, 1, arg[3])
-                                          : REAL(SYS_pwrite64, arg[0], arg[1], arg[2], arg[3]);
+    (void)description;
+    return io->flags != 0 ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
+                          : file_write(io->file, io->parts, io->count, io->offset);
 }
 
-long sys_pwritev(const long *arg)
+static long seek_file(struct shm_description *description, int64_t offset, int whence)
 {
-    return fd_of(arg[0])->kind == FD_DISK
-               ? file_write(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2], arg[3])
-               : REAL(SYS_pwritev, arg[0], arg[1], arg[2], arg[3], arg[4]);
+    long file = 0;
+    while (file < SHM_FILES && fd_peek(file) != description) {
+        file++;
+    }
+    return REAL(SYS_lseek, file, offset, whence);
 }
 
-long sys_preadv(const long *arg)
+static long control_file(struct shm_description *description, const long *arg)
 {
-    return fd_of(arg[0])->kind == FD_DISK
-               ? file_read(arg[0], POINTER(const struct iovec, arg[1]), (int)arg[2], arg[3])
-               : REAL(SYS_preadv, arg[0], arg[1], arg[2], arg[3], arg[4]);
+    (void)description;
+    return REAL(SYS_fcntl, arg[0], arg[1], arg[2]);
 }
 
-/* preadv2 and pwritev2 are supported without flags. An offset of -1 means the file offset. */
-long sys_preadv2(const long *arg)
+static void close_file(struct shm_description *description)
 {
-    return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
-           : arg[3] == -1 ? sys_readv(arg)
-                          : sys_preadv(arg);
+    if (names[description->object].description == fd_index(description)) {
+        names[description->object].description = 0;
+    }
 }
 
-long sys_pwritev2(const long *arg)
+const struct fd_ops disk_file_ops = {.read = read_file,
+                                     .write = write_file,
+                                     .seek = seek_file,
+                                     .fcntl = control_file,
+                                     .close = close_file};
+
+/* NULL: the descriptor is not a file of the simulated disk. */
+static const struct name *name_of(long file)
 {
-    return arg[5] != 0    ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
-           : arg[3] == -1 ? sys_writev(arg)
-                          : sys_pwritev(arg);
+    const struct shm_description *description = fd_peek(file);
+    return description != NULL && description->kind == FD_DISK ? &names[description->object] : NULL;
+}
+
+long file_make_socket(const char *path, uint64_t *inode)
+{
+    (void)path;
+    *inode = 0;
+    return -EXDEV;
+}
+
+long file_find_socket(const char *path, uint64_t *inode)
+{
+    return file_make_socket(path, inode);
 }
 
 /* Stores to a writable shared mapping would bypass the simulated disk. */
 long sys_mmap(const long *arg)
 {
-    if (fd_of(arg[4])->kind == FD_DISK && (arg[2] & PROT_WRITE) != 0) {
-        return outbox_refuse(REFUSAL_MAP, names[fd_of(arg[4])->index].text, ENODEV);
+    if (name_of(arg[4]) != NULL && (arg[2] & PROT_WRITE) != 0) {
+        return outbox_refuse(REFUSAL_MAP, name_of(arg[4])->text, ENODEV);
     }
     return host_checked(REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]));
 }
@@ -383,16 +388,20 @@ static bool is_text(const char *left, const char *right)
 static long keep_name(long file, const char *text, long flags)
 {
     uint32_t index = 0;
-    while (index < NAMES_MAX && names[index].references > 0) {
+    while (index < NAMES_MAX && names[index].description != 0) {
         index++;
     }
-    if (index == NAMES_MAX || file >= FILES) {
+    if (index == NAMES_MAX) {
         REAL(SYS_close, file);
         return -ENFILE;
     }
-    names[index] = (struct name){.references = 1, .appends = (flags & O_APPEND) != 0};
+    file = fd_adopt(
+        file, &(struct shm_description){.kind = FD_DISK, .flags = (uint32_t)flags, .object = index});
+    if (file < 0) {
+        return file;
+    }
+    names[index] = (struct name){.description = fd_index(fd_peek(file))};
     memcpy(names[index].text, text, length_of(text) + 1);
-    descriptors[file] = (struct descriptor){FD_DISK, (uint16_t)index};
     if ((flags & (O_CREAT | O_TRUNC)) != 0) {
         date(file, NULL);
         date_folder_of(text);
@@ -400,8 +409,7 @@ static long keep_name(long file, const char *text, long flags)
         disk->word = (uint32_t)flags;
         const long result = ask(disk);
         if (result < 0) {
-            fd_unref(file);
-            REAL(SYS_close, file);
+            fd_close(file);
             return result;
         }
     }
@@ -409,12 +417,12 @@ static long keep_name(long file, const char *text, long flags)
 }
 
 /* The kernel serves directories. Only regular files are read from the simulated disk. */
-static long open_to_read(long file, const char *name)
+static long open_to_read(long file, const char *name, long flags)
 {
     struct stat status;
     const bool is_file =
         file >= 0 && REAL(SYS_fstat, file, ARG(&status)) == 0 && S_ISREG(status.st_mode);
-    return is_file ? keep_name(file, name, 0) : file;
+    return is_file ? keep_name(file, name, flags) : file;
 }
 
 /* /proc and /sys differ between runs, and programs work without them. Some files that describe
@@ -449,11 +457,8 @@ static long open_file(long directory, const char *path, long flags, long mode)
     const bool is_random = is_text(path, "/dev/urandom") || is_text(path, "/dev/random");
     const bool is_write = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0;
     if (is_random) {
-        const long file = REAL(SYS_openat, AT_FDCWD, ARG("/dev/null"), flags);
-        if (file >= 0 && file < FILES) {
-            descriptors[file] = (struct descriptor){.kind = FD_RANDOM};
-        }
-        return file;
+        return fd_adopt(REAL(SYS_openat, AT_FDCWD, ARG("/dev/null"), flags),
+                        &(struct shm_description){.kind = FD_RANDOM, .flags = (uint32_t)flags});
     }
     if (is_of_machine(path)) {
         return outbox_refuse(REFUSAL_HIDDEN, path, ENOENT);
@@ -463,7 +468,7 @@ static long open_file(long directory, const char *path, long flags, long mode)
     }
     const bool is_own = find_name(directory, path, name);
     if (is_own && !is_write) {
-        return open_to_read(REAL(SYS_openat, directory, ARG(path), flags, mode), name);
+        return open_to_read(REAL(SYS_openat, directory, ARG(path), flags, mode), name, flags);
     }
     if (!is_write || is_text(path, "/dev/null")) {
         return open_input(directory, path, flags, mode);
@@ -494,14 +499,14 @@ long sys_creat(const long *arg)
 
 long sys_fsync(const long *arg)
 {
-    const struct descriptor *descriptor = fd_of(arg[0]);
+    const struct name *open = name_of(arg[0]);
     char path[4096];
     char name[SHM_NAME];
     struct stat status;
-    if (descriptor->kind == FD_DISK) {
-        return names[descriptor->index].is_gone
+    if (open != NULL) {
+        return open->is_gone
                    ? 0
-                   : ask_plainly(DISK_SYNC, names[descriptor->index].text);
+                   : ask_plainly(DISK_SYNC, open->text);
     }
     const long found = REAL(SYS_fstat, arg[0], ARG(&status));
     if (found < 0) {
@@ -523,9 +528,9 @@ static long resize(const char *name, int64_t size)
 
 long sys_ftruncate(const long *arg)
 {
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    const bool is_on_disk = descriptor->kind == FD_DISK && !names[descriptor->index].is_gone;
-    const long result = is_on_disk ? resize(names[descriptor->index].text, arg[1]) : 0;
+    const struct name *open = name_of(arg[0]);
+    const bool is_on_disk = open != NULL && !open->is_gone;
+    const long result = is_on_disk ? resize(open->text, arg[1]) : 0;
     return result < 0 ? result : host_checked(REAL(SYS_ftruncate, arg[0], arg[1]));
 }
 
@@ -554,7 +559,7 @@ long sys_fallocate(const long *arg)
 static void rename_open(const char *from, const char *to)
 {
     for (uint32_t i = 0; i < NAMES_MAX; i++) {
-        if (names[i].references == 0 || names[i].is_gone) {
+        if (names[i].description == 0 || names[i].is_gone) {
             continue;
         }
         if (to != NULL && is_text(names[i].text, to)) {

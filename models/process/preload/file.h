@@ -15,11 +15,10 @@ void file_begin(void);
 void file_fork(uint32_t parent, uint32_t child);
 void file_exit(uint32_t process);
 
-long file_read(long file, const struct iovec *parts, int count, int64_t offset);
-long file_write(long file, const struct iovec *parts, int count, int64_t offset);
+/* Create or find the file of a Unix socket. -EXDEV: the path is not on the simulated disk. */
+long file_make_socket(const char *path, uint64_t *inode);
+long file_find_socket(const char *path, uint64_t *inode);
 /* Reports a path that the program read or looked up, unless it is in the node's directory. */
 void file_report_input(long directory, const char *path, bool is_listed);
-void file_unref(uint32_t index);
-void file_ref(uint32_t index);
 
 #endif

@@ -94,7 +94,9 @@ int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout
 int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
               const sigset_t *mask)
 {
-    return (int)DISPATCH(SYS_ppoll, ARG(files), (long)count, ARG(timeout), ARG(mask));
+    struct timespec left = timeout != NULL ? *timeout : (struct timespec){0, 0};
+    return (int)DISPATCH(SYS_ppoll, ARG(files), (long)count, timeout != NULL ? ARG(&left) : 0,
+                         ARG(mask));
 }
 
 /* Resolves the names of the nodes, localhost and numeric addresses. */

@@ -3,7 +3,7 @@
  * System call dispatch and the seccomp(2) filter. The filter raises SIGSYS for every call in
  * syscalls.def, whether libc or other code makes it. It exempts only the instruction in
  * real_syscall. A program cannot remove the filter, so no call escapes. */
-#include "preload.h"
+#include "fd.h"
 
 #include <fcntl.h>
 #include <linux/audit.h>
@@ -112,7 +112,9 @@ long syscall_dispatch(long number, const struct syscall_args *args)
     const uint32_t running = shm->running;
     shm->running = 0;
     shm->call = (uint32_t)number;
+    const uint32_t mark = fd_call_begin();
     long result = syscall_handlers[number](args->arg);
+    fd_call_end(mark);
     result = result == RESTART_CALL ? -EINTR : result;
     const bool is_long = ++shm->calls % CALLS_IN_A_ROW == 0;
     shm->history = (shm->history ^ (uint64_t)number << 48 ^ (uint64_t)result) * 0x9e3779b97f4a7c15;

@@ -1,481 +1,514 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The program's side of TCP. Sent data goes into the outbox, and received data is in the ring of
- * the socket. The descriptor is an unconnected Unix domain socket, so the kernel manages
- * numbers, duplicates and flags. Only addresses of simulated nodes are reachable. Any other is
- * refused and reported. */
-#include "fd.h"
+ * The system calls on sockets. They copy addresses, check flags and compute deadlines, and leave
+ * the rest to the address family. No call reaches a socket of the host. */
+#include "socket.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
+#include <limits.h>
+#include <linux/sockios.h>
 #include <sys/ioctl.h>
-#include <sys/poll.h>
-#include <sys/socket.h>
 
-#define PORT_FIRST 32768 /* first ephemeral port */
-#define TAKEN_MIN  (SHM_RING / 4)
-#define PART_MAX   (1U << 16)
+#define TYPE_MASK     15
+#define TYPE_FLAGS    (SOCK_NONBLOCK | SOCK_CLOEXEC)
+#define BACKLOG_MAX   4096 /* net.core.somaxconn */
+#define SOCKET_DEVICE 8
 
-/* The socket behind an open descriptor. */
-static struct shm_socket *socket_at(uint32_t index)
+static const struct socket_family *family_of(const struct shm_socket *socket)
 {
-    SHM_ASSERT(index < SHM_SOCKETS);
-    struct shm_socket *socket = &shm->net.socket[index];
-    SHM_ASSERT(socket->references > 0);
-    SHM_ASSERT(socket->state != SOCKET_FREE && socket->state != SOCKET_CLOSED);
-    return socket;
+    SHM_ASSERT(socket->family == AF_INET || socket->family == AF_UNIX);
+    return socket->family == AF_INET ? &tcp_family : &unix_family;
 }
 
-static struct shm_socket *socket_of(long file)
+static struct shm_description *description_of(const struct shm_socket *socket)
 {
-    const struct descriptor *descriptor = fd_of(file);
-    return descriptor->kind == FD_SOCKET ? socket_at(descriptor->index) : NULL;
+    SHM_ASSERT(socket->description != 0);
+    return &shm->net.fd.description[socket->description];
 }
 
-static uint32_t index_of(const struct shm_socket *socket)
+struct shm_socket *socket_get(long file, long *error)
 {
-    return (uint32_t)(socket - shm->net.socket);
+    const struct shm_description *description = fd_get_kind(file, FD_SOCKET, ENOTSOCK, error);
+    return description != NULL ? socket_at(description->object) : NULL;
 }
 
-/* ---------------------------------------------------------------------------- connection setup */
+long socket_wait(const struct shm_socket *socket, int64_t until_ns)
+{
+    return fd_wait(description_of(socket), until_ns);
+}
 
-/* Returns a new descriptor for the socket, or -errno. */
+long socket_take_error(struct shm_socket *socket)
+{
+    const long error = -socket->error;
+    socket->error = 0;
+    return error;
+}
+
+long socket_broken_pipe(const struct socket_call *call)
+{
+    if ((call->flags & MSG_NOSIGNAL) == 0) {
+        signal_raise(SIGPIPE);
+    }
+    return -EPIPE;
+}
+
+size_t socket_receive_target(const struct shm_socket *socket, const struct socket_call *call)
+{
+    const size_t low_water = (size_t)socket->options.value[SOCKET_RECEIVE_LOW_WATER];
+    const size_t size = call->io.size;
+    const size_t target = (call->flags & MSG_WAITALL) != 0 || size < low_water ? size : low_water;
+    return target > 0 ? target : 1;
+}
+
+/* `timeout_ns` is SO_RCVTIMEO or SO_SNDTIMEO. */
+static int64_t deadline_of(const struct shm_socket *socket, int64_t timeout_ns, uint32_t flags)
+{
+    if ((description_of(socket)->flags & O_NONBLOCK) != 0 || (flags & MSG_DONTWAIT) != 0 ||
+        timeout_ns < 0) {
+        return 0;
+    }
+    return timeout_ns == 0 || timeout_ns >= SHM_NEVER - shm->now_ns ? SHM_NEVER
+                                                                    : shm->now_ns + timeout_ns;
+}
+
+/* ----------------------------------------------------------------------------------- addresses */
+
+static long copy_in(struct socket_address *address, const void *data, int size)
+{
+    if (size < 0 || (size_t)size > sizeof(address->storage)) {
+        return -EINVAL;
+    }
+    if (size > 0 && data == NULL) {
+        return -EFAULT;
+    }
+    memset(address, 0, sizeof(*address));
+    address->size = (socklen_t)size;
+    if (size > 0) {
+        memcpy(&address->storage, data, (size_t)size);
+    }
+    return 0;
+}
+
+static long copy_out(const struct socket_address *address, void *data, socklen_t *size)
+{
+    if (size == NULL || (int)*size < 0) {
+        return size == NULL ? -EFAULT : -EINVAL;
+    }
+    const socklen_t count = *size < address->size ? *size : address->size;
+    if (count > 0 && data == NULL) {
+        return -EFAULT;
+    }
+    if (count > 0) {
+        memcpy(data, &address->storage, count);
+    }
+    *size = address->size;
+    return 0;
+}
+
+static long get_name(const long *arg, bool of_peer)
+{
+    struct socket_address address = {0};
+    long error = 0;
+    const struct shm_socket *socket = socket_get(arg[0], &error);
+    error = socket != NULL ? family_of(socket)->name(socket, of_peer, &address) : error;
+    return error != 0 ? error
+                      : copy_out(&address, POINTER(void, arg[1]), POINTER(socklen_t, arg[2]));
+}
+
+long sys_getsockname(const long *arg)
+{
+    return get_name(arg, false);
+}
+
+long sys_getpeername(const long *arg)
+{
+    return get_name(arg, true);
+}
+
+/* ------------------------------------------------------------------------------------ creation */
+
+/* Returns the type without its flags, or -errno. */
+static long check_kind(const long *arg)
+{
+    const int family = (int)arg[0];
+    const int type = (int)arg[1] & TYPE_MASK;
+    const int protocol = (int)arg[2];
+    if (((int)arg[1] & ~(TYPE_MASK | TYPE_FLAGS)) != 0 || type > SOCK_PACKET) {
+        return -EINVAL;
+    }
+    if (family == AF_UNIX) {
+        const bool is_known = type == SOCK_STREAM || type == SOCK_DGRAM || type == SOCK_SEQPACKET;
+        return protocol != 0 && protocol != PF_UNIX ? -EPROTONOSUPPORT
+               : type == SOCK_RAW                   ? SOCK_DGRAM
+               : is_known                           ? type
+                                                    : -ESOCKTNOSUPPORT;
+    }
+    if (family == AF_INET && type == SOCK_STREAM) {
+        return protocol == 0 || protocol == IPPROTO_TCP
+                   ? type
+                   : outbox_refuse(REFUSAL_UNSUPPORTED, "not TCP", EPROTONOSUPPORT);
+    }
+    const char *kind = family == AF_INET ? "UDP or raw" : family == AF_INET6 ? "IPv6" : "not IPv4";
+    return outbox_refuse(REFUSAL_UNSUPPORTED, kind, EAFNOSUPPORT);
+}
+
 static long describe(uint32_t index, long flags)
 {
-    if (index == SHM_SOCKETS) {
-        return -ENFILE;
+    const long file = fd_open(&(struct shm_description){
+        .kind = FD_SOCKET, .flags = O_RDWR | ((uint32_t)flags & TYPE_FLAGS), .object = index});
+    if (file >= 0) {
+        socket_at(index)->description = fd_index(fd_peek(file));
     }
-    struct shm_socket *socket = &shm->net.socket[index];
-    const long file =
-        REAL(SYS_socket, AF_UNIX, SOCK_STREAM | (flags & (SOCK_NONBLOCK | SOCK_CLOEXEC)), 0);
-    if (file < 0 || file >= FILES) {
-        socket->state = SOCKET_FREE;
-        return file < 0 ? file : -EMFILE;
-    }
-    descriptors[file] = (struct descriptor){FD_SOCKET, (uint16_t)index};
-    socket->references = 1;
-    socket->is_blocking = (flags & SOCK_NONBLOCK) == 0;
     return file;
 }
 
 long sys_socket(const long *arg)
 {
-    if (arg[0] != AF_INET || (arg[1] & 15) != SOCK_STREAM) {
-        const char *kind = arg[0] == AF_INET    ? "UDP or raw"
-                           : arg[0] == AF_INET6 ? "IPv6"
-                           : arg[0] == AF_UNIX  ? "Unix domain"
-                                                : "not IPv4";
-        return outbox_refuse(REFUSAL_UNSUPPORTED, kind, EAFNOSUPPORT);
+    const long type = check_kind(arg);
+    const uint32_t index = type < 0 ? 0 : shm_socket_new(shm, (uint32_t)arg[0], (uint32_t)type);
+    if (index == 0) {
+        return type < 0 ? type : -ENFILE;
     }
-    return describe(shm_socket_new(shm, SOCKET_NEW), arg[1]);
-}
-
-static uint32_t free_port(void)
-{
-    uint32_t port = PORT_FIRST;
-    for (uint32_t i = 0; i < SHM_SOCKETS; i++) {
-        if (shm->net.socket[i].state != SOCKET_FREE && shm->net.socket[i].port == port) {
-            port++;
-            i = UINT32_MAX; /* restart the scan */
-        }
-    }
-    return port;
-}
-
-long sys_bind(const long *arg)
-{
-    struct shm_socket *socket = socket_of(arg[0]);
-    const struct sockaddr_in *wanted = POINTER(const struct sockaddr_in, arg[1]);
-    if (socket == NULL || wanted->sin_family != AF_INET) {
-        return socket == NULL ? -ENOTSOCK : -EAFNOSUPPORT;
-    }
-    const uint32_t port = ntohs(wanted->sin_port);
-    for (uint32_t i = 0; i < SHM_SOCKETS && port != 0; i++) {
-        if (shm->net.socket[i].state == SOCKET_LISTENING && shm->net.socket[i].port == port) {
-            return -EADDRINUSE;
-        }
-    }
-    socket->address = ntohl(wanted->sin_addr.s_addr);
-    socket->port = port != 0 ? port : free_port();
-    return 0;
-}
-
-long sys_listen(const long *arg)
-{
-    struct shm_socket *socket = socket_of(arg[0]);
-    if (socket == NULL) {
-        return -ENOTSOCK;
-    }
-    socket->port = socket->port != 0 ? socket->port : free_port();
-    socket->state = SOCKET_LISTENING;
-    outbox_add(&(struct shm_record){.kind = RECORD_LISTEN,
-                                    .socket = index_of(socket),
-                                    .port = socket->port},
-               NULL);
-    return 0;
-}
-
-static void refuse_address(uint32_t address, uint32_t port)
-{
-    char text[32];
-    size_t at = sizeof(text) - 1;
-    text[at] = '\0';
-    for (uint32_t i = 0, part = port; i < 5; i++) {
-        do {
-            text[--at] = (char)('0' + part % 10);
-            part /= 10;
-        } while (part > 0);
-        if (i < 4) {
-            text[--at] = i == 0 ? ':' : '.';
-            part = address >> 8 * i & 255;
-        }
-    }
-    outbox_refuse(REFUSAL_CONNECT, text + at, ENETUNREACH);
-}
-
-static long await_connection(struct shm_socket *socket)
-{
-    while (socket->state == SOCKET_CONNECTING) {
-        if (scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
-            return -EINTR;
-        }
-    }
-    const int32_t error = socket->error;
-    socket->error = 0;
-    return -error;
-}
-
-long sys_connect(const long *arg)
-{
-    struct shm_socket *socket = socket_of(arg[0]);
-    const struct sockaddr_in *to = POINTER(const struct sockaddr_in, arg[1]);
-    if (socket == NULL || to->sin_family != AF_INET) {
-        return outbox_refuse(REFUSAL_UNSUPPORTED, "not IPv4",
-                             socket == NULL ? EACCES : EAFNOSUPPORT);
-    }
-    if (socket->state != SOCKET_NEW) {
-        return socket->state == SOCKET_CONNECTING ? -EALREADY : -EISCONN;
-    }
-    uint32_t address = ntohl(to->sin_addr.s_addr);
-    address = address >> 24 == 127 || address == 0 ? shm->address : address;
-    const uint32_t port = ntohs(to->sin_port);
-    if (address - shm->first >= shm->nodes) {
-        refuse_address(address, port);
-        return -ENETUNREACH;
-    }
-    socket->state = SOCKET_CONNECTING;
-    socket->address = shm->address;
-    socket->port = socket->port != 0 ? socket->port : free_port();
-    socket->peer_address = address;
-    socket->peer_port = port;
-    outbox_add(
-        &(struct shm_record){
-            .kind = RECORD_CONNECT, .socket = index_of(socket), .address = address, .port = port},
-        NULL);
-    return socket->is_blocking ? await_connection(socket) : -EINPROGRESS;
-}
-
-static long say_address(uint32_t address, uint32_t port, const long *arg)
-{
-    struct sockaddr_in own = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
-    socklen_t *size = POINTER(socklen_t, arg[2]);
-    own.sin_addr.s_addr = htonl(address);
-    if (POINTER(void, arg[1]) != NULL && size != NULL) {
-        memcpy(POINTER(void, arg[1]), &own, *size < sizeof(own) ? *size : sizeof(own));
-        *size = sizeof(own);
-    }
-    return 0;
-}
-
-static long accept_one(const long *arg, long flags)
-{
-    struct shm_socket *listener = socket_of(arg[0]);
-    if (listener == NULL || listener->state != SOCKET_LISTENING) {
-        return listener == NULL ? -ENOTSOCK : -EINVAL;
-    }
-    while (listener->backlog == 0) {
-        if (!listener->is_blocking) {
-            return -EAGAIN;
-        }
-        if (scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
-            return -EINTR;
-        }
-    }
-    const uint32_t index = listener->backlog - 1;
-    if (listener->state != SOCKET_LISTENING) { /* another thread closed it during the wait */
-        shm->is_untracked = 1;
-    }
-    SHM_ASSERT(index < SHM_SOCKETS && shm->net.socket[index].references == 0);
-    const long file = describe(index, flags);
-    if (file >= 0) {
-        listener->backlog = shm->net.socket[index].next;
-        say_address(shm->net.socket[index].peer_address, shm->net.socket[index].peer_port, arg);
-    } else { /* the backlog still links the socket, which is now free */
-        shm->is_untracked = 1;
+    socket_options_init(socket_at(index));
+    const long file = describe(index, arg[1]);
+    if (file < 0) {
+        shm_socket_free(shm, index);
     }
     return file;
 }
 
-long sys_accept(const long *arg)
+long sys_socketpair(const long *arg)
 {
-    return accept_one(arg, 0);
+    int *ends = POINTER(int, arg[3]);
+    if (ends == NULL || (int)arg[0] == AF_INET) {
+        return ends == NULL ? -EFAULT : -EOPNOTSUPP;
+    }
+    const long first = sys_socket(arg);
+    const long second = first < 0 ? first : sys_socket(arg);
+    if (second < 0) {
+        if (first >= 0) {
+            fd_close(first);
+        }
+        return second;
+    }
+    unix_pair(socket_at(fd_peek(first)->object), socket_at(fd_peek(second)->object));
+    ends[0] = (int)first;
+    ends[1] = (int)second;
+    return 0;
+}
+
+/* --------------------------------------------------------------------------------- connections */
+
+long sys_bind(const long *arg)
+{
+    struct socket_address address;
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL) {
+        return error;
+    }
+    error = copy_in(&address, POINTER(const void, arg[1]), (int)arg[2]);
+    return error != 0 ? error : family_of(socket)->bind(socket, &address);
+}
+
+long sys_listen(const long *arg)
+{
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL) {
+        return error;
+    }
+    socket->backlog_max = (uint32_t)arg[1] < BACKLOG_MAX ? (uint32_t)arg[1] : BACKLOG_MAX;
+    return family_of(socket)->listen(socket);
+}
+
+long sys_connect(const long *arg)
+{
+    struct socket_address address;
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL) {
+        return error;
+    }
+    error = copy_in(&address, POINTER(const void, arg[1]), (int)arg[2]);
+    const int64_t until_ns = deadline_of(socket, socket->options.send_timeout_ns, 0);
+    return error != 0 ? error : family_of(socket)->connect(socket, &address, until_ns);
+}
+
+static long await_connection(const struct shm_socket *listener)
+{
+    const int64_t until_ns = deadline_of(listener, listener->options.receive_timeout_ns, 0);
+    long error = 0;
+    if (listener->type == SOCK_DGRAM) {
+        return -EOPNOTSUPP;
+    }
+    while (listener->state == SOCKET_LISTENING && listener->backlog_count == 0) {
+        if (error != 0) {
+            return error;
+        }
+        if (listener->is_ended && until_ns != 0) {
+            return -EINVAL;
+        }
+        error = socket_wait(listener, until_ns);
+    }
+    return listener->state == SOCKET_LISTENING ? 0 : -EINVAL;
 }
 
 long sys_accept4(const long *arg)
 {
-    return accept_one(arg, arg[3]);
+    long error = -EINVAL;
+    struct shm_socket *listener =
+        ((int)arg[3] & ~TYPE_FLAGS) == 0 ? socket_get(arg[0], &error) : NULL;
+    if (listener == NULL) {
+        return error;
+    }
+    error = await_connection(listener);
+    const long file = error != 0 ? error : describe(listener->backlog_first, arg[3]);
+    if (file < 0) {
+        return file;
+    }
+    const struct shm_socket *socket = socket_at(shm_backlog_pop(shm, listener));
+    if (listener->family == AF_UNIX) {
+        shm_wake(shm, listener->description); /* a connect may wait for room */
+    }
+    if (arg[1] != 0) {
+        struct socket_address address = {0};
+        family_of(socket)->name(socket, true, &address);
+        error = copy_out(&address, POINTER(void, arg[1]), POINTER(socklen_t, arg[2]));
+    }
+    if (error != 0) {
+        fd_close(file);
+    }
+    return error != 0 ? error : file;
 }
 
-/* ---------------------------------------------------------------------------- send and receive */
-
-static uint32_t room_of(const struct shm_socket *socket, const struct iovec *part, size_t done)
+long sys_accept(const long *arg)
 {
-    const size_t left = part->iov_len - done;
-    const size_t room = left < PART_MAX ? left : PART_MAX;
-    return (uint32_t)(room < socket->window ? room : socket->window);
-}
-
-long socket_send(uint32_t index, const struct bytes *bytes)
-{
-    struct shm_socket *socket = socket_at(index);
-    const bool may_wait = socket->is_blocking && (bytes->flags & MSG_DONTWAIT) == 0;
-    long sent = 0;
-    for (int i = 0; i < bytes->count; i++) {
-        const struct iovec *part = &bytes->parts[i];
-        for (size_t done = 0; done < part->iov_len;) {
-            if (socket->error != 0 || socket->is_shut != 0 || socket->state != SOCKET_OPEN) {
-                const long error = socket->error != 0             ? -socket->error
-                                   : socket->state == SOCKET_OPEN ? -EPIPE
-                                                                  : -ENOTCONN;
-                socket->error = 0;
-                return sent > 0 ? sent : error;
-            }
-            const uint32_t size = room_of(socket, part, done);
-            if (size == 0) {
-                if (!may_wait || scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
-                    return sent > 0 ? sent : may_wait ? -EINTR : -EAGAIN;
-                }
-                continue;
-            }
-            outbox_add(&(struct shm_record){.kind = RECORD_SEND, .socket = index, .size = size},
-                       (const char *)part->iov_base + done);
-            socket->window -= size;
-            done += size;
-            sent += size;
-        }
-    }
-    return sent;
-}
-
-/* Consumes received bytes. The sender gets a window update after every TAKEN_MIN of them. */
-static void take(struct shm_socket *socket, uint32_t size)
-{
-    SHM_ASSERT(size <= shm_unread(socket));
-    socket->first += size;
-    socket->taken += size;
-    if (socket->taken >= TAKEN_MIN) {
-        outbox_add(&(struct shm_record){.kind = RECORD_TAKEN,
-                                        .socket = index_of(socket),
-                                        .word = socket->taken},
-                   NULL);
-        socket->taken = 0;
-    }
-}
-
-long socket_receive(uint32_t index, const struct bytes *bytes)
-{
-    struct shm_socket *socket = socket_at(index);
-    const bool may_wait = socket->is_blocking && (bytes->flags & MSG_DONTWAIT) == 0;
-    long got = 0;
-    while (shm_unread(socket) == 0) {
-        if (socket->error != 0) {
-            const long error = -socket->error;
-            socket->error = 0;
-            return error;
-        }
-        if (socket->is_ended != 0 || socket->state != SOCKET_OPEN) {
-            return socket->is_ended != 0 ? 0 : -ENOTCONN;
-        }
-        if (!may_wait) {
-            return -EAGAIN;
-        }
-        if (scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
-            return -EINTR;
-        }
-    }
-    for (int i = 0; i < bytes->count && shm_unread(socket) > 0; i++) {
-        const size_t size = bytes->parts[i].iov_len;
-        const uint32_t count = shm_peek(shm, index, bytes->parts[i].iov_base,
-                                        size < SHM_RING ? (uint32_t)size : SHM_RING);
-        got += count;
-        if ((bytes->flags & MSG_PEEK) != 0) {
-            break;
-        }
-        take(socket, count);
-    }
-    return got;
-}
-
-/* A socketpair(2) belongs to the kernel, and both ends are in this node. */
-static long await_pair(long file, short events, long flags)
-{
-    const long result = (flags & MSG_DONTWAIT) != 0 ? 0 : fd_await(file, events);
-    notify_kernel_event();
-    return result;
-}
-
-long sys_sendto(const long *arg)
-{
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    if (descriptor->kind != FD_SOCKET) {
-        const long result = await_pair(arg[0], POLLOUT, arg[3]);
-        return result < 0 ? result
-                          : REAL(SYS_sendto, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
-    }
-    return socket_send(descriptor->index, &(struct bytes){&part, 1, (int)arg[3]});
-}
-
-long sys_recvfrom(const long *arg)
-{
-    const struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    if (descriptor->kind != FD_SOCKET) {
-        const long result = await_pair(arg[0], POLLIN, arg[3]);
-        return result < 0 ? result
-                          : REAL(SYS_recvfrom, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
-    }
-    return socket_receive(descriptor->index, &(struct bytes){&part, 1, (int)arg[3]});
-}
-
-long sys_sendmsg(const long *arg)
-{
-    const struct msghdr *message = POINTER(const struct msghdr, arg[1]);
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    if (descriptor->kind != FD_SOCKET) {
-        const long result = await_pair(arg[0], POLLOUT, arg[2]);
-        return result < 0 ? result : REAL(SYS_sendmsg, arg[0], arg[1], arg[2]);
-    }
-    return socket_send(descriptor->index,
-                       &(struct bytes){message->msg_iov, (int)message->msg_iovlen, (int)arg[2]});
-}
-
-long sys_recvmsg(const long *arg)
-{
-    struct msghdr *message = POINTER(struct msghdr, arg[1]);
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    if (descriptor->kind != FD_SOCKET) {
-        const long result = await_pair(arg[0], POLLIN, arg[2]);
-        return result < 0 ? result : REAL(SYS_recvmsg, arg[0], arg[1], arg[2]);
-    }
-    message->msg_controllen = 0;
-    message->msg_flags = 0;
-    return socket_receive(descriptor->index,
-                          &(struct bytes){message->msg_iov, (int)message->msg_iovlen, (int)arg[2]});
-}
-
-short socket_ready(uint32_t index)
-{
-    const struct shm_socket *socket = socket_at(index);
-    short ready = 0;
-    if (socket->state == SOCKET_LISTENING) {
-        return socket->backlog != 0 ? POLLIN | POLLRDNORM : 0;
-    }
-    if (socket->state == SOCKET_CONNECTING) {
-        return 0;
-    }
-    ready |= shm_unread(socket) > 0 ? POLLIN | POLLRDNORM : 0;
-    ready |= socket->is_ended != 0 ? POLLIN | POLLRDNORM | POLLRDHUP : 0;
-    ready |= socket->window > 0 && socket->state == SOCKET_OPEN ? POLLOUT | POLLWRNORM : 0;
-    ready |= socket->error != 0 ? POLLERR | POLLIN | POLLOUT | POLLHUP : 0;
-    ready |= socket->state == SOCKET_NEW || (socket->is_ended != 0 && socket->is_shut != 0)
-                 ? POLLOUT | POLLHUP
-                 : 0;
-    return ready;
-}
-
-/* -------------------------------------------------------------------------- close and shutdown */
-
-void socket_unref(uint32_t index)
-{
-    scheduler_check_caller();
-    struct shm_socket *socket = socket_at(index);
-    if (--socket->references > 0) {
-        return;
-    }
-    outbox_add(&(struct shm_record){.kind = RECORD_CLOSE, .socket = index}, NULL);
-    socket->state = SOCKET_CLOSED; /* squall frees it when it reads the record */
+    return sys_accept4((const long[]){arg[0], arg[1], arg[2], 0});
 }
 
 long sys_shutdown(const long *arg)
 {
-    const struct descriptor *descriptor = fd_of(arg[0]);
-    struct shm_socket *socket = &shm->net.socket[descriptor->index];
-    if (descriptor->kind != FD_SOCKET) {
-        notify_kernel_event();
-        return REAL(SYS_shutdown, arg[0], arg[1]);
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL) {
+        return error;
     }
-    if (socket->state != SOCKET_OPEN) {
-        return -ENOTCONN;
+    return (uint32_t)arg[1] > SHUT_RDWR ? -EINVAL
+                                        : family_of(socket)->shutdown(socket, (int)arg[1]);
+}
+
+/* ---------------------------------------------------------------------------- send and receive */
+
+static long send_on(struct shm_socket *socket, struct socket_call *call)
+{
+    call->until_ns = deadline_of(socket, socket->options.send_timeout_ns, call->flags);
+    return family_of(socket)->send(socket, call);
+}
+
+static long receive_on(struct shm_socket *socket, struct socket_call *call)
+{
+    call->until_ns = deadline_of(socket, socket->options.receive_timeout_ns, call->flags);
+    return family_of(socket)->receive(socket, call);
+}
+
+/* Fills a call from a message, except for its address. */
+static long prepare(struct socket_call *call, const struct msghdr *message, long flags)
+{
+    if (message->msg_iovlen > IOV_MAX) {
+        return -EMSGSIZE;
     }
-    if (arg[1] != SHUT_RD && socket->is_shut == 0) {
-        socket->is_shut = 1;
-        outbox_add(&(struct shm_record){.kind = RECORD_END, .socket = index_of(socket)}, NULL);
+    *call = (struct socket_call){
+        .io = {.parts = message->msg_iov, .count = (int)message->msg_iovlen},
+        .flags = (uint32_t)flags,
+        .control = message->msg_control,
+        .control_size = message->msg_control != NULL ? message->msg_controllen : 0};
+    const long error = fd_io_measure(&call->io);
+    return error != 0 || call->flags == 0 ? error : flag_check(FLAGS_MSG, call->flags);
+}
+
+static long send_message(long file, const struct msghdr *message, long flags)
+{
+    struct socket_address address;
+    struct socket_call call;
+    long error = -EFAULT;
+    struct shm_socket *socket = socket_get(file, &error);
+    if (socket == NULL || message == NULL) {
+        return error;
     }
-    socket->is_ended = arg[1] != SHUT_WR ? 1 : socket->is_ended;
+    error = prepare(&call, message, flags);
+    if (error == 0 && (flags & MSG_OOB) != 0) {
+        error = outbox_refuse(REFUSAL_UNSUPPORTED, "MSG_OOB", EOPNOTSUPP);
+    }
+    if (error == 0 && message->msg_name != NULL && message->msg_namelen != 0) {
+        error = copy_in(&address, message->msg_name, (int)message->msg_namelen);
+        call.address = &address;
+    }
+    return error != 0 ? error : send_on(socket, &call);
+}
+
+static long receive_message(long file, struct msghdr *message, long flags)
+{
+    struct socket_address address;
+    struct socket_call call;
+    long error = -EFAULT;
+    struct shm_socket *socket = socket_get(file, &error);
+    if (socket == NULL || message == NULL) {
+        return error;
+    }
+    error = prepare(&call, message, flags);
+    if (error != 0) {
+        return error;
+    }
+    if ((flags & MSG_OOB) != 0) { /* no urgent data is ever pending */
+        return socket->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
+    }
+    address.size = 0;
+    call.address = message->msg_name != NULL ? &address : NULL;
+    const long got = receive_on(socket, &call);
+    if (got < 0) {
+        return got;
+    }
+    message->msg_controllen = call.control_used;
+    message->msg_flags = (int)(call.result_flags | (call.flags & MSG_CMSG_CLOEXEC));
+    error = call.address != NULL ? copy_out(&address, message->msg_name, &message->msg_namelen) : 0;
+    return error != 0 ? error : got;
+}
+
+long sys_sendto(const long *arg)
+{
+    struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    const struct msghdr message = {.msg_name = POINTER(void, arg[4]),
+                                   .msg_namelen = (socklen_t)arg[5],
+                                   .msg_iov = &part,
+                                   .msg_iovlen = 1};
+    return send_message(arg[0], &message, arg[3]);
+}
+
+long sys_recvfrom(const long *arg)
+{
+    struct iovec part = {POINTER(void, arg[1]), (size_t)arg[2]};
+    socklen_t *size = arg[4] != 0 ? POINTER(socklen_t, arg[5]) : NULL;
+    struct msghdr message = {.msg_name = size != NULL ? POINTER(void, arg[4]) : NULL,
+                             .msg_namelen = size != NULL ? *size : 0,
+                             .msg_iov = &part,
+                             .msg_iovlen = 1};
+    const long got = receive_message(arg[0], &message, arg[3]);
+    if (got >= 0 && size != NULL) {
+        *size = message.msg_namelen;
+    }
+    return got;
+}
+
+long sys_sendmsg(const long *arg)
+{
+    return send_message(arg[0], POINTER(const struct msghdr, arg[1]), arg[2]);
+}
+
+long sys_recvmsg(const long *arg)
+{
+    return receive_message(arg[0], POINTER(struct msghdr, arg[1]), arg[2]);
+}
+
+long sys_sendmmsg(const long *arg)
+{
+    struct mmsghdr *messages = POINTER(struct mmsghdr, arg[1]);
+    uint32_t count = 0;
+    for (; count < (uint32_t)arg[2] && count < IOV_MAX; count++) {
+        const long sent = send_message(arg[0], &messages[count].msg_hdr, arg[3]);
+        if (sent < 0) {
+            return count > 0 ? (long)count : sent;
+        }
+        messages[count].msg_len = (uint32_t)sent;
+    }
+    return count;
+}
+
+/* As in Linux, the timeout is checked only after each message. */
+long sys_recvmmsg(const long *arg)
+{
+    struct mmsghdr *messages = POINTER(struct mmsghdr, arg[1]);
+    const struct timespec *timeout = POINTER(const struct timespec, arg[4]);
+    long flags = arg[3] & ~MSG_WAITFORONE;
+    uint32_t count = 0;
+    if (timeout != NULL && !time_is_valid(timeout)) {
+        return -EINVAL;
+    }
+    const int64_t until_ns = time_deadline(timeout);
+    while (count < (uint32_t)arg[2] && (count == 0 || shm->now_ns < until_ns)) {
+        const long got = receive_message(arg[0], &messages[count].msg_hdr, flags);
+        if (got < 0) {
+            return count > 0 ? (long)count : got;
+        }
+        messages[count++].msg_len = (uint32_t)got;
+        flags |= (arg[3] & MSG_WAITFORONE) != 0 ? MSG_DONTWAIT : 0;
+    }
+    return count;
+}
+
+/* ---------------------------------------------------------------------------- as a description */
+
+static struct socket_call call_of(const struct fd_io *io)
+{
+    return (struct socket_call){.io = *io,
+                                .flags = (io->flags & RWF_NOWAIT) != 0 ? MSG_DONTWAIT : 0};
+}
+
+static long read_socket(struct shm_description *description, const struct fd_io *io)
+{
+    struct socket_call call = call_of(io);
+    return io->size == 0 ? 0 : receive_on(socket_at(description->object), &call);
+}
+
+static long write_socket(struct shm_description *description, const struct fd_io *io)
+{
+    struct socket_call call = call_of(io);
+    return send_on(socket_at(description->object), &call);
+}
+
+static uint32_t poll_socket(struct shm_description *description)
+{
+    const struct shm_socket *socket = socket_at(description->object);
+    return family_of(socket)->poll(socket);
+}
+
+static long stat_socket(struct shm_description *description, struct stat *status)
+{
+    status->st_mode = S_IFSOCK | 0777;
+    status->st_dev = SOCKET_DEVICE;
+    status->st_ino = socket_at(description->object)->inode;
     return 0;
 }
 
-/* ------------------------------------------------------------------------------------- options */
-
-long sys_getsockname(const long *arg)
+static long ioctl_socket(struct shm_description *description, const long *arg)
 {
-    const struct shm_socket *socket = socket_of(arg[0]);
-    return socket == NULL ? REAL(SYS_getsockname, arg[0], arg[1], arg[2])
-                          : say_address(socket->address, socket->port, arg);
+    const struct shm_socket *socket = socket_at(description->object);
+    const uint32_t request = (uint32_t)arg[1];
+    long value = 0;
+    if (request == FIONREAD || request == SIOCOUTQ) {
+        value = socket->state == SOCKET_LISTENING
+                    ? -EINVAL
+                    : family_of(socket)->queued(socket, request == SIOCOUTQ);
+    } else if (request != SIOCATMARK && request != SIOCOUTQNSD) {
+        return FD_UNHANDLED;
+    }
+    if (value >= 0) {
+        *POINTER(int, arg[2]) = (int)value;
+    }
+    return value < 0 ? value : 0;
 }
 
-long sys_getpeername(const long *arg)
+static void close_socket(struct shm_description *description)
 {
-    const struct shm_socket *socket = socket_of(arg[0]);
-    if (socket == NULL) {
-        return REAL(SYS_getpeername, arg[0], arg[1], arg[2]);
-    }
-    return socket->state == SOCKET_OPEN ? say_address(socket->peer_address, socket->peer_port, arg)
-                                        : -ENOTCONN;
+    struct shm_socket *socket = socket_at(description->object);
+    shm_wake(shm, socket->description); /* a Unix socket may wait for room in this one */
+    socket->description = 0;
+    family_of(socket)->close(socket);
 }
 
-long sys_setsockopt(const long *arg)
-{
-    return socket_of(arg[0]) != NULL ? 0
-                                     : REAL(SYS_setsockopt, arg[0], arg[1], arg[2], arg[3], arg[4]);
-}
-
-long sys_getsockopt(const long *arg)
-{
-    struct shm_socket *socket = socket_of(arg[0]);
-    int *value = POINTER(int, arg[3]);
-    if (socket == NULL) {
-        return REAL(SYS_getsockopt, arg[0], arg[1], arg[2], arg[3], arg[4]);
-    }
-    if (arg[1] == IPPROTO_TCP && arg[2] == TCP_INFO) {
-        return -ENOPROTOOPT;
-    }
-    *value = 0;
-    *POINTER(socklen_t, arg[4]) = sizeof(*value);
-    if (arg[1] == SOL_SOCKET && arg[2] == SO_ERROR) {
-        *value = socket->error;
-        socket->error = 0;
-    } else if (arg[1] == SOL_SOCKET && arg[2] == SO_TYPE) {
-        *value = SOCK_STREAM;
-    } else if (arg[1] == SOL_SOCKET && arg[2] == SO_DOMAIN) {
-        *value = AF_INET;
-    } else if (arg[1] == SOL_SOCKET && arg[2] == SO_ACCEPTCONN) {
-        *value = socket->state == SOCKET_LISTENING;
-    } else if (arg[1] == SOL_SOCKET && (arg[2] == SO_RCVBUF || arg[2] == SO_SNDBUF)) {
-        *value = SHM_RING;
-    }
-    return 0;
-}
+const struct fd_ops socket_ops = {.read = read_socket,
+                                  .write = write_socket,
+                                  .poll = poll_socket,
+                                  .stat = stat_socket,
+                                  .ioctl = ioctl_socket,
+                                  .close = close_socket};

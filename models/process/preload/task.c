@@ -151,10 +151,9 @@ long sys_exit_group(const long *arg)
 {
     if (REAL(SYS_getpid) == own_pid) {
         if (thread_self()->process != 1) {
-            sys_close_range((const long[]){
-                0, FILES - 1, 0}); /* so that peers see the close at a deterministic time */
+            fd_exit(process_self()); /* so that peers see the close at a deterministic time */
         }
-        notify_kernel_event();
+        shm->events++;
         if (thread_self()->process == 1) {
             outbox_add(&(struct shm_record){.kind = RECORD_EXIT, .word = (uint32_t)arg[0]}, NULL);
         } else {

@@ -1,179 +1,288 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * timerfd_create(2). A signalfd (signal.c) is an entry of the same table, with a signal mask and
- * no expiration. A thread that is blocked on descriptors wakes at the next expiration and checks
- * them again. */
+ * timerfd_create(2) and signalfd(2). Both become ready without a call on them. A thread that polls
+ * therefore calls timerfd_update first, and one that blocks wakes at the next expiration or
+ * signal. */
 #include "fd.h"
 
-#include <signal.h>
+#include <fcntl.h>
 #include <sys/poll.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
-#include <time.h>
 
-#define TIMERFDS_MAX 256
+#define UNBLOCKABLE (UINT64_C(1) << (SIGKILL - 1) | UINT64_C(1) << (SIGSTOP - 1))
 
-static struct timerfd timerfds[TIMERFDS_MAX];
-static uint32_t timerfd_count; /* higher entries were never used */
+/* The `state` of a signalfd. */
+enum {
+    SIGNAL_MASK,
+    SIGNALS_SEEN, /* the process and its signal_changes() at the last notification */
+};
 
-void timerfd_ref(uint32_t index)
+static struct shm_timer *timer_of(const struct shm_description *description)
 {
-    SHM_ASSERT(index < timerfd_count && timerfds[index].references > 0);
-    timerfds[index].references++;
+    return &shm->net.fd.timer[description->object];
 }
 
-void timerfd_unref(uint32_t index)
+static long open_entry(struct shm_description initial, struct shm_timer timer)
 {
-    SHM_ASSERT(index < timerfd_count && timerfds[index].references > 0);
-    timerfds[index].references--;
-}
-
-long timerfd_open(struct timerfd timerfd, long flags)
-{
-    uint32_t index = 0;
-    while (index < TIMERFDS_MAX && timerfds[index].references > 0) {
-        index++;
+    struct shm_fd *fd = &shm->net.fd;
+    while (initial.object < fd->timer_end && fd->timer[initial.object].description != 0) {
+        initial.object++;
     }
-    const long file = index == TIMERFDS_MAX ? -EMFILE : REAL(SYS_eventfd2, 0, flags);
-    if (file >= 0 && file < FILES) {
-        timerfd_count = index < timerfd_count ? timerfd_count : index + 1;
-        timerfd.references = 1;
-        timerfds[index] = timerfd;
-        descriptors[file] = (struct descriptor){FD_TIMER, (uint16_t)index};
+    const long file = initial.object < SHM_TIMERS ? fd_open(&initial) : -ENFILE;
+    if (file >= 0) {
+        timer.description = fd_index(fd_peek(file));
+        timer.next_ns = SHM_NEVER;
+        fd->timer[initial.object] = timer;
+        fd->timer_end = initial.object < fd->timer_end ? fd->timer_end : initial.object + 1;
+        fd->signalfds += initial.kind == FD_SIGNAL ? 1 : 0;
     }
     return file;
 }
 
-struct timerfd *timerfd_of(long file)
+static void close_entry(struct shm_description *description)
 {
-    const struct descriptor *descriptor = fd_of(file);
-    return descriptor->kind == FD_TIMER ? &timerfds[descriptor->index] : NULL;
+    *timer_of(description) = (struct shm_timer){.next_ns = SHM_NEVER};
+    shm->net.fd.signalfds -= description->kind == FD_SIGNAL ? 1 : 0;
 }
 
-/* Expirations since the last read. */
-static uint64_t expirations_of(const struct timerfd *timerfd)
+/* The next expiration on the monotonic clock. */
+static int64_t expiry_of(const struct shm_timer *timer)
 {
-    return timerfd->next_ns > shm->now_ns ? 0
-           : timerfd->interval_ns == 0
-               ? 1
-               : 1 + (uint64_t)((shm->now_ns - timerfd->next_ns) / timerfd->interval_ns);
+    return timer->is_absolute != 0 && timer->next_ns != SHM_NEVER ? timer->next_ns - shm->date_ns
+                                                                  : timer->next_ns;
+}
+
+void timerfd_update(void)
+{
+    for (uint32_t i = 0; i < shm->net.fd.timer_end; i++) {
+        struct shm_timer *timer = &shm->net.fd.timer[i];
+        struct shm_description *description = &shm->net.fd.description[timer->description];
+        if (description->kind == FD_SIGNAL) {
+            const uint64_t seen = (uint64_t)(process_self() + 1) << 32 | signal_changes();
+            if ((signal_pending_set() & description->state[SIGNAL_MASK]) != 0 &&
+                description->state[SIGNALS_SEEN] != seen) {
+                description->state[SIGNALS_SEEN] = seen;
+                fd_notify(description, POLLIN);
+            }
+        } else if (timer->has_expired == 0 && expiry_of(timer) <= shm->now_ns) {
+            timer->has_expired = 1;
+            fd_notify(description, POLLIN);
+        }
+    }
 }
 
 int64_t timerfd_next(void)
 {
     int64_t next_ns = SHM_NEVER;
-    for (uint32_t i = 0; i < timerfd_count; i++) {
-        const struct timerfd *timerfd = &timerfds[i];
-        const int64_t passed_ns = (int64_t)expirations_of(timerfd) * timerfd->interval_ns;
-        if (timerfd->references > 0 && timerfd->next_ns != SHM_NEVER &&
-            timerfd->next_ns + passed_ns > shm->now_ns && timerfd->next_ns + passed_ns < next_ns) {
-            next_ns = timerfd->next_ns + passed_ns;
-        }
+    for (uint32_t i = 0; i < shm->net.fd.timer_end; i++) {
+        const int64_t expiry_ns = expiry_of(&shm->net.fd.timer[i]);
+        next_ns = expiry_ns > shm->now_ns && expiry_ns < next_ns ? expiry_ns : next_ns;
     }
     return next_ns;
 }
 
-short timerfd_ready(uint32_t index)
+static long await_readable(struct shm_description *description, const struct fd_io *io)
 {
-    const struct timerfd *timerfd = &timerfds[index];
-    return (timerfd->signals & signal_pending_set()) != 0 || expirations_of(timerfd) > 0
-               ? POLLIN | POLLRDNORM
-               : 0;
-}
-
-uint32_t timerfd_changes(uint32_t index)
-{
-    const struct timerfd *timerfd = &timerfds[index];
-    return timerfd->signals != 0 ? signal_changes()
-                                 : (uint32_t)(timerfd->next_ns + (int64_t)expirations_of(timerfd));
-}
-
-long timerfd_read(uint32_t index, void *data, size_t size)
-{
-    struct timerfd *timerfd = &timerfds[index];
-    const uint64_t times = expirations_of(timerfd);
-    if (size < (timerfd->signals != 0 ? sizeof(struct signalfd_siginfo) : sizeof(times))) {
-        return -EINVAL;
+    long error = 0;
+    for (timerfd_update(); fd_poll(description) == 0; timerfd_update()) {
+        if (error != 0 || fd_deadline(description, io) == 0) {
+            return error != 0 ? restartable(error) : -EAGAIN;
+        }
+        error = fd_wait_any(shm_wait_bit(fd_index(description)), SHM_NEVER);
     }
-    if (timerfd->signals != 0) {
-        siginfo_t info;
-        const struct signalfd_siginfo told = {.ssi_signo =
-                                                  (uint32_t)signal_take(timerfd->signals, &info)};
-        memcpy(data, &told, sizeof(told));
-        return sizeof(told);
-    }
-    timerfd->next_ns = timerfd->interval_ns == 0
-                           ? SHM_NEVER
-                           : timerfd->next_ns + (int64_t)times * timerfd->interval_ns;
-    memcpy(data, &times, sizeof(times));
-    return sizeof(times);
+    return 0;
 }
 
-static int64_t ns_of(const struct timespec *time)
-{
-    return time->tv_sec * NS_PER_S + time->tv_nsec;
-}
+/* ------------------------------------------------------------------------------------- timerfd */
 
-static struct timespec time_of(int64_t ns)
+static struct timespec timespec_of(int64_t ns)
 {
     return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
 }
 
+/* Expirations since the last read. */
+static int64_t expirations_of(const struct shm_timer *timer)
+{
+    const int64_t expiry_ns = expiry_of(timer);
+    if (expiry_ns > shm->now_ns) {
+        return 0;
+    }
+    return timer->interval_ns == 0 ? 1 : 1 + (shm->now_ns - expiry_ns) / timer->interval_ns;
+}
+
+/* The timer as a read leaves it. */
+static struct shm_timer advanced(struct shm_timer timer)
+{
+    const int64_t count = expirations_of(&timer);
+    if (count > 0) {
+        const struct timespec passed = timespec_of(count * timer.interval_ns);
+        timer.next_ns = timer.interval_ns == 0 ? SHM_NEVER : time_add(timer.next_ns, &passed);
+    }
+    timer.has_expired = 0;
+    return timer;
+}
+
+/* Threads that are already blocked on descriptors must wake for the new expiration. */
+static void reschedule(const struct shm_timer *timer)
+{
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm->net.fd.waits[i] != 0 && expiry_of(timer) < shm->thread[i].until_ns) {
+            shm->thread[i].until_ns = expiry_of(timer);
+        }
+    }
+}
+
+static long read_timer(struct shm_description *description, const struct fd_io *io)
+{
+    struct shm_timer *timer = timer_of(description);
+    const long error = io->size < sizeof(uint64_t) ? -EINVAL : await_readable(description, io);
+    if (error != 0) {
+        return error;
+    }
+    const uint64_t count = (uint64_t)expirations_of(timer);
+    *timer = advanced(*timer);
+    reschedule(timer);
+    return (long)fd_io_scatter(io, 0, &count, sizeof(count));
+}
+
+static uint32_t poll_timer(struct shm_description *description)
+{
+    struct shm_timer *timer = timer_of(description);
+    if (expirations_of(timer) == 0) {
+        timer->has_expired = 0; /* the date may have stepped back */
+        return 0;
+    }
+    return POLLIN;
+}
+
+const struct fd_ops timerfd_ops = {
+    .read = read_timer, .seek = fd_seek_nowhere, .poll = poll_timer, .close = close_entry};
+
 long sys_timerfd_create(const long *arg)
 {
-    return timerfd_open((struct timerfd){.next_ns = SHM_NEVER, .is_date = arg[0] == CLOCK_REALTIME},
-                        arg[1]);
+    const int clock = (int)arg[0];
+    const long error = flag_check(FLAGS_TIMERFD, arg[1]);
+    if (error != 0) {
+        return error;
+    }
+    if (clock != CLOCK_REALTIME && clock != CLOCK_MONOTONIC && clock != CLOCK_BOOTTIME) {
+        return clock == CLOCK_REALTIME_ALARM || clock == CLOCK_BOOTTIME_ALARM ? -EPERM : -EINVAL;
+    }
+    return open_entry(
+        (struct shm_description){.kind = FD_TIMER, .flags = O_RDWR | (uint32_t)arg[1]},
+        (struct shm_timer){.is_date = clock == CLOCK_REALTIME});
+}
+
+static struct itimerspec setting_of(const struct shm_timer *timer)
+{
+    const struct shm_timer next = advanced(*timer);
+    const int64_t left_ns = next.next_ns == SHM_NEVER ? 0 : expiry_of(&next) - shm->now_ns;
+    return (struct itimerspec){timespec_of(timer->interval_ns), timespec_of(left_ns)};
 }
 
 long sys_timerfd_gettime(const long *arg)
 {
-    const struct timerfd *timerfd = timerfd_of(arg[0]);
-    if (timerfd == NULL) {
-        return -EINVAL;
+    long error = -EFAULT;
+    const struct shm_description *description = fd_get_kind(arg[0], FD_TIMER, EINVAL, &error);
+    if (description == NULL || arg[1] == 0) {
+        return error;
     }
-    const int64_t next_ns =
-        timerfd->next_ns + (int64_t)expirations_of(timerfd) * timerfd->interval_ns;
-    const bool is_set = next_ns != SHM_NEVER && next_ns > shm->now_ns;
-    *POINTER(struct itimerspec, arg[1]) = (struct itimerspec){
-        time_of(timerfd->interval_ns), time_of(is_set ? next_ns - shm->now_ns : 0)};
+    *POINTER(struct itimerspec, arg[1]) = setting_of(timer_of(description));
     return 0;
 }
 
 long sys_timerfd_settime(const long *arg)
 {
-    struct timerfd *timerfd = timerfd_of(arg[0]);
-    const struct itimerspec *wanted_time = POINTER(const struct itimerspec, arg[2]);
-    const int64_t ns = ns_of(&wanted_time->it_value);
-    if (timerfd == NULL) {
-        return -EINVAL;
+    if (arg[2] == 0) {
+        return -EFAULT;
     }
+    const struct itimerspec wanted = *POINTER(const struct itimerspec, arg[2]);
+    const bool is_valid = time_is_valid(&wanted.it_value) && time_is_valid(&wanted.it_interval);
+    long error = is_valid ? flag_check(FLAGS_TIMERFD_SET, arg[1]) : -EINVAL;
+    const struct shm_description *description =
+        error == 0 ? fd_get_kind(arg[0], FD_TIMER, EINVAL, &error) : NULL;
+    if (description == NULL) {
+        return error;
+    }
+    struct shm_timer *timer = timer_of(description);
+    const bool is_absolute = (arg[1] & TFD_TIMER_ABSTIME) != 0;
+    const bool disarms = wanted.it_value.tv_sec == 0 && wanted.it_value.tv_nsec == 0;
     if (arg[3] != 0) {
-        sys_timerfd_gettime((const long[]){arg[0], arg[3]});
+        *POINTER(struct itimerspec, arg[3]) = setting_of(timer);
     }
-    timerfd->interval_ns = ns_of(&wanted_time->it_interval);
-    timerfd->next_ns = ns == 0                             ? SHM_NEVER
-                       : (arg[1] & TFD_TIMER_ABSTIME) == 0 ? shm->now_ns + ns
-                       : timerfd->is_date                  ? ns - shm->date_ns
-                                                           : ns;
-    shm->events++; /* blocked threads check again */
+    timer->has_expired = 0;
+    timer->is_absolute = is_absolute && timer->is_date != 0;
+    timer->interval_ns = time_add(0, &wanted.it_interval);
+    timer->next_ns = disarms ? SHM_NEVER : time_add(is_absolute ? 0 : shm->now_ns, &wanted.it_value);
+    reschedule(timer);
     return 0;
 }
 
-long sys_signalfd4(const long *arg)
+/* ------------------------------------------------------------------------------------ signalfd */
+
+static long read_signals(struct shm_description *description, const struct fd_io *io)
 {
-    const uint64_t signals = *POINTER(const uint64_t, arg[1]);
-    struct timerfd *timerfd = timerfd_of(arg[0]);
-    if ((int)arg[0] == -1) {
-        return timerfd_open((struct timerfd){.next_ns = SHM_NEVER, .signals = signals}, arg[3]);
+    struct signalfd_siginfo record;
+    const long error = io->size < sizeof(record) ? -EINVAL : await_readable(description, io);
+    size_t done = 0;
+    if (error != 0) {
+        return error;
     }
-    if (timerfd == NULL) {
-        return -EINVAL;
+    while (done + sizeof(record) <= io->size) {
+        siginfo_t info = {.si_signo = 0};
+        const int signal = signal_take(description->state[SIGNAL_MASK], &info);
+        if (signal == 0) {
+            break;
+        }
+        memset(&record, 0, sizeof(record));
+        record.ssi_signo = (uint32_t)signal;
+        record.ssi_code = info.si_code;
+        record.ssi_pid = (uint32_t)info.si_pid;
+        record.ssi_uid = info.si_uid;
+        if (signal == SIGCHLD) {
+            record.ssi_status = info.si_status;
+        } else if (info.si_code < 0) {
+            record.ssi_int = info.si_int;
+            record.ssi_ptr = (uintptr_t)info.si_ptr;
+        }
+        done += fd_io_scatter(io, done, &record, sizeof(record));
     }
-    timerfd->signals = signals;
-    return arg[0];
+    return (long)done;
 }
 
-/* signalfd is signalfd4 without flags. */
+static uint32_t poll_signals(struct shm_description *description)
+{
+    return (signal_pending_set() & description->state[SIGNAL_MASK]) != 0 ? POLLIN : 0;
+}
+
+const struct fd_ops signalfd_ops = {
+    .read = read_signals, .seek = fd_seek_nowhere, .poll = poll_signals, .close = close_entry};
+
+long sys_signalfd4(const long *arg)
+{
+    long error = arg[2] != sizeof(uint64_t) ? -EINVAL
+                 : arg[1] == 0              ? -EFAULT
+                                            : flag_check(FLAGS_SIGNALFD, arg[3]);
+    if (error != 0) {
+        return error;
+    }
+    const uint64_t signals = *POINTER(const uint64_t, arg[1]) & ~UNBLOCKABLE;
+    if ((int)arg[0] == -1) {
+        return open_entry((struct shm_description){.kind = FD_SIGNAL,
+                                                   .flags = O_RDWR | (uint32_t)arg[3],
+                                                   .state = {[SIGNAL_MASK] = signals}},
+                          (struct shm_timer){0});
+    }
+    struct shm_description *description = fd_get_kind(arg[0], FD_SIGNAL, EINVAL, &error);
+    if (description == NULL) {
+        return error;
+    }
+    description->state[SIGNAL_MASK] = signals;
+    fd_notify(description, POLLIN);
+    return (int)arg[0];
+}
+
 long sys_signalfd(const long *arg)
 {
     return sys_signalfd4((const long[]){arg[0], arg[1], arg[2], 0});

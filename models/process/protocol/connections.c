@@ -55,7 +55,6 @@ bool connection_send(struct process *process, struct connection *connection, con
         return false;
     }
     SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
-    SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
     shm_put(process->shm, connection->socket, data, (uint32_t)size);
     return true;
 }

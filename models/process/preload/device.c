@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
+ * and the console, which carries a protocol over standard input and output. */
+#include "queue.h"
+
+#include <fcntl.h>
+#include <sys/ioctl.h>
+#include <sys/poll.h>
+#include <sys/sysmacros.h>
+
+#define RECORD_MAX   65536 /* bytes of data in one outbox record */
+#define MEMORY_MAJOR 1     /* device numbers of Linux */
+#define NULL_MINOR   3
+#define ZERO_MINOR   5
+#define RANDOM_MINOR 9
+
+static long read_nothing(struct shm_description *description, const struct fd_io *io)
+{
+    (void)description, (void)io;
+    return 0;
+}
+
+static long read_endless(struct shm_description *description, const struct fd_io *io)
+{
+    size_t left = io->size;
+    for (int i = 0; i < io->count && left > 0; i++) {
+        const size_t size = io->parts[i].iov_len < left ? io->parts[i].iov_len : left;
+        if (description->kind == FD_RANDOM) {
+            random_fill(io->parts[i].iov_base, size);
+        } else if (size > 0) {
+            memset(io->parts[i].iov_base, 0, size);
+        }
+        left -= size;
+    }
+    return (long)io->size;
+}
+
+static long discard(struct shm_description *description, const struct fd_io *io)
+{
+    (void)description;
+    return (long)io->size;
+}
+
+static long write_records(struct shm_description *description, const struct fd_io *io)
+{
+    const uint32_t kind = description->kind == FD_LOG ? RECORD_LOG : (uint32_t)RECORD_SEND;
+    size_t left = io->size;
+    for (int i = 0; i < io->count; i++) {
+        const size_t length = io->parts[i].iov_len < left ? io->parts[i].iov_len : left;
+        for (size_t done = 0; done < length; done += RECORD_MAX) {
+            const size_t size = length - done < RECORD_MAX ? length - done : RECORD_MAX;
+            outbox_add(&(struct shm_record){.kind = kind, .size = (uint32_t)size},
+                       (const char *)io->parts[i].iov_base + done);
+        }
+        left -= length;
+    }
+    return (long)io->size;
+}
+
+static uint32_t always_ready(struct shm_description *description)
+{
+    (void)description;
+    return POLLIN | POLLRDNORM | POLLOUT | POLLWRNORM;
+}
+
+static long stat_device(struct shm_description *description, struct stat *status)
+{
+    const uint32_t minor = description->kind == FD_RANDOM ? RANDOM_MINOR
+                           : description->kind == FD_ZERO ? ZERO_MINOR
+                                                          : NULL_MINOR;
+    status->st_mode = S_IFCHR | 0666;
+    status->st_ino = minor;
+    status->st_rdev = makedev(MEMORY_MAJOR, minor);
+    status->st_uid = 0;
+    status->st_gid = 0;
+    return 0;
+}
+
+const struct fd_ops empty_ops = {
+    .read = read_nothing, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
+const struct fd_ops zero_ops = {
+    .read = read_endless, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
+const struct fd_ops random_device_ops = {.read = read_endless,
+                                         .write = discard,
+                                         .seek = fd_seek_nowhere,
+                                         .poll = always_ready,
+                                         .stat = stat_device};
+const struct fd_ops log_ops = {.read = read_nothing,
+                               .write = write_records,
+                               .seek = fd_seek_nowhere,
+                               .poll = always_ready,
+                               .stat = stat_device};
+
+/* ------------------------------------------------------------------------------------- console */
+
+static long read_console(struct shm_description *description, const struct fd_io *io)
+{
+    struct shm_queue *queue = &shm->net.socket[0].queue;
+    while (queue->size == 0 && io->size > 0) {
+        const long error = fd_wait(description, fd_deadline(description, io));
+        if (error != 0) {
+            return error;
+        }
+    }
+    return (long)queue_read(queue, (struct queue_span){io, 0, io->size});
+}
+
+static uint32_t poll_console(struct shm_description *description)
+{
+    if ((description->flags & O_ACCMODE) == O_WRONLY) {
+        return POLLOUT | POLLWRNORM;
+    }
+    return shm_unread(&shm->net.socket[0]) > 0 ? POLLIN | POLLRDNORM : 0;
+}
+
+static long stat_console(struct shm_description *description, struct stat *status)
+{
+    status->st_mode |= S_IFIFO;
+    status->st_ino = fd_index(description);
+    return 0;
+}
+
+static long ioctl_console(struct shm_description *description, const long *arg)
+{
+    if ((uint32_t)arg[1] != FIONREAD) {
+        return FD_UNHANDLED;
+    }
+    const bool is_input = (description->flags & O_ACCMODE) == O_RDONLY;
+    *POINTER(int, arg[2]) = is_input ? (int)shm_unread(&shm->net.socket[0]) : 0;
+    return 0;
+}
+
+static void close_console(struct shm_description *description)
+{
+    if (shm->net.socket[0].description == fd_index(description)) {
+        shm->net.socket[0].description = 0;
+    }
+}
+
+const struct fd_ops console_ops = {.read = read_console,
+                                   .write = write_records,
+                                   .poll = poll_console,
+                                   .stat = stat_console,
+                                   .ioctl = ioctl_console,
+                                   .close = close_console};
