@@ -98,8 +98,8 @@ struct shm_tcp {
     uint32_t port; /* 0: not bound */
     uint32_t peer_address;
     uint32_t peer_port;
-    uint32_t window; /* bytes that it may send */
-    uint32_t taken;  /* bytes read since the last window update */
+    uint32_t window;       /* bytes that it may send */
+    uint32_t taken;        /* bytes read since the last window update */
     bool is_address_bound; /* by bind(2), so it stays after a failed connection */
     bool is_port_bound;
     bool is_local; /* the peer is on this node */

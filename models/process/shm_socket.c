@@ -196,9 +196,9 @@ struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t n
     const bool is_open = socket->state == SOCKET_OPEN;
     const bool waits =
         is_open ? !socket->tcp.has_fin && !shm_close_resets(socket) : socket->tcp.closed_first;
-    return (struct shm_time_wait){
-        .until_ns = waits ? now_ns + SHM_TIME_WAIT_NS : 0,
-        .address = socket->tcp.address,
-        .reuses_address = socket->options.value[SOCKET_REUSE_ADDRESS] != 0,
-        .reuses_port = socket->options.value[SOCKET_REUSE_PORT] != 0};
+    return (struct shm_time_wait){.until_ns = waits ? now_ns + SHM_TIME_WAIT_NS : 0,
+                                  .address = socket->tcp.address,
+                                  .reuses_address =
+                                      socket->options.value[SOCKET_REUSE_ADDRESS] != 0,
+                                  .reuses_port = socket->options.value[SOCKET_REUSE_PORT] != 0};
 }

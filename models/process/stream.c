@@ -211,8 +211,8 @@ static uint32_t match_of(const struct shm_socket *socket, const struct shm_tcp *
         socket->tcp.port != ends->port) {
         return 0;
     }
-    return socket->tcp.address == ends->address ? 3
-           : socket->tcp.address == INADDR_ANY  ? 2
+    return socket->tcp.address == ends->address                                        ? 3
+           : socket->tcp.address == INADDR_ANY                                         ? 2
            : ends->peer_address >= SHM_CLIENTS && !shm_is_loopback(ends->peer_address) ? 1
                                                                                        : 0;
 }
@@ -520,8 +520,9 @@ static bool on_message(struct sq_env *env, sq_node from, const void *data, size_
     SHM_ASSERT(size >= sizeof(message));
     SHM_ASSERT(process_of(env)->shm->holder == SHM_THREADS);
     memcpy(&message, data, sizeof(message));
-    return receive(process_of(env), from, &message,
-                   (struct sq_buffer){(const char *)data + sizeof(message), size - sizeof(message)});
+    return receive(
+        process_of(env), from, &message,
+        (struct sq_buffer){(const char *)data + sizeof(message), size - sizeof(message)});
 }
 
 /* A connection request that times out is left to its own timer. */
@@ -560,8 +561,8 @@ static void keep_port(const struct process *process, const struct shm_socket *so
     struct shm_time_wait wait = shm_time_wait_of(socket, now_ns);
     if (socket->state == SOCKET_LISTENING) {
         wait = process->shm->net.time_wait[socket->tcp.port];
-        wait.until_ns += wait.until_ns > process->shm->now_ns ? now_ns - process->shm->now_ns
-                                                              : -wait.until_ns;
+        wait.until_ns +=
+            wait.until_ns > process->shm->now_ns ? now_ns - process->shm->now_ns : -wait.until_ns;
     }
     for (uint32_t i = 0; i < KEPT_PORTS && wait.until_ns != 0; i++) {
         if (kept[i].port == socket->tcp.port || kept[i].wait.until_ns <= now_ns) {
@@ -622,9 +623,8 @@ void stream_begin(struct process *process)
 
 void stream_describe(const void *data, size_t size, char *text, size_t room)
 {
-    static const char *const words[] = {
-        "connects to port", "accepted", "data",  "window update of",
-        "end of data",      "reset",    "probe", "probe response"};
+    static const char *const words[] = {"connects to port", "accepted", "data",  "window update of",
+                                        "end of data",      "reset",    "probe", "probe response"};
     struct message message;
     if (size > 0 && *(const char *)data == '{') { /* a line of JSON */
         (void)snprintf(text, room, "%.*s", (int)(size < 160 ? size : 160), (const char *)data);

@@ -52,7 +52,8 @@ static void probe(const struct timers *timers)
 /* 1, 1, 1, 1, 1, 2, 4, ... seconds after the previous request. */
 static int64_t next_request(const struct stream *stream)
 {
-    const uint32_t doublings = stream->probes > LINEAR_RETRIES ? stream->probes - LINEAR_RETRIES : 0;
+    const uint32_t doublings =
+        stream->probes > LINEAR_RETRIES ? stream->probes - LINEAR_RETRIES : 0;
     return stream->probe_ns + (doublings < DOUBLINGS_MAX ? NS_PER_S << doublings : INTERVAL_NS_MAX);
 }
 
@@ -139,13 +140,13 @@ static int64_t run_open(const struct timers *timers)
 bool stream_timer_run(struct process *process, uint32_t socket)
 {
     const struct shm_socket *own = &process->shm->net.socket[socket];
-    const struct timers timers = {
-        .process = process,
-        .socket = socket,
-        .stream = stream_of(process, socket),
-        .options = own->options.value,
-        .now_ns = kernel_now(process->env),
-        .limit_ns = own->options.value[SOCKET_USER_TIMEOUT_MS] * NS_PER_MS};
+    const struct timers timers = {.process = process,
+                                  .socket = socket,
+                                  .stream = stream_of(process, socket),
+                                  .options = own->options.value,
+                                  .now_ns = kernel_now(process->env),
+                                  .limit_ns =
+                                      own->options.value[SOCKET_USER_TIMEOUT_MS] * NS_PER_MS};
     int64_t next_ns = SHM_NEVER;
     if (timers.stream->kind == STREAM_NODE && own->state == SOCKET_CONNECTING) {
         next_ns = run_connecting(&timers);

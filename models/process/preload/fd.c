@@ -10,8 +10,8 @@
 #include <sys/ioctl.h>
 
 /* F_GETFL does not report these. */
-#define OPEN_ONLY_FLAGS (O_CLOEXEC | O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC)
-#define STATUS_FLAGS    (O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME)
+#define OPEN_ONLY_FLAGS  (O_CLOEXEC | O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC)
+#define STATUS_FLAGS     (O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME)
 #define ANONYMOUS_DEVICE 15
 
 _Static_assert(SHM_DESCRIPTIONS <= UINT16_MAX, "a descriptor holds the index in 16 bits");

@@ -154,8 +154,8 @@ long sys_ppoll(const long *arg)
 
 /* -------------------------------------------------------------------------------------- select */
 
-static const uint32_t select_events[SELECT_SETS] = {
-    POLLIN | POLLRDNORM | POLLHUP | POLLERR, POLLOUT | POLLWRNORM | POLLERR, POLLPRI};
+static const uint32_t select_events[SELECT_SETS] = {POLLIN | POLLRDNORM | POLLHUP | POLLERR,
+                                                    POLLOUT | POLLWRNORM | POLLERR, POLLPRI};
 
 /* Counts the ready descriptors of one set. With `narrows`, it also removes the others. */
 static long scan_set(const long *arg, int set, bool narrows, uint64_t *descriptions)

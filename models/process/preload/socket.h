@@ -24,12 +24,12 @@ struct socket_address {
 /* A send or a receive. */
 struct socket_call {
     struct fd_io io;
-    uint32_t flags;   /* MSG_* */
-    int64_t until_ns; /* for socket_wait */
+    uint32_t flags;                 /* MSG_* */
+    int64_t until_ns;               /* for socket_wait */
     struct socket_address *address; /* the destination, or room for the source; may be NULL */
     uint8_t *control;               /* ancillary data, or room for it */
     size_t control_size;
-    size_t control_used;    /* by a receive */
+    size_t control_used;   /* by a receive */
     uint32_t result_flags; /* of a receive: MSG_TRUNC and MSG_CTRUNC */
 };
 

@@ -214,7 +214,8 @@ long sys_timerfd_settime(const long *arg)
     timer->has_expired = 0;
     timer->is_absolute = is_absolute && timer->is_date != 0;
     timer->interval_ns = time_add(0, &wanted.it_interval);
-    timer->next_ns = disarms ? SHM_NEVER : time_add(is_absolute ? 0 : shm->now_ns, &wanted.it_value);
+    timer->next_ns =
+        disarms ? SHM_NEVER : time_add(is_absolute ? 0 : shm->now_ns, &wanted.it_value);
     reschedule(timer);
     return 0;
 }
