@@ -143,7 +143,7 @@ int main(int count, char **words)
     usleep(250000);
     MUST(read(timer, &times, 8) == 8 && times == 2);
     MUST(epoll_wait(epoll, &event, 1, 40) == 0 && epoll_wait(epoll, &event, 1, 20) == 1);
-    MUST(epoll_wait(epoll, &event, 1, 20) == 0 && epoll_wait(epoll, &event, 1, 100) == 1);
+    MUST(epoll_wait(epoll, &event, 1, 120) == 0); /* Linux has no further edge until the timer is read */
     MUST(read(timer, &times, 8) == 8 && times == 2 && read(timer, &times, 8) == 8 && times == 1);
     sigaddset(&set, SIGUSR1);
     sigaddset(&set, SIGTERM);

@@ -395,8 +395,8 @@ static long keep_name(long file, const char *text, long flags)
         REAL(SYS_close, file);
         return -ENFILE;
     }
-    file = fd_adopt(
-        file, &(struct shm_description){.kind = FD_DISK, .flags = (uint32_t)flags, .object = index});
+    file = fd_adopt(file, &(struct shm_description){
+                              .kind = FD_DISK, .flags = (uint32_t)flags, .object = index});
     if (file < 0) {
         return file;
     }
