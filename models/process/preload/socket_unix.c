@@ -36,6 +36,7 @@ static struct shm_socket *peer_of(const struct shm_socket *socket)
 /* NULL: the page has data, or there is no page. */
 static struct message *message_at(uint32_t page)
 {
+    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): shm is set in every handler */
     return page != 0 && shm->net.page[page].kind == PAGE_CONTROL ? (void *)shm->net.data[page]
                                                                  : NULL;
 }
