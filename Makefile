@@ -164,12 +164,13 @@ $(OUT)/mine.so: models/example/echo.c sim/include/squall.h
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(STRICT) -O2 -fPIC -shared -Isim/include -o $@ $<
 
-# What squall loads into the programs of the model process.
+# The library that squall preloads into programs. models/process/preload/kernel.h explains its address.
 $(OUT)/squall-node.so: $(sort $(wildcard models/process/preload/*.c)) $(wildcard models/process/preload/*.[hd]*) \
     $(wildcard models/process/shm*.[ch]) models/process/syscall_table.h
 	@mkdir -p $(@D)
 	$(if $(Q),@echo "  LD $@")
-	$(Q)$(CC) $(STRICT) -g -O2 -D_GNU_SOURCE= -fPIC -fvisibility=hidden -shared -o $@ $(filter %.c,$^) -ldl
+	$(Q)$(CC) $(STRICT) -g -O2 -D_GNU_SOURCE= -fPIC -fvisibility=hidden -fno-stack-protector -U_FORTIFY_SOURCE \
+	  -shared -Wl,-z,initfirst,-z,now,-Ttext-segment=0x7e8000000000 -o $@ $(filter %.c,$^) -ldl
 
 # The models once more, as plug-ins that bugs can be planted in (tests/bugs).
 PLANTED_NAMES := sqlite-single primary-backup quorum branch content crdt presence living tree facts $(if $(HAVE_RAFT),raft raft-sqlite)

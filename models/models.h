@@ -7,6 +7,8 @@
 
 #include "squall.h"
 
+#include <stdio.h>
+
 /* NULL-terminated, in the order in which they are listed to users. Names are unique. */
 extern const struct sq_model *const models_builtin[];
 
@@ -26,6 +28,9 @@ extern const struct models_limit models_limits[];
 
 /* Removes what the nodes of killed workers have left on the host. */
 void models_clean_up(void);
+
+/* Prints the reference page of the system calls of model `process`, as Markdown. */
+void models_print_system_calls(FILE *out);
 
 #define MODEL(name) extern const struct sq_model name;
 #include "models.def"

@@ -209,6 +209,7 @@ void world_reset(struct world *world, const struct run_spec *spec, uint64_t seed
     world->is_auditing = false;
     world->steps = 0;
     world->cpu_spent_ns = 0;
+    world->programs_cpu_ns = 0;
     world->is_spinning = false;
     world->free_items = NULL;
     world->node_count = spec->node_count;
@@ -248,7 +249,12 @@ static void begin_audit(struct world *world)
 static bool is_cpu_spent(const struct world *world, int64_t started_ns)
 {
     return world->cpu_clock_ns != NULL && world->spec->cpu_limit_ns > 0 &&
-           world->cpu_clock_ns() - started_ns > world->spec->cpu_limit_ns;
+           world->cpu_clock_ns() - started_ns + world->programs_cpu_ns > world->spec->cpu_limit_ns;
+}
+
+static enum world_end why_stopped(const struct world *world)
+{
+    return world_programs_overrun(world) ? WORLD_CPU_LIMIT : WORLD_STOPPED;
 }
 
 /* Has the present event, or the hour, ended the run? */
@@ -256,7 +262,7 @@ static enum world_end look_for_end(struct world *world, int64_t started_ns)
 {
     uint64_t fired = world->sched.stats.fired;
     if (world->stop_asked) {
-        return WORLD_STOPPED;
+        return why_stopped(world);
     }
     if (fired >= world->spec->event_limit) {
         return WORLD_EVENT_LIMIT;
@@ -324,7 +330,7 @@ enum world_end world_run(struct world *world, int64_t until_ns, uint64_t until_e
     const int64_t started_ns =
         (world->cpu_clock_ns != NULL ? world->cpu_clock_ns() : 0) - world->cpu_spent_ns;
     if (world->end == WORLD_RUNNING && world->stop_asked) {
-        world->end = WORLD_STOPPED; /* a boot did */
+        world->end = why_stopped(world); /* a boot did */
     }
     while (world->end == WORLD_RUNNING && world_event(world) < until_event && until_ns >= 0) {
         int64_t limit_ns =

@@ -2,10 +2,9 @@
  *
  * Starts and stops the program of a node.
  *
- * The program gets its own process group, no new privileges, the same environment on every host,
- * and no address randomization. The kernel kills its first process when the thread that started it
- * ends, for any reason (PR_SET_PDEATHSIG). Its other processes check periodically that squall still
- * exists. */
+ * The program gets its own process group, no new privileges, the same environment and limits on
+ * every host, and no address randomization. All of its processes are children of squall, and the
+ * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
 #include "process.h"
 #include "protocol/protocol.h"
 
@@ -23,9 +22,7 @@
 #include <unistd.h>
 
 #define LIBRARY          "squall-node.so"
-#define DESCRIPTOR       3 /* descriptor of the shared memory in the program */
-#define DESCRIPTORS      4096
-#define PROCESS_FIRST    1000 /* virtual pid of the first process */
+#define LIBRARY_LENGTH   256 /* its path is padded to a multiple of this */
 #define ENVIRONMENT_SIZE 16384
 #define STACK_SIZE       65536  /* stack of the child until execve */
 #define SLICE_NS         100000 /* the kernel's shortest time slice */
@@ -51,31 +48,34 @@ const char *launch_library(void)
 
 /* The argv and envp for execve(2). */
 struct start {
-    char *words[256];
-    char *variables[128];
+    char **words;
+    char **variables;
     uint32_t word_count;
     uint32_t variable_count;
     size_t size; /* bytes of all strings and pointers */
 };
 
+/* Allocates a list for `count` entries from the options, squall's own entries, and a NULL. */
+static char **new_list(struct sq_env *env, int64_t count)
+{
+    const size_t size = ((size_t)count + 16) * sizeof(char *);
+    return memset(env->mem->alloc(env, size), 0, size);
+}
+
 static void add_word(struct start *start, const char *text)
 {
-    if (start->word_count + 1 < sizeof(start->words) / sizeof(start->words[0])) {
-        start->words[start->word_count++] = (char *)(uintptr_t)text;
-        start->size += strlen(text) + 1 + sizeof(char *);
-    }
+    start->words[start->word_count++] = (char *)(uintptr_t)text;
+    start->size += strlen(text) + 1 + sizeof(char *);
 }
 
 static void add_variable(struct process *process, struct start *start, const char *name,
                          const char *value)
 {
     const size_t size = strlen(name) + strlen(value) + 2;
-    if (start->variable_count + 1 < sizeof(start->variables) / sizeof(start->variables[0])) {
-        char *text = process->env->mem->alloc(process->env, size);
-        snprintf(text, size, "%s=%s", name, value);
-        start->variables[start->variable_count++] = text;
-        start->size += size + sizeof(char *);
-    }
+    char *text = process->env->mem->alloc(process->env, size);
+    snprintf(text, size, "%s=%s", name, value);
+    start->variables[start->variable_count++] = text;
+    start->size += size + sizeof(char *);
 }
 
 /* The next string in the value of a list or map option. */
@@ -105,31 +105,43 @@ static void add_words(struct process *process, struct start *start,
     }
 }
 
+/* The dynamic linker copies the path into the memory in which it later places the main thread's
+ * descriptor. Leading slashes give the path the same length wherever squall is installed. */
+static void add_preload(struct process *process, struct start *start, const char *library,
+                        const char *others)
+{
+    const size_t slashes = LIBRARY_LENGTH - strlen(library) % LIBRARY_LENGTH;
+    const size_t size = slashes + strlen(library) + strlen(others) + 2;
+    char *value = process->env->mem->alloc(process->env, size);
+    memset(value, '/', slashes);
+    snprintf(value + slashes, size - slashes, "%s:%s", library, others);
+    add_variable(process, start, "LD_PRELOAD", value);
+}
+
 /* The stack starts below the environment, and some programs derive randomness from stack
  * addresses. Padding gives the environment the same size wherever squall and the program are
- * installed. */
+ * installed. The library removes the last two variables. */
 static void add_variables(struct process *process, struct start *start, const char *library)
 {
     static char fill[ENVIRONMENT_SIZE];
     const struct sq_value *values = process->env->options;
     const char *name = values[OPTION_ENVIRONMENT].text;
-    char number[16];
-    snprintf(number, sizeof(number), "%d", DESCRIPTOR);
+    const char *preloads = "";
     add_variable(process, start, "PATH",
                  "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
     add_variable(process, start, "HOME", "/nonexistent");
     add_variable(process, start, "LANG", "C.UTF-8");
     add_variable(process, start, "TZ", "UTC");
-    add_variable(process, start, "LD_PRELOAD", library);
-    add_variable(process, start, SHM_FILE, number);
     for (int64_t i = 0; i < values[OPTION_ENVIRONMENT].number; i += 2) {
         add_variable(process, start, name, after(name));
+        preloads = strcmp(name, "LD_PRELOAD") == 0 ? after(name) : preloads;
         name = after(after(name));
     }
+    add_preload(process, start, library, preloads);
     const size_t rest = start->size % ENVIRONMENT_SIZE;
     memset(fill, 'x', ENVIRONMENT_SIZE - rest);
     fill[ENVIRONMENT_SIZE - 1 - rest] = '\0';
-    add_variable(process, start, SHM_PAD, fill);
+    add_variable(process, start, SHM_VARIABLE, fill);
 }
 
 /* Passing the turn takes three times as long if it has to wake another CPU. Only one of squall
@@ -179,7 +191,16 @@ struct launch {
     const struct executable *program;
     const struct start *start;
     int memory;
+    pid_t squall;
 };
+
+static void set_soft_limit(int resource, rlim_t soft)
+{
+    struct rlimit limit = {0, 0};
+    getrlimit(resource, &limit);
+    limit.rlim_cur = soft < limit.rlim_max ? soft : limit.rlim_max;
+    setrlimit(resource, &limit);
+}
 
 /* Runs in the child, which shares squall's memory and suspends squall until execve
  * (CLONE_VFORK). */
@@ -187,9 +208,6 @@ static int exec_child(void *argument)
 {
     const struct launch *launch = argument;
     const struct process *process = launch->process;
-    const struct rlimit files = {DESCRIPTORS, DESCRIPTORS};
-    const struct rlimit none = {0, 0};
-    const pid_t squall = process->shm->squall_pid;
     int ends[2];
     sigset_t nothing;
     sigemptyset(&nothing);
@@ -197,26 +215,27 @@ static int exec_child(void *argument)
         sigaction(i, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
     }
     if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 ||
-        prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || getppid() != squall ||
+        prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || getppid() != launch->squall ||
         chdir(process->folder) != 0) {
         _exit(126);
     }
     personality(ADDR_NO_RANDOMIZE);
     shorten_time_slice();
-    setrlimit(RLIMIT_NOFILE, &files);
-    setrlimit(RLIMIT_CORE, &none);
+    set_soft_limit(RLIMIT_NOFILE, SHM_FILE_LIMIT);
+    set_soft_limit(RLIMIT_STACK, SHM_STACK_LIMIT);
+    set_soft_limit(RLIMIT_CORE, 0);
     sigprocmask(SIG_SETMASK, &nothing, NULL);
     const int nowhere = (int)syscall(SYS_openat, AT_FDCWD, "/dev/null", O_RDWR);
     const int kept = fcntl(launch->memory, F_DUPFD, 10);
-    for (int i = 0; i < DESCRIPTOR; i++) {
+    for (int i = 0; i < SHM_DESCRIPTOR; i++) {
         dup2(nowhere, i);
     }
     if (process->shm->has_console != 0 && pipe(ends) == 0) { /* some programs check the file type */
         dup2(ends[0], 0);
         dup2(ends[1], 1);
     }
-    dup2(kept, DESCRIPTOR);
-    syscall(SYS_close_range, DESCRIPTOR + 1, ~0U, 0);
+    dup2(kept, SHM_DESCRIPTOR);
+    syscall(SYS_close_range, SHM_DESCRIPTOR + 1, ~0U, 0);
     execve(launch->program->path, launch->start->words, launch->start->variables);
     _exit(127);
 }
@@ -226,17 +245,22 @@ static void fill_shm(struct process *process, struct shm *shm)
     const struct sq_env *env = process->env;
     char *at = shm->names;
     shm->version = SHM_VERSION;
-    shm->squall_pid = (int32_t)syscall(SYS_getpid);
-    shm->process_first = PROCESS_FIRST;
+    shm->last_id = SHM_FIRST_PID;
+    shm->timer_ns = SHM_NEVER;
     shm->sched_rng = env->rand->u64(process->env);
     shm->entropy = env->rand->u64(process->env);
     shm->address = SHM_NODES + env->self;
     shm->first = SHM_NODES + env->group_first;
     shm->threads = 1;
     shm->holder = SHM_THREADS;
-    shm->processes = 1;
+    shm->process[0] = (struct shm_process){.state = PROCESS_LIVE,
+                                           .parent = SHM_PROCESSES,
+                                           .pid = SHM_FIRST_PID,
+                                           .group = SHM_FIRST_PID,
+                                           .session = 1,
+                                           .cpu_timer_ns = SHM_NEVER};
     shm->thread[0] = (struct shm_thread){
-        .state = THREAD_READY, .process = 1, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
+        .state = THREAD_READY, .tid = SHM_FIRST_PID, .until_ns = SHM_NEVER, .has_seen = UINT64_MAX};
     if (process->protocol->transport == TRANSPORT_STDIO) {
         shm->has_console = 1;
     }
@@ -261,10 +285,9 @@ bool launch_start(struct process *process)
     SHM_ASSERT(process->shm == NULL && process->pid == 0);
     struct sq_env *env = process->env;
     static struct executable program; /* used only during this call */
-    struct start start = {.size = 0};
     const char *library = launch_library();
     const char *wrong = library == NULL
-                            ? "squall-node.so is not beside squall"
+                            ? "squall-node.so is missing; reinstall squall"
                             : executable_find(env->options[OPTION_COMMAND].text, &program);
     if (wrong != NULL) {
         note_host_error(process, "cannot start the program", wrong);
@@ -279,16 +302,22 @@ bool launch_start(struct process *process)
     }
     process->shm = shm;
     fill_shm(process, shm);
+    const struct sq_value *values = env->options;
+    struct start start = {
+        .words = new_list(env, values[OPTION_COMMAND].number + values[OPTION_ARGUMENTS].number),
+        .variables = new_list(env, values[OPTION_ENVIRONMENT].number),
+        .size = strlen(program.path)}; /* the kernel puts it on the stack too */
     add_words(process, &start, &program);
     add_variables(process, &start, library);
     note_command(process, program.path, start.words);
     pin_to_cpu();
-    struct launch launch = {process, &program, &start, memory};
+    struct launch launch = {process, &program, &start, memory, (pid_t)syscall(SYS_getpid)};
     char *stack = env->mem->alloc(env, STACK_SIZE);
     process->pid = clone(exec_child, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
     if (process->pid < 0) {
         note_host_error(process, "cannot start the program", strerror(errno));
     }
+    shm->process[0].real_pid = shm->thread[0].real_tid = process->pid;
     env->mem->free(env, stack);
     close(memory);
     return true;
@@ -298,8 +327,7 @@ void launch_stop(struct process *process)
 {
     if (process->pid > 0) {
         kill(-process->pid, SIGKILL);
-        kill(process->pid, SIGKILL);
-        while (waitpid(process->pid, NULL, 0) < 0 && errno == EINTR) {
+        while (waitpid(-process->pid, NULL, 0) > 0 || errno == EINTR) {
         }
         process->pid = 0;
     }

@@ -21,6 +21,7 @@ static const struct {
     [REFUSAL_MAP] = {"to write through memory to the file", "writable shared mapping", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "/proc and /sys are hidden", false},
+    [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
 };
 
@@ -28,12 +29,13 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
 {
     struct sq_env *env = process->env;
     const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
-    const char *call = run_syscall_name(record->socket);
+    char name[SYSCALL_NAME_SIZE];
+    const char *call = syscall_name(record->socket, name);
     char argument[SHM_NAME];
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
-    if (reason == REFUSAL_UNSUPPORTED) {
+    if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS) {
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
                        has_detail ? ")" : "");
@@ -116,9 +118,7 @@ void shm_assert_failed(const char *condition, const char *file, uint32_t line)
         (void)fprintf(stderr, "%s:%u: assertion `%s` failed\n", file, line, condition);
         abort();
     }
-    if (process->shm == NULL || process->shm->is_untracked == 0) {
-        (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
-        (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
-        note_assertion(process, &failed);
-    }
+    (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
+    (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
+    note_assertion(process, &failed);
 }

@@ -14,6 +14,7 @@
  * time and its accesses to shared memory. */
 #include "process.h"
 #include "protocol/protocol.h"
+#include "../../sim/host/program.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -47,12 +48,12 @@ static const struct sq_signal signals[] = {
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_INVARIANT, "process.runs", "no program ends by itself, or stops to answer squall"},
+    {SQ_NAME_INVARIANT, "process.runs", "no program exits or crashes"},
 #define PROTOCOL_NAME(...) {__VA_ARGS__},
 #include "protocol/protocols.def"
-    {SQ_NAME_COUNTER, "process.calls", "calls of the system that squall has answered"},
+    {SQ_NAME_COUNTER, "process.calls", "system calls that squall simulated"},
     {SQ_NAME_COUNTER, "process.refused",
-     "calls that would have left the simulation, and were refused"},
+     "system calls that were refused because they would leave the simulation"},
 };
 
 static enum sq_status boot(struct sq_env *env)
@@ -60,6 +61,7 @@ static enum sq_status boot(struct sq_env *env)
     struct process *process = env->mem->alloc(env, sizeof(*process));
     memset(process, 0, sizeof(*process));
     process->env = env;
+    process->pauses = program_pauses(env);
     process->protocol = protocol_of(env);
     env->state = process;
     if (!disk_restore(process) || !launch_start(process)) {
@@ -111,6 +113,10 @@ static void timer(struct sq_env *env, uint64_t tag)
 {
     struct process *process = process_of(env);
     if (tag == TIMER_PROGRAM) {
+        /* This may be an older timer, which was already queued when it was cancelled. */
+        if (process->timer != 0) {
+            env->clock->cancel(env, process->timer);
+        }
         process->timer = 0;
         run_until_idle(process);
     } else if (process->protocol->timer != NULL) {

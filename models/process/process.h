@@ -40,6 +40,11 @@ struct process {
     size_t line_length;
     char last_line[256]; /* the last nonempty line */
     bool is_running;
+    bool awaits_input; /* it was paused, and its queued input is being delivered */
+    uint32_t pauses;   /* program_pauses() when it last ran */
+    uint32_t turns;
+    int64_t cpu_ns;                   /* real CPU time that was charged to the run */
+    int64_t reaped_cpu_ns;            /* of processes that no longer exist */
     char script_directory[PATH_SIZE]; /* of a Python script until first listed; else "" */
     char end[96];                     /* how the program ended; "": it is running */
 };
@@ -60,8 +65,11 @@ bool launch_start(struct process *process);
 void run_until_idle(struct process *process);
 void launch_stop(struct process *process);
 
-/* The name of an intercepted system call. */
-const char *run_syscall_name(uint32_t number);
+/* ---------------------------------------------------------------------------------- syscalls.c */
+
+#define SYSCALL_NAME_SIZE 32
+/* The name of a system call. For a number without a row, it is written to `buffer`. */
+const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE]);
 
 /* ------------------------------------------------------------------------------------- notes.c */
 

@@ -3,10 +3,10 @@
  * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
  * watches for a dead or stuck process, and processes the outbox. */
 #include "process.h"
-#include "syscall_table.h"
+#include "shm_signal.h"
+#include "../../sim/host/program.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <linux/futex.h>
 #include <signal.h>
@@ -15,15 +15,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define PATIENCE_MS    10
-#define PATIENCE_TURNS 6900 /* waits in one minute; the first 1000 last 1 ms each */
+#define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */
+#define SAMPLE_NS     1000000  /* between the later looks */
+#define STUCK_LOOKS   60000    /* looks without any CPU use, which take at least a minute */
+#define METER_TURNS   1024     /* turns between two readings of the programs' CPU time */
 
 /* Does not return after a failed assertion or a host error. The program's later behavior is not
  * a finding. */
 static void check_host(struct process *process)
 {
     const struct shm *shm = process->shm;
-    char text[64];
     if (shm->assertion.line != 0) {
         const struct shm_assertion failed = shm->assertion; /* the memory is about to be unmapped */
         note_assertion(process, &failed);
@@ -32,112 +33,123 @@ static void check_host(struct process *process)
         note_host_error(process, "the host failed a system call of the program",
                         strerror(shm->host_errno));
     }
-    if (shm->host_signal != 0) {
-        snprintf(text, sizeof(text), "SIG%s from outside", sigabbrev_np(shm->host_signal));
-        note_host_error(process, "the program was killed", text);
-    }
 }
 
-/* True if the first process terminated without reporting its exit, usually by a signal. */
-static bool has_died(struct process *process)
+/* ------------------------------------------------------------------------ the real processes */
+
+/* The library reports every end of a process, so only the host can cause another one. */
+static void check_alive(struct process *process, const struct shm_process *holder)
 {
     siginfo_t info = {.si_pid = 0};
-    if (waitid(P_PID, (id_t)process->pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
-        info.si_pid == 0) {
-        return false;
+    char text[96];
+    if (waitid(P_PID, (id_t)holder->real_pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+        info.si_pid == 0 || holder->state != PROCESS_LIVE || holder->real_pid != info.si_pid) {
+        return;
     }
-    if (info.si_code != CLD_EXITED && shm_is_host_signal(process->shm, info.si_status)) {
-        process->shm->host_signal = info.si_status;
-    }
-    if (info.si_code == CLD_EXITED && info.si_status >= 125 && process->shm->has_begun == 0) {
+    check_host(process);
+    if (info.si_code == CLD_EXITED) {
         note_host_error(process, "cannot start the program",
                         "a shared library is missing, memory is short, or seccomp is unavailable");
     }
-    snprintf(process->end, sizeof(process->end), "%s %d",
-             info.si_code == CLD_EXITED ? "ended with status" : "was ended by signal",
-             info.si_status);
-    return true;
+    /* The kernel sends these if the program has broken the library's stack or signal frame. */
+    if (info.si_status == SIGSEGV || info.si_status == SIGBUS || info.si_status == SIGSYS) {
+        snprintf(process->end, sizeof(process->end), "was killed by signal %d (SIG%s)",
+                 info.si_status, sigabbrev_np(info.si_status));
+        return;
+    }
+    const char *name = sigabbrev_np(info.si_status);
+    snprintf(text, sizeof(text), "SIG%s from outside", name != NULL ? name : "RT");
+    note_host_error(process, "the program was killed", text);
 }
 
-/* True if the thread no longer exists or is a zombie. */
-static bool is_gone(int32_t tid)
+static int64_t cpu_time_of(pid_t pid)
 {
-    char path[32];
-    char status[512] = "";
-    snprintf(path, sizeof(path), "/proc/%d/stat", tid);
-    const int file = open(path, O_RDONLY | O_CLOEXEC);
-    const ssize_t size = file < 0 ? 0 : read(file, status, sizeof(status) - 1);
-    close(file);
-    const char *name_end = size > 0 ? strrchr(status, ')') : NULL;
-    return name_end == NULL || name_end[2] == 'Z' || name_end[2] == 'X';
+    struct timespec used = {0, 0};
+    clockid_t clock = 0;
+    if (clock_getcpuclockid(pid, &clock) == 0) {
+        syscall(SYS_clock_gettime, clock, &used);
+    }
+    return used.tv_sec * INT64_C(1000000000) + used.tv_nsec;
 }
 
-/* Detects a forked process that a signal terminated while it had the turn, and notifies its
- * parent. */
-static bool has_lost_child(struct shm *shm)
+/* The CPU time of a zombie is still readable. */
+static void reap(struct process *process, pid_t pid)
 {
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        const struct shm_thread thread = shm->thread[i];
-        if (thread.state != THREAD_FREE && thread.parent != 0 && thread.tid != 0 &&
-            is_gone(thread.tid)) {
-            /* If another process has the turn, it now runs at the same time as squall. */
-            const uint32_t holder = shm->holder;
-            if (holder == SHM_THREADS || shm->thread[holder].process != thread.process) {
-                shm->is_untracked = 1;
-            }
-            shm->holder = SHM_THREADS;
-            shm_reap(shm, thread.process);
-            shm_notify_parent(shm, thread.parent);
-            return true;
+    process->reaped_cpu_ns += cpu_time_of(pid);
+    while (waitpid(pid, NULL, 0) < 0 && errno == EINTR) {
+    }
+    process->shm->unreaped--;
+}
+
+/* Charges the programs' real CPU time to time.cpuLimit, and returns how much they have used since
+ * the last call. Does not return once the limit is exceeded. */
+static int64_t meter_cpu(struct process *process)
+{
+    int64_t total_ns = process->reaped_cpu_ns;
+    for (uint32_t i = 0; i < SHM_PROCESSES; i++) {
+        const struct shm_process *own = &process->shm->process[i];
+        total_ns +=
+            own->state == PROCESS_LIVE && own->real_pid > 0 ? cpu_time_of(own->real_pid) : 0;
+    }
+    const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
+    process->cpu_ns += used_ns;
+    if (!program_charge_cpu(process->env, used_ns)) {
+        kill(-process->pid, SIGKILL);
+        for (;;) {
+            process->env->fiber->park(process->env);
         }
     }
-    return false;
+    return used_ns;
 }
 
-/* Samples the running thread. It may be spinning on another thread, which needs the turn
- * (scheduler_sample). */
-static void sample_thread(const struct process *process)
+/* Samples the running thread if another thread or a timer can end its loop (scheduler_sample). */
+static void sample_thread(const struct shm *shm)
 {
-    SHM_ASSERT(process->shm->running <= SHM_THREADS);
-    const uint32_t running = process->shm->running;
-    if (running != 0 && process->shm->threads > 1 &&
-        process->shm->thread[running - 1].process == 1) {
-        syscall(SYS_tgkill, process->pid, process->shm->thread[running - 1].tid, SHM_SAMPLE_SIGNAL);
+    const uint32_t running = shm->running;
+    SHM_ASSERT(running <= SHM_THREADS);
+    if (running != 0 && (shm->threads > 1 || shm->timer_ns != SHM_NEVER)) {
+        const struct shm_thread *thread = &shm->thread[running - 1];
+        syscall(SYS_tgkill, shm->process[thread->process].real_pid, thread->real_tid,
+                SHM_SAMPLE_SIGNAL);
     }
 }
 
-/* Gives a thread the turn and waits until it returns to squall. False: it never will. */
-static bool give_turn(struct process *process, uint32_t thread)
+/* Gives a thread the turn and waits until it returns to squall. If it never will, process->end
+ * gives the reason. */
+static void give_turn(struct process *process, uint32_t thread)
 {
     struct shm *shm = process->shm;
-    struct timespec patience = {0, PATIENCE_MS * 1000000L};
+    struct timespec wait = {0, FIRST_WAIT_NS};
+    uint32_t idle_looks = 0;
     SHM_ASSERT(shm->holder == SHM_THREADS);
     SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
     shm->holder = thread;
     if (shm_give(&shm->thread[thread].turn)) {
         syscall(SYS_futex, &shm->thread[thread].turn, FUTEX_WAKE, 1, NULL, NULL, 0);
     }
-    for (uint32_t turns = 0; !shm_take(&shm->squall);) {
-        if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &patience, NULL, 0) == 0 ||
+    while (process->end[0] == '\0' && !shm_take(&shm->squall)) {
+        if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &wait, NULL, 0) == 0 ||
             errno != ETIMEDOUT) {
             continue;
         }
-        if (has_died(process)) {
-            return false;
+        const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);
+        if (holder < SHM_THREADS) {
+            check_alive(process, &shm->process[shm->thread[holder].process]);
         }
-        if (has_lost_child(shm)) {
-            return true;
+        idle_looks = meter_cpu(process) > 0 ? 0 : idle_looks + 1;
+        if (idle_looks == STUCK_LOOKS) {
+            note_host_error(process, "the program has not run for a minute",
+                            "it is stopped, or it waits for a file of the host");
         }
-        if (++turns == PATIENCE_TURNS) {
-            snprintf(process->end, sizeof(process->end),
-                     "has computed for a minute, or waits for something that squall does not see");
-            return false;
-        }
-        patience.tv_nsec = (turns < 1000 ? 1 : PATIENCE_MS) * 1000000L;
-        sample_thread(process);
+        wait.tv_nsec = SAMPLE_NS;
+        sample_thread(shm);
     }
-    return true;
+    if (++process->turns % METER_TURNS == 0) {
+        meter_cpu(process);
+    }
 }
+
+/* -------------------------------------------------------------------------------- the outbox */
 
 /* Adds log output of the program to the trace, line by line. */
 static void log_output(struct process *process, const char *data, size_t size)
@@ -159,20 +171,12 @@ static void log_output(struct process *process, const char *data, size_t size)
     }
 }
 
-const char *run_syscall_name(uint32_t number)
-{
-    static const char *const names[] = {
-#define SYSCALL(name, class, note) [SYS_##name] = #name,
-#include "preload/syscalls.def"
-    };
-    return number < sizeof(names) / sizeof(names[0]) && names[number] != NULL ? names[number] : "?";
-}
-
 /* Adds a system call to the trace, in the style of strace(1). */
 static void trace_call(struct process *process, uint32_t number, const void *data)
 {
     struct shm_call traced;
     char text[320];
+    char name[SYSCALL_NAME_SIZE];
     memcpy(&traced, data, sizeof(traced));
     SHM_ASSERT(traced.size <= sizeof(traced.text));
     for (uint32_t i = 0; i < traced.size; i++) {
@@ -181,9 +185,21 @@ static void trace_call(struct process *process, uint32_t number, const void *dat
         }
     }
     snprintf(text, sizeof(text), "%s(%" PRId64 ", 0x%" PRIx64 ", %" PRId64 ") = %" PRId64 "%s%.*s",
-             run_syscall_name(number), traced.arg[0], traced.arg[1], traced.arg[2], traced.result,
+             syscall_name(number, name), traced.arg[0], traced.arg[1], traced.arg[2], traced.result,
              traced.size > 0 ? "  " : "", (int)traced.size, traced.text);
     process->env->trace->detail(process->env, text);
+}
+
+static void describe_exit(struct process *process)
+{
+    const struct shm_process *first = &process->shm->process[0];
+    const char *name = first->event == CLD_KILLED ? sigabbrev_np(first->event_status) : NULL;
+    if (first->event == CLD_EXITED) {
+        snprintf(process->end, sizeof(process->end), "exited with status %d", first->event_status);
+    } else {
+        snprintf(process->end, sizeof(process->end), "was killed by signal %d (SIG%s)",
+                 first->event_status, name != NULL ? name : "RT");
+    }
 }
 
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
@@ -210,8 +226,11 @@ static void read_record(struct process *process, const struct shm_record *record
     case RECORD_CALL:
         trace_call(process, record->socket, data);
         return;
+    case RECORD_ENDED:
+        reap(process, (pid_t)record->word);
+        return;
     case RECORD_EXIT:
-        snprintf(process->end, sizeof(process->end), "ended with status %u", record->word);
+        describe_exit(process);
         return;
     }
 }
@@ -238,10 +257,13 @@ static void set_clock(struct process *process)
     const sq_time now = env->clock->monotonic(process->env);
     if (now > shm->now_ns) {
         shm->now_ns = now;
-        shm->reads = 0;
+        shm->busy_calls = 0;
         shm->polls = 0;
     }
     shm->date_ns = env->clock->realtime(process->env) - now;
+    if (shm->timer_ns <= shm->now_ns) {
+        shm_timers_update(shm);
+    }
 }
 
 static void set_timer(struct process *process)
@@ -263,8 +285,8 @@ static void set_timer(struct process *process)
 static void report_exit(struct process *process)
 {
     char text[512];
-    snprintf(text, sizeof(text), "%s %s; the last line that it printed: %s", process->env->name,
-             process->end, process->last_line[0] != '\0' ? process->last_line : "none");
+    snprintf(text, sizeof(text), "%s %s; its last output: %s", process->env->name, process->end,
+             process->last_line[0] != '\0' ? process->last_line : "none");
     process->env->fiber->fail(process->env, "process.runs", text);
 }
 
@@ -276,6 +298,26 @@ static uint32_t pick(struct shm *shm)
     return reporting != 0 ? reporting - 1 : shm_pick(shm);
 }
 
+static void run_after_pause(struct sq_env *env, void *unused)
+{
+    (void)unused;
+    process_of(env)->awaits_input = false;
+    run_until_idle(process_of(env));
+}
+
+/* A process that continues after a pause finds all its input ready at the same time. The program
+ * therefore runs only after the events that the node has queued. */
+static bool awaits_input(struct process *process)
+{
+    const uint32_t pauses = program_pauses(process->env);
+    if (pauses != process->pauses && !process->awaits_input) {
+        process->pauses = pauses;
+        process->awaits_input = true;
+        process->env->fiber->post(process->env, run_after_pause, NULL);
+    }
+    return process->awaits_input;
+}
+
 void run_until_idle(struct process *process)
 {
     struct sq_env *env = process->env;
@@ -284,17 +326,18 @@ void run_until_idle(struct process *process)
     if (process->is_running) { /* reentered by an immediate response; the outer call sees it */
         return;
     }
+    if (awaits_input(process)) {
+        return;
+    }
     process->is_running = true;
     set_clock(process);
     shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
     for (uint32_t next = pick(shm); next != SHM_THREADS; next = pick(shm)) {
-        const bool is_alive = give_turn(process, next);
+        give_turn(process, next);
         check_host(process);
-        if (!is_alive) { /* its last outbox is read although it has not returned the turn */
-            shm->is_untracked = 1;
-        }
+        shm->holder = SHM_THREADS; /* also if the holder has died */
         read_outbox(process);
-        if (!is_alive || process->end[0] != '\0') {
+        if (process->end[0] != '\0') {
             report_exit(process);
         }
     }

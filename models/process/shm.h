@@ -10,18 +10,18 @@
 
 #include "shm_file.h"
 #include "shm_net.h"
+#include "shm_task.h"
 
-#include <signal.h>
-
-#define SHM_VERSION       5
-#define SHM_FILE          "SQUALL_NODE" /* variable with the descriptor of this memory */
-#define SHM_PAD           "SQUALL_PAD"  /* pads the environment, so that stack addresses repeat */
+#define SHM_VERSION       6
+#define SHM_VARIABLE      "SQUALL_NODE" /* marks a program of squall, and pads its environment */
+#define SHM_DESCRIPTOR    3             /* of this memory, when the program starts */
+#define SHM_FILE_LIMIT    4096          /* RLIMIT_NOFILE */
+#define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK, on which the addresses of mappings depend */
 #define SHM_OUTBOX        (1U << 20)
-#define SHM_SIGCHLD       (UINT64_C(1) << 16) /* SIGCHLD in shm_thread.signals */
-#define SHM_SAMPLE_SIGNAL 16 /* SIGSTKFLT, otherwise unused: squall samples a thread */
+#define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
 
 /* The scheduler. The threads of a node are kernel threads, but only one of them, or squall, runs
- * at a time: the holder of the turn. Each thread has a slot with one futex word of this type,
+ * at a time: the holder of the turn. Each thread has a slot with one futex word (shm_turn),
  * and squall has one too. To pass the turn, the holder sets `holder`, writes TURN_HERE to the
  * other word (shm_give), and parks on its own (shm_take).
  *
@@ -35,48 +35,18 @@
  * timer or a disk response makes a thread runnable again. A thread that fills the outbox also
  * passes the turn to squall, and is the next to run.
  *
- * Virtual time advances while the node is idle, and by small steps during a busy-wait on the
- * clock (preload/time.c). A thread that spins on memory makes no system call. squall samples it
- * with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating (scheduler_sample). A
- * node that keeps the turn for a minute of real time fails the run. */
-typedef uint32_t shm_turn;
-
-enum shm_turn_state {
-    TURN_AWAY,
-    TURN_HERE,
-    TURN_AWAITED, /* the owner sleeps in futex(2) and needs a wake */
-};
-
-enum shm_thread_state {
-    THREAD_FREE,
-    THREAD_READY, /* running or runnable */
-    THREAD_BLOCKED,
-};
-
-struct shm_thread {
-    shm_turn turn;
-    uint32_t state;   /* enum shm_thread_state */
-    uint32_t process; /* number of its process in the node, from 1 */
-    uint32_t parent;  /* number of the parent process; 0: squall */
-    int32_t tid;      /* real tid */
-    uint64_t address; /* key of the futex that it waits on; 0: none */
-    uint32_t bits;
-    uint32_t was_woken; /* another thread woke it */
-    int64_t until_ns;
-    uint64_t has_seen;    /* shm->events when it last polled; UINT64_MAX: it awaits no descriptor */
-    uint64_t signals;     /* bit i: signal i + 1 is queued */
-    uint32_t awaits_disk; /* a disk request is in flight */
-    int32_t joins;        /* tid of the thread that it joins; 0: none */
-    uint32_t is_parked;   /* it has passed the turn on, and waits to get it back */
-    uint64_t queued;      /* position in the futex queue: the lowest wakes first */
-};
+ * Virtual time advances only while the node is idle. A thread that keeps making calls therefore
+ * sleeps now and then (scheduler_account). A thread that spins on memory makes no system call.
+ * squall samples it with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating
+ * (scheduler_sample). Any other endless loop ends the run at time.cpuLimit. */
 
 enum shm_record_kind {
     RECORD_LOG,     /* data: log output */
     RECORD_REFUSED, /* socket: system call number; word: enum shm_refusal; data: argument */
     RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
     RECORD_CALL,    /* socket: system call number; data: struct shm_call */
-    RECORD_EXIT,    /* the first process exited; word: its status */
+    RECORD_ENDED,   /* another process than the first has ended; word: its real pid */
+    RECORD_EXIT,    /* the first process has ended */
 };
 
 /* Why a call was refused. */
@@ -86,10 +56,11 @@ enum shm_refusal {
     REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
     REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
     REFUSAL_PROGRAM,
-    REFUSAL_WRITE,  /* write to a file outside the node's directory */
-    REFUSAL_MAP,    /* a writable shared mapping of a file */
-    REFUSAL_CHANGE, /* any other change outside the node's directory */
-    REFUSAL_HIDDEN, /* a file in /proc or /sys */
+    REFUSAL_WRITE,   /* write to a file outside the node's directory */
+    REFUSAL_MAP,     /* a writable shared mapping of a file */
+    REFUSAL_CHANGE,  /* any other change outside the node's directory */
+    REFUSAL_HIDDEN,  /* a file in /proc or /sys */
+    REFUSAL_ADDRESS, /* an invalid pointer */
     REFUSAL_UNSUPPORTED,
     REFUSAL_COUNT,
 };
@@ -121,8 +92,6 @@ struct shm_assertion {
 struct shm {
     uint32_t version;
     shm_turn squall;
-    int32_t squall_pid;
-    int32_t process_first;  /* virtual pid of the first process */
     int64_t now_ns;         /* CLOCK_MONOTONIC of the node */
     int64_t date_ns;        /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
     uint64_t sched_rng;     /* generator state for choosing the next thread */
@@ -130,15 +99,17 @@ struct shm {
     uint64_t events;        /* count of events on descriptors */
     uint64_t kernel_events; /* the same for kernel descriptors, such as pipes */
     uint64_t queued;
-    uint64_t calls;   /* count of intercepted calls */
-    uint64_t history; /* hash of the calls and results; equal in identical runs */
-    uint32_t reads;   /* clock reads since squall last advanced the clock */
-    uint32_t polls;   /* empty polls since then */
-    uint32_t threads; /* higher slots are free */
-    uint32_t processes;
-    uint32_t running; /* slot + 1 of the thread in program code; 0: it is in a handler */
-    int32_t dying;    /* tid of a thread that passed the turn on and is exiting */
-    int32_t dying_process;
+    uint64_t calls;      /* count of intercepted calls, except those on files of the host */
+    uint64_t history;    /* hash of the calls and results; equal in identical runs */
+    uint32_t busy_calls; /* calls since squall last advanced the clock */
+    uint32_t polls;      /* empty polls since then */
+    int32_t last_id;     /* the latest pid or tid */
+    uint32_t unreaped;   /* ended processes that may still exist on the host */
+    uint32_t signals;    /* entries of `signal` */
+    uint32_t timers;     /* higher entries of `timer` are unused */
+    int64_t timer_ns;    /* their earliest expiration on the node's clock, or SHM_NEVER */
+    uint32_t threads;    /* higher slots are free */
+    uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
     uint32_t outbox_size;
     uint32_t address; /* IPv4 address of the node */
     uint32_t first;   /* address of the first node of its group */
@@ -149,16 +120,14 @@ struct shm {
     uint32_t call;        /* number of the last intercepted system call */
     uint32_t has_begun;   /* the library is initialized */
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
-    /* The program did something that the bookkeeping here cannot follow, such as a raw clone(2) or
-     * a system call in the handler of an external signal. Assertions are then ignored. */
-    uint32_t is_untracked;
     struct shm_assertion assertion;
-    int32_t host_errno;  /* a host call failed for lack of a resource; 0: none */
-    int32_t host_signal; /* an external signal terminated a child; 0: none */
-    uint64_t raised;     /* bit i: a program of this node has sent signal i + 1 */
+    int32_t host_errno; /* a host call failed for lack of a resource; 0: none */
     char folder[SHM_NAME];
     char names[4096]; /* node names, each with its NUL, in address order */
     struct shm_thread thread[SHM_THREADS];
+    struct shm_process process[SHM_PROCESSES];
+    struct shm_timer timer[SHM_TIMERS];
+    struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
     struct shm_files files;
     struct shm_net net;
@@ -183,15 +152,6 @@ static inline bool shm_take(shm_turn *turn)
     return false;
 }
 
-/* True if the host or an operator sent the signal that terminated a process. */
-static inline bool shm_is_host_signal(const struct shm *shm, int signal)
-{
-    const bool is_external = signal == SIGKILL || signal == SIGTERM || signal == SIGINT ||
-                             signal == SIGHUP || signal == SIGQUIT || signal == SIGXCPU ||
-                             signal == SIGXFSZ;
-    return is_external && (shm->raised >> (signal - 1) & 1) == 0;
-}
-
 static inline uint64_t shm_random(uint64_t *state)
 {
     uint64_t word = *state += 0x9e3779b97f4a7c15;
@@ -204,14 +164,19 @@ static inline uint64_t shm_random(uint64_t *state)
 static inline bool shm_is_due(const struct shm *shm, const struct shm_thread *thread)
 {
     return thread->awaits_disk == 0 &&
-           (thread->was_woken != 0 || thread->until_ns <= shm->now_ns || thread->signals != 0 ||
+           (thread->was_woken != 0 || thread->until_ns <= shm->now_ns || thread->has_signal != 0 ||
             (thread->has_seen != UINT64_MAX && thread->has_seen != shm->events));
 }
 
 static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *thread)
 {
-    return thread->state == THREAD_BLOCKED ? shm_is_due(shm, thread)
-                                           : thread->state == THREAD_READY;
+    if (thread->state == THREAD_FREE || thread->is_stopped != 0) {
+        return false;
+    }
+    if (thread->state == THREAD_DELAYED) {
+        return thread->until_ns <= shm->now_ns;
+    }
+    return thread->state == THREAD_READY || shm_is_due(shm, thread);
 }
 
 /* Chooses a runnable thread at random; SHM_THREADS: the node is idle. */
@@ -230,38 +195,14 @@ static inline uint32_t shm_pick(struct shm *shm)
                         : found[shm_random(&shm->sched_rng) % count];
 }
 
-/* Queues SIGCHLD for the first thread of the parent process. */
-static inline void shm_notify_parent(struct shm *shm, uint32_t parent)
-{
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        if (shm->thread[i].state != THREAD_FREE && shm->thread[i].process == parent) {
-            shm->thread[i].signals |= SHM_SIGCHLD;
-            return;
-        }
-    }
-}
-
-/* Frees the slots of a terminated process. */
-static inline void shm_reap(struct shm *shm, uint32_t process)
-{
-    SHM_ASSERT(process > 0);
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        if (shm->thread[i].process == process) {
-            shm->thread[i].state = THREAD_FREE;
-        }
-    }
-    shm->events++;
-    shm->kernel_events++;
-}
-
-/* The earliest deadline of a blocked thread, or SHM_NEVER. */
+/* The earliest deadline of a timer or a blocked thread, or SHM_NEVER. */
 static inline int64_t shm_next_time(const struct shm *shm)
 {
-    int64_t next = SHM_NEVER;
+    int64_t next = shm->timer_ns;
     for (uint32_t i = 0; i < shm->threads; i++) {
         const struct shm_thread *thread = &shm->thread[i];
-        if (thread->state == THREAD_BLOCKED && thread->awaits_disk == 0 &&
-            thread->until_ns < next) {
+        if (thread->state >= THREAD_BLOCKED && thread->awaits_disk == 0 &&
+            thread->is_stopped == 0 && thread->until_ns < next) {
             next = thread->until_ns;
         }
     }

@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#define SHM_PROCESSES 128  /* processes of a node, including those that nobody has waited for */
-#define SHM_USER      1000 /* the uid and gid of every program */
+#define SHM_PROCESSES 128   /* processes of a node, including those that nobody has waited for */
+#define SHM_USER      65534 /* the uid and gid of every program: nobody */
 #define SHM_THREADS   256
 #define SHM_NAME      256
 #define SHM_NEVER     INT64_MAX
@@ -20,12 +20,11 @@
 
 /* An invariant of the model or the library. A failure is a bug in squall: it voids the run, and
  * squall exits with status 5 and prints the file and line. Never assert a condition that a program
- * can violate. Where one can, set shm->is_untracked first. */
+ * can violate. */
 #define SHM_ASSERT(condition)                                                                      \
     (__builtin_expect(!!(condition), 1) ? (void)0                                                  \
                                         : shm_assert_failed(#condition, __FILE__, __LINE__))
-/* Defined in notes.c for the model and in preload/preload.c for the library. Returns only if
- * shm->is_untracked is set. */
-void shm_assert_failed(const char *condition, const char *file, uint32_t line);
+/* Defined in notes.c for the model and in preload/preload.c for the library. */
+_Noreturn void shm_assert_failed(const char *condition, const char *file, uint32_t line);
 
 #endif

@@ -43,13 +43,13 @@ struct world {
     struct arena arena; /* lives for one run */
     struct fiber_pool fibers;
     struct disk_pool disk_pool; /* of all disks */
-    struct node *nodes; /* node_count */
+    struct node *nodes;         /* node_count */
     uint32_t node_count;
     uint32_t node_capacity; /* nodes ever initialised */
     struct net *net;
     struct load **loads;
-    uint32_t load_count;      /* of the run that made them, whose spec may be gone */
-    struct zipf_cache zipf;   /* outlives the run */
+    uint32_t load_count;       /* of the run that made them, whose spec may be gone */
+    struct zipf_cache zipf;    /* outlives the run */
     struct stub_count **calls; /* world_calls */
     struct fault_set *faults;
     uint32_t awaited; /* bits 1 << enum spec_event_kind: events that faults wait for */
@@ -68,11 +68,18 @@ struct world {
     struct item *free_items; /* of the arena */
     uint32_t heap_slot; /* picks the address range of node heaps; set before the first reset (0) */
     int heap_fill;      /* byte that node memory is filled with, -1 = none */
-    int64_t cpu_spent_ns; /* for time.cpuLimit: by earlier pieces of this run */
+    int64_t cpu_spent_ns;    /* for time.cpuLimit: by earlier pieces of this run */
+    int64_t programs_cpu_ns; /* the same, by processes that the nodes run */
     int64_t (*cpu_clock_ns)(
         void); /* the real processor clock, for time.cpuLimit; NULL: not watched */
     struct notes notes;
 };
+
+/* True if the nodes' processes alone have exceeded time.cpuLimit. */
+static inline bool world_programs_overrun(const struct world *world)
+{
+    return world->spec->cpu_limit_ns > 0 && world->programs_cpu_ns > world->spec->cpu_limit_ns;
+}
 
 static inline int64_t world_now(const struct world *world)
 {

@@ -774,6 +774,7 @@ void node_pause(struct node *node)
 {
     if (node->state != NODE_DOWN && !node->is_paused) {
         node->is_paused = true;
+        node->pauses++;
         cpu_stop(&node->host->cpu, node->index);
         world_life(node->world, &node->env, SQ_LIFE_PAUSE);
     }

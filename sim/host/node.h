@@ -108,6 +108,7 @@ struct node {
     uint32_t life; /* changes at every crash and boot; events of another life are stale */
     enum node_state state;
     bool is_paused;
+    uint32_t pauses;
     bool is_running; /* one of its fibers runs now, or node_run is looping */
     bool is_doomed;  /* crash as soon as the running fiber yields */
     bool main_busy;

@@ -38,6 +38,9 @@ LAYERS = {
     'models/': ['squall.h', './'],
     'models/process/stream': ['squall.h', './', '../../sim/host/kernel.h'],
     'models/example/': ['squall'],
+    'models/process/run.c': ['./', '../../sim/host/program.h'],
+    'models/process/process.c': ['./', '../../sim/host/program.h'],
+    'models/process/syscalls.c': ['./', '../models.h'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],
     'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],

@@ -2,15 +2,17 @@
  *
  * futex(2) on top of the scheduler. The mutexes, condition variables, semaphores and joins of libc
  * are futexes, so they need no interposed symbols. */
-#include "preload.h"
+#include "kernel.h"
 
 #include <linux/futex.h>
 #include <time.h>
 
+#define ROBUST_MAX 2048 /* the kernel's limit for a robust list */
+
 /* The key of a private futex includes the process, because addresses repeat after a fork. */
 static uint64_t key_of(long address, long operation)
 {
-    const uint64_t process = (operation & FUTEX_PRIVATE_FLAG) != 0 ? thread_self()->process : 0;
+    const uint64_t process = (operation & FUTEX_PRIVATE_FLAG) != 0 ? process_self() + 1 : 0;
     return (uint64_t)address | process << 48;
 }
 
@@ -23,52 +25,57 @@ static uint32_t wake(uint64_t address, uint32_t count, uint32_t bits)
         struct shm_thread *first = NULL;
         for (uint32_t i = 0; i < shm->threads; i++) {
             struct shm_thread *thread = &shm->thread[i];
-            if (thread->state == THREAD_BLOCKED && thread->address == address &&
-                (thread->bits & bits) != 0 && (first == NULL || thread->queued < first->queued)) {
+            if (thread->state == THREAD_BLOCKED && thread->futex == address &&
+                (thread->futex_bits & bits) != 0 &&
+                (first == NULL || thread->queued < first->queued)) {
                 first = thread;
             }
         }
         if (first == NULL) {
             break;
         }
-        first->address = 0;
+        first->futex = 0;
         first->was_woken = 1;
         woken++;
     }
     return woken;
 }
 
+/* The timeout of FUTEX_WAIT is relative, and that of FUTEX_WAIT_BITSET is absolute. */
+static int64_t deadline_of(const struct timespec *timeout, long operation)
+{
+    if (timeout == NULL) {
+        return SHM_NEVER;
+    }
+    if ((operation & FUTEX_CMD_MASK) == FUTEX_WAIT) {
+        return time_add(shm->now_ns, timeout);
+    }
+    return time_add((operation & FUTEX_CLOCK_REALTIME) != 0 ? -shm->date_ns : 0, timeout);
+}
+
 static long futex_wait(const long *arg, uint32_t bits)
 {
-    const uint32_t *value = POINTER(const uint32_t, arg[0]);
-    const struct timespec *until = POINTER(const struct timespec, arg[3]);
+    const struct timespec *timeout = POINTER(const struct timespec, arg[3]);
     struct shm_thread *thread = thread_self();
-    int64_t until_ns = SHM_NEVER;
-    if (__atomic_load_n(value, __ATOMIC_SEQ_CST) != (uint32_t)arg[2]) {
+    if (bits == 0 || (timeout != NULL && !time_is_valid(timeout))) {
+        return -EINVAL;
+    }
+    if (*POINTER(const uint32_t, arg[0]) != (uint32_t)arg[2]) {
         return -EAGAIN;
     }
-    if (until != NULL) {
-        until_ns = until->tv_sec > SHM_NEVER / NS_PER_S - 1
-                       ? SHM_NEVER
-                       : until->tv_sec * NS_PER_S + until->tv_nsec;
-        if ((arg[1] & FUTEX_CMD_MASK) == FUTEX_WAIT) {
-            until_ns += until_ns == SHM_NEVER ? 0 : shm->now_ns;
-        } else if ((arg[1] & FUTEX_CLOCK_REALTIME) != 0 && until_ns != SHM_NEVER) {
-            until_ns -= shm->date_ns;
-        }
-    }
-    thread->address = key_of(arg[0], arg[1]);
-    thread->bits = bits;
+    const int64_t until_ns = deadline_of(timeout, arg[1]);
+    thread->futex = key_of(arg[0], arg[1]);
+    thread->futex_bits = bits;
     thread->was_woken = 0;
-    /* pthread_join uses the only futex of libc that is not private. */
-    thread->joins = (arg[1] & FUTEX_PRIVATE_FLAG) == 0 ? (int32_t)arg[2] : 0;
     thread->queued = ++shm->queued;
-    const long signal = scheduler_wait(until_ns, NO_DESCRIPTORS);
+    const long result = scheduler_wait(until_ns, NO_DESCRIPTORS);
     const bool was_woken = thread->was_woken != 0;
-    thread->address = 0;
-    thread->joins = 0;
+    thread->futex = 0;
     thread->was_woken = 0;
-    return was_woken ? 0 : signal != 0 ? signal : -ETIMEDOUT;
+    if (was_woken || result == 0) {
+        return was_woken ? 0 : -ETIMEDOUT;
+    }
+    return timeout == NULL ? RESTART_CALL : -EINTR;
 }
 
 /* FUTEX_REQUEUE and FUTEX_CMP_REQUEUE: wakes some waiters and moves others to a second futex. */
@@ -80,8 +87,8 @@ static long requeue(const long *arg, bool is_compared)
     uint32_t moved = wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
     for (uint32_t i = 0, left = (uint32_t)arg[3]; i < shm->threads && left > 0; i++) {
         struct shm_thread *thread = &shm->thread[i];
-        if (thread->state == THREAD_BLOCKED && thread->address == key_of(arg[0], arg[1])) {
-            thread->address = key_of(arg[4], arg[1]);
+        if (thread->state == THREAD_BLOCKED && thread->futex == key_of(arg[0], arg[1])) {
+            thread->futex = key_of(arg[4], arg[1]);
             moved++;
             left--;
         }
@@ -118,8 +125,9 @@ static long wake_operation(const long *arg)
 
 long sys_futex(const long *arg)
 {
-    if (threads_starting > 0 && (arg[1] & FUTEX_CMD_MASK) == FUTEX_WAKE) {
-        REAL(SYS_futex, arg[0], arg[1], arg[2]); /* a starting thread may wait in the kernel */
+    const long error = flag_check(FLAGS_FUTEX, arg[1] & FUTEX_CMD_MASK);
+    if (error != 0 || arg[0] % 4 != 0) {
+        return error != 0 ? error : -EINVAL;
     }
     switch (arg[1] & FUTEX_CMD_MASK) {
     case FUTEX_WAIT:
@@ -134,9 +142,63 @@ long sys_futex(const long *arg)
         return requeue(arg, false);
     case FUTEX_CMP_REQUEUE:
         return requeue(arg, true);
-    case FUTEX_WAKE_OP:
-        return wake_operation(arg);
     default:
-        return outbox_refuse(REFUSAL_UNSUPPORTED, "priority inheritance", ENOSYS);
+        return wake_operation(arg);
+    }
+}
+
+/* --------------------------------------------------------------------------------- thread exit */
+
+long sys_set_robust_list(const long *arg)
+{
+    if (arg[1] != sizeof(struct robust_list_head)) {
+        return -EINVAL;
+    }
+    thread_self()->robust_list = (uint64_t)arg[0];
+    return 0;
+}
+
+long sys_get_robust_list(const long *arg)
+{
+    const uint32_t slot = task_find_thread(arg[0]);
+    if (slot == SHM_THREADS) {
+        return -ESRCH;
+    }
+    *POINTER(uint64_t, arg[1]) = shm->thread[slot].robust_list;
+    *POINTER(size_t, arg[2]) = sizeof(struct robust_list_head);
+    return 0;
+}
+
+/* A thread loses the turn only in a system call, so no list operation is half done. */
+static long release_robust_list(const long *arg)
+{
+    const struct shm_thread *thread = POINTER(const struct shm_thread, arg[0]);
+    const struct robust_list_head *head = POINTER(struct robust_list_head, thread->robust_list);
+    long entry = ARG(head->list.next) & ~1L; /* bit 0 marks priority inheritance */
+    for (uint32_t i = 0; i < ROBUST_MAX && entry != ARG(head); i++) {
+        uint32_t *word = POINTER(uint32_t, entry + head->futex_offset);
+        entry = ARG(POINTER(const struct robust_list, entry)->next) & ~1L;
+        if ((*word & FUTEX_TID_MASK) == (uint32_t)thread->tid) {
+            *word = (*word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
+            wake(key_of(ARG(word), 0), 1, UINT32_MAX);
+        }
+    }
+    return 0;
+}
+
+/* A forked process may wait at the same address, so all waiters wake and check their word. */
+static long clear_tid(const long *arg)
+{
+    *POINTER(int32_t, arg[0]) = 0;
+    return wake(key_of(arg[0], 0), UINT32_MAX, UINT32_MAX);
+}
+
+void futex_exit(const struct shm_thread *thread)
+{
+    if (thread->robust_list != 0) {
+        trap_guarded(release_robust_list, (const long[]){ARG(thread)});
+    }
+    if (thread->clear_tid != 0) {
+        trap_guarded(clear_tid, (const long[]){(long)thread->clear_tid});
     }
 }

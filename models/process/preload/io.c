@@ -74,6 +74,7 @@ static long transfer(struct fd_io io, bool is_write)
 {
     struct shm_description *description = fd_get(io.file);
     if (description == NULL) { /* RWF_NOWAIT would depend on the host's page cache */
+        syscall_uncounted();
         return REAL(is_write ? SYS_pwritev2 : SYS_preadv2, io.file, ARG(io.parts), io.count,
                     io.offset);
     }
@@ -178,6 +179,7 @@ long sys_lseek(const long *arg)
 {
     struct shm_description *description = fd_get(arg[0]);
     if (description == NULL) {
+        syscall_uncounted();
         return REAL(SYS_lseek, arg[0], arg[1], arg[2]);
     }
     const struct fd_ops *ops = fd_ops_of(description);

@@ -6,12 +6,10 @@
 #include "preload.h"
 
 #include <dlfcn.h>
-#include <link.h>
 #include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
-#include <sys/mman.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -43,7 +41,6 @@ int own_posix_spawnp(pid_t *restrict pid, const char *restrict file,
 unsigned int own_random_device(void *device) AS(_ZNSt13random_device9_M_getvalEv);
 int own_system(const char *command) AS(system);
 FILE *own_popen(const char *command, const char *type) AS(popen);
-pid_t own_vfork(void) AS(vfork);
 
 /* ------------------------------------------------------------------------------ frequent calls */
 
@@ -74,20 +71,27 @@ time_t own_time(time_t *result)
     return DISPATCH(SYS_time, ARG(result));
 }
 
-/* As in libc, this is a cancellation point, and it returns an error number instead of -1. */
+/* Cancellation is a signal, which arrives at the end of the call like any other. */
+long syscall_cancellable(long number, const struct syscall_args *args)
+{
+    int type = 0;
+    pthread_setcanceltype(PTHREAD_CANCEL_ASYNCHRONOUS, &type); /* NOLINT(cert-pos47-c) */
+    const long result = syscall_dispatch(number, args);
+    pthread_setcanceltype(type, NULL);
+    return result;
+}
+
+/* As in libc, this returns an error number instead of -1. */
 int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wanted,
                         struct timespec *rest)
 {
-    pthread_testcancel();
-    const long result = syscall_dispatch(
+    return (int)-syscall_cancellable(
         SYS_clock_nanosleep, &(struct syscall_args){{clock, flags, ARG(wanted), ARG(rest)}});
-    pthread_testcancel();
-    return (int)-result;
 }
 
 int own_nanosleep(const struct timespec *wanted, struct timespec *rest)
 {
-    return (int)libc_result(-own_clock_nanosleep(CLOCK_REALTIME, 0, wanted, rest));
+    return (int)DISPATCH_BLOCKING(SYS_clock_nanosleep, CLOCK_REALTIME, 0, ARG(wanted), ARG(rest));
 }
 
 int own_usleep(useconds_t wanted_us)
@@ -137,9 +141,8 @@ unsigned int own_random_device(void *device)
     return REAL_OF(own_random_device, "_ZNSt13random_device9_M_getvalEv")(device);
 }
 
-/* jemalloc would create its background thread without the interposed pthread_create. That thread
- * would hold locks while others have the turn, so it stays disabled. jemalloc frees memory
- * without it. */
+/* jemalloc's background thread only returns memory to the system earlier. It stays disabled,
+ * because its wakeups would slow the simulation. */
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
 {
     const bool is_thread = strcmp(name, "background_thread") == 0;
@@ -151,36 +154,11 @@ int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t
                      : real(name, old, old_size, new, new_size);
 }
 
-/* libc also reads clocks internally through vdso(7), for example to name temporary files.
- * Clearing its pointer to the vDSO function makes it use the system call. */
-void libc_begin(void)
-{
-    void *const kernel = dlopen("linux-vdso.so.1", RTLD_LAZY | RTLD_NOLOAD);
-    void *const clock = kernel != NULL ? dlsym(kernel, "__vdso_clock_gettime") : NULL;
-    void **entry =
-        dlsym(RTLD_DEFAULT, "_rtld_global_ro"); /* the dynamic linker's table of pointers */
-    void *found = NULL;
-    Dl_info place;
-    if (clock == NULL || entry == NULL || dladdr1(entry, &place, &found, RTLD_DL_SYMENT) == 0 ||
-        found == NULL) {
-        return;
-    }
-    const Elf64_Sym *symbol = found;
-    const uintptr_t start = (uintptr_t)entry & ~(uintptr_t)4095;
-    const size_t size = (uintptr_t)entry + symbol->st_size - start;
-    for (void **end = entry + symbol->st_size / sizeof(*entry); entry < end; entry++) {
-        if (*entry == clock && mprotect((void *)start, size, PROT_READ | PROT_WRITE) == 0) {
-            *entry = NULL;
-            mprotect((void *)start, size, PROT_READ);
-        }
-    }
-}
-
 /* ------------------------------------------------------------------------------ other programs */
 
 static int refuse_program(const char *name)
 {
-    if (shm != NULL && self >= 0) {
+    if (shm != NULL) {
         shm->call = SYS_execve;
         outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
     }
@@ -215,10 +193,4 @@ FILE *own_popen(const char *command, const char *type)
     (void)type;
     refuse_program(command);
     return NULL;
-}
-
-/* vfork becomes fork. The child's execve is refused later, with the name of the program. */
-pid_t own_vfork(void)
-{
-    return fork();
 }

@@ -37,32 +37,32 @@ int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, s
 
 ssize_t own_read(int file, void *data, size_t size)
 {
-    return DISPATCH(SYS_read, file, ARG(data), (long)size);
+    return DISPATCH_BLOCKING(SYS_read, file, ARG(data), (long)size);
 }
 
 ssize_t own_write(int file, const void *data, size_t size)
 {
-    return DISPATCH(SYS_write, file, ARG(data), (long)size);
+    return DISPATCH_BLOCKING(SYS_write, file, ARG(data), (long)size);
 }
 
 ssize_t own_readv(int file, const struct iovec *parts, int count)
 {
-    return DISPATCH(SYS_readv, file, ARG(parts), count);
+    return DISPATCH_BLOCKING(SYS_readv, file, ARG(parts), count);
 }
 
 ssize_t own_writev(int file, const struct iovec *parts, int count)
 {
-    return DISPATCH(SYS_writev, file, ARG(parts), count);
+    return DISPATCH_BLOCKING(SYS_writev, file, ARG(parts), count);
 }
 
 ssize_t own_recv(int file, void *data, size_t size, int flags)
 {
-    return DISPATCH(SYS_recvfrom, file, ARG(data), (long)size, flags);
+    return DISPATCH_BLOCKING(SYS_recvfrom, file, ARG(data), (long)size, flags);
 }
 
 ssize_t own_send(int file, const void *data, size_t size, int flags)
 {
-    return DISPATCH(SYS_sendto, file, ARG(data), (long)size, flags);
+    return DISPATCH_BLOCKING(SYS_sendto, file, ARG(data), (long)size, flags);
 }
 
 int own_close(int file)
@@ -72,7 +72,7 @@ int own_close(int file)
 
 int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout)
 {
-    return (int)DISPATCH(SYS_epoll_wait, epoll, ARG(events), room, timeout);
+    return (int)DISPATCH_BLOCKING(SYS_epoll_wait, epoll, ARG(events), room, timeout);
 }
 
 int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event)
@@ -82,21 +82,21 @@ int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event)
 
 int own_poll(struct pollfd *files, nfds_t count, int timeout)
 {
-    return (int)DISPATCH(SYS_poll, ARG(files), (long)count, timeout);
+    return (int)DISPATCH_BLOCKING(SYS_poll, ARG(files), (long)count, timeout);
 }
 
 int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
                     const sigset_t *mask)
 {
-    return (int)DISPATCH(SYS_epoll_pwait, epoll, ARG(events), room, timeout, ARG(mask));
+    return (int)DISPATCH_BLOCKING(SYS_epoll_pwait, epoll, ARG(events), room, timeout, ARG(mask));
 }
 
 int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
               const sigset_t *mask)
 {
     struct timespec left = timeout != NULL ? *timeout : (struct timespec){0, 0};
-    return (int)DISPATCH(SYS_ppoll, ARG(files), (long)count, timeout != NULL ? ARG(&left) : 0,
-                         ARG(mask));
+    return (int)DISPATCH_BLOCKING(SYS_ppoll, ARG(files), (long)count,
+                                  timeout != NULL ? ARG(&left) : 0, ARG(mask));
 }
 
 /* Resolves the names of the nodes, localhost and numeric addresses. */
@@ -121,7 +121,7 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     }
     const int error =
         real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
-    if (error == EAI_NONAME && self >= 0) {
+    if (error == EAI_NONAME) {
         const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
         outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
     }
@@ -132,7 +132,7 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
  * as a lookup. */
 static void check_lookup(const char *name, const struct hostent *found)
 {
-    if (found == NULL && shm != NULL && self >= 0) {
+    if (found == NULL && shm != NULL) {
         outbox_refuse(REFUSAL_RESOLVE, name, 0);
     }
 }

@@ -1,19 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The constructor of the library: it maps the shared memory, installs the seccomp filter and waits
- * for the first turn. */
+ * The constructor of the library. It runs before all others (-z initfirst), so the constructors of
+ * the program's libraries are simulated too. libc is relocated by then, but not initialized. */
 #include "fd.h"
 #include "file.h"
+#include "kernel.h"
 
 #include <fcntl.h>
 #include <link.h>
 #include <linux/futex.h>
-#include <stdlib.h>
 #include <sys/mman.h>
-#include <unistd.h>
 
-/* The shared memory. Unlike `shm`, it is set before the library is initialized. */
-static struct shm *mapped;
+#define SCRUB_BYTES 65536
 
 /* `to` is volatile so that the compiler cannot turn the loop into a call of libc. */
 static void copy_text(volatile char *to, size_t size, const char *from)
@@ -28,16 +26,16 @@ static void copy_text(volatile char *to, size_t size, const char *from)
 /* Records the failure, wakes squall and exits. It neither allocates nor calls libc. */
 void shm_assert_failed(const char *condition, const char *file, uint32_t line)
 {
-    scheduler_check_caller();
-    if (mapped == NULL || mapped->is_untracked != 0) {
-        return;
+    if (shm != NULL) {
+        copy_text(shm->assertion.file, sizeof(shm->assertion.file), file);
+        copy_text(shm->assertion.condition, sizeof(shm->assertion.condition), condition);
+        shm->assertion.line = line;
+        shm_give(&shm->squall);
+        REAL(SYS_futex, ARG(&shm->squall), FUTEX_WAKE, 1);
     }
-    copy_text(mapped->assertion.file, sizeof(mapped->assertion.file), file);
-    copy_text(mapped->assertion.condition, sizeof(mapped->assertion.condition), condition);
-    mapped->assertion.line = line;
-    shm_give(&mapped->squall);
-    REAL(SYS_futex, ARG(&mapped->squall), FUTEX_WAKE, 1);
-    REAL(SYS_exit_group, 125);
+    for (;;) {
+        REAL(SYS_exit_group, START_FAILED);
+    }
 }
 
 /* The dynamic linker loaded these before any call was trapped. */
@@ -50,28 +48,55 @@ static int report_library(struct dl_phdr_info *object, size_t size, void *contex
     return 0;
 }
 
-__attribute__((constructor)) static void begin(void)
+/* squall's two variables are the last ones. Their pointers become an AT_IGNORE entry, so that the
+ * auxiliary vector still follows the environment directly. Returns the original vector, or NULL if
+ * squall did not start this program. */
+static Elf64_auxv_t *hide_variables(char **variables)
 {
-    const char *number = getenv(SHM_FILE);
-    if (number == NULL) {
+    size_t count = 0;
+    while (variables[count] != NULL) {
+        count++;
+    }
+    if (count < 2 || strncmp(variables[count - 1], SHM_VARIABLE "=", sizeof(SHM_VARIABLE)) != 0) {
+        return NULL;
+    }
+    variables[count - 2] = NULL;
+    variables[count - 1] = POINTER(char, AT_IGNORE);
+    return (Elf64_auxv_t *)&variables[count + 1];
+}
+
+/* The dynamic linker has left random bytes and real times on the stack. */
+__attribute__((noinline)) static void scrub_stack(void)
+{
+    char area[SCRUB_BYTES];
+    memset(area, 0, sizeof(area));
+    __asm__ volatile("" : : "r"(area) : "memory");
+}
+
+__attribute__((constructor)) static void begin(int count, char **words, char **variables)
+{
+    Elf64_auxv_t *vector = hide_variables(variables);
+    (void)count, (void)words;
+    if (vector == NULL) {
         return;
     }
-    const int file = (int)strtol(number, NULL, 10);
-    struct shm *memory = mmap(NULL, sizeof(*memory), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (memory == MAP_FAILED || memory->version != SHM_VERSION) {
-        _exit(125);
+    const long address = REAL(SYS_mmap, SHM_ADDRESS, sizeof(*shm), PROT_READ | PROT_WRITE,
+                              MAP_SHARED | MAP_FIXED_NOREPLACE, SHM_DESCRIPTOR, 0);
+    struct shm *memory = POINTER(struct shm, address);
+    REAL(SYS_close_range, SHM_DESCRIPTOR, UINT32_MAX);
+    if (address != SHM_ADDRESS || memory->version != SHM_VERSION || !trap_begin() ||
+        !filter_begin()) {
+        REAL(SYS_exit_group, START_FAILED);
     }
-    mapped = memory;
-    syscall(SYS_close_range, file, ~0U, 0); /* leave no other descriptor open */
-    unsetenv(SHM_FILE);
-    unsetenv(SHM_PAD);
-    unsetenv("LD_PRELOAD");
+    shm = memory;
+    scheduler_enter(0);
+    shm->has_begun = 1;
+    auxv_rewrite(vector);
     task_begin();
-    libc_begin();
-    seccomp_begin();
-    memory->has_begun = 1;
-    scheduler_begin(memory);
+    limits_begin();
     fd_begin();
     file_begin();
     dl_iterate_phdr(report_library, NULL);
+    scrub_stack();
+    shm->running = 1;
 }

@@ -3,10 +3,11 @@
  * The library that squall loads into the program of each node (LD_PRELOAD). It handles the
  * system calls that would expose the host, with the kernel's convention: a result or -errno.
  * Frequent calls arrive through interposed libc symbols (libc.c). All others, including those
- * that libc makes internally, arrive through a seccomp trap (seccomp.c).
+ * that libc makes internally, arrive through a seccomp trap (trap.c).
  *
- * Handlers can interrupt any code, so they must not allocate or call a function that makes
- * system calls. */
+ * Handlers can interrupt any code, so they must not allocate, use thread-local storage, or call a
+ * function that makes system calls. An invalid pointer ends a handler, and the call fails with
+ * EFAULT. */
 #ifndef SQUALL_PRELOAD_PRELOAD_H
 #define SQUALL_PRELOAD_PRELOAD_H
 
@@ -28,10 +29,8 @@
 
 /* The memory shared with squall; NULL: squall did not start this program. */
 extern struct shm *shm;
-/* The slot of this thread; -1: the scheduler does not manage it. */
-extern _Thread_local int self;
-/* Threads that were created and have not had their first turn. */
-extern uint32_t threads_starting;
+/* The slot of the calling thread. Only the holder of the turn runs. */
+#define self ((int)shm->holder)
 
 static inline struct shm_thread *thread_self(void)
 {
@@ -52,16 +51,25 @@ long real_syscall(long number, const struct syscall_args *args);
 typedef long syscall_handler(const long *arg);
 #define POINTER(type, arg) ((type *)(uintptr_t)(arg))
 /* Indexed by system call number; NULL: the kernel handles the call. */
-extern syscall_handler *const syscall_handlers[];
-extern const uint32_t syscall_count;
+extern syscall_handler *const syscall_handlers[SYSCALL_COUNT];
+/* Makes a system call for an interposed libc function, without a trap. */
 long syscall_dispatch(long number, const struct syscall_args *args);
+/* The same, as a cancellation point of pthread_cancel(3). */
+long syscall_cancellable(long number, const struct syscall_args *args);
+/* Keeps the current call out of the digest and the call count. Handlers call it for files of the
+ * host, whose number and results depend on the host. */
+void syscall_uncounted(void);
 
-#define SIMULATED(name, handler, note) syscall_handler handler;
+#define SIMULATED(name, handler, note)         syscall_handler handler;
+#define REFUSED_BY(name, handler, error, note) syscall_handler handler;
 #include "syscalls.def"
 
 /* For interposed libc functions: makes the call, and converts -errno to -1 and errno. */
 #define DISPATCH(number, ...)                                                                      \
     libc_result(syscall_dispatch(number, &(struct syscall_args){{__VA_ARGS__}}))
+
+#define DISPATCH_BLOCKING(number, ...)                                                             \
+    libc_result(syscall_cancellable(number, &(struct syscall_args){{__VA_ARGS__}}))
 
 static inline long libc_result(long result)
 {
@@ -94,8 +102,11 @@ long flag_check(enum flag_set set, long value);
 #define NO_DESCRIPTORS UINT64_MAX
 
 /* Blocks until the deadline, until shm->events differs from `has_seen`, or until another
- * condition in the thread's slot is met. Returns 0, or -EINTR after a signal. */
+ * condition in the thread's slot is met. Returns 0, or -EINTR if a signal is pending. The handler
+ * of the signal runs when the system call has ended. */
 long scheduler_wait(int64_t until_ns, uint64_t has_seen);
+/* Blocks until the deadline. Returns 0 or -EINTR. */
+long scheduler_sleep(int64_t until_ns);
 /* A handler returns this instead of -EINTR if SA_RESTART applies to the call (signal(7)). */
 #define RESTART_CALL (-512)
 static inline long restartable(long result)
@@ -106,26 +117,13 @@ static inline long restartable(long result)
 void scheduler_yield(void);
 /* Yields after a poll that found nothing. Repeated empty polls let virtual time advance. */
 void scheduler_idle(void);
-/* Takes a sample of a long-running thread. `state` is a hash of its registers. */
-void scheduler_sample(uint64_t state);
 /* Lets squall empty the outbox. The same thread continues afterwards. */
 void scheduler_flush_outbox(void);
-/* Frees the slot of this thread, or all slots of its process, and passes the turn on. */
-void scheduler_leave(bool is_process);
-/* Allocates a runnable slot for a new thread; -1: none is free. */
-int scheduler_new_slot(uint32_t process);
-/* Binds the calling thread to its slot and waits for its first turn. */
-void scheduler_enter(int slot);
-/* Binds the main thread to slot 0, which squall has prepared in the shared `memory`. */
-void scheduler_begin(struct shm *memory);
-/* Sets shm->is_untracked if the caller is not the thread that the scheduler expects: a child of a
- * raw clone(2) or fork(2), or a signal handler that interrupted a parked thread. */
-void scheduler_check_caller(void);
 
 /* Only the thread that has the turn may change the shared memory. */
 static inline bool has_turn(void)
 {
-    return self >= 0 && shm->holder == (uint32_t)self;
+    return shm->holder < SHM_THREADS;
 }
 
 /* Appends a record with all of its data. Flushes the outbox first if it is too full. */
@@ -141,20 +139,14 @@ long host_checked(long result);
 /* The index of the calling process, below SHM_PROCESSES. A later process may reuse it. */
 static inline uint32_t process_self(void)
 {
-    return thread_self()->process % SHM_PROCESSES;
+    return thread_self()->process;
 }
 
-/* Closes the sockets of children that a signal terminated. */
-void task_reap(void);
-/* Converts a real tid, as libc uses it, to the virtual one that gettid() returns. */
-long task_tid(long tid);
-void task_begin(void);
-/* The pid that programs see for a process of the node. */
-int32_t task_pid(uint32_t process);
-/* The slot of the thread with this real or virtual tid; shm->threads: there is none. */
-uint32_t task_slot_of(long tid);
-/* Applies SIGKILL to the process of a thread. It must not be the calling process. */
-void task_kill(const struct shm_thread *thread);
+/* The pid that programs see for a process index. */
+static inline int32_t task_pid(uint32_t process)
+{
+    return shm->process[process].pid;
+}
 
 /* Sends a signal, such as SIGPIPE, to the calling thread. It is delivered when the call ends. */
 void signal_raise(int signal);
@@ -167,25 +159,7 @@ int signal_take(uint64_t signals, siginfo_t *info);
 /* A count that changes whenever a signal is sent to the calling process (EPOLLET). */
 uint32_t signal_changes(void);
 
-extern uint64_t signal_pending;
-extern uint32_t signal_arrivals;
-/* Makes the signal pending if the program accepts it with signalfd or sigtimedwait. False: it does
- * not, so the handler applies. */
-bool signal_queue(int signal);
-int signal_dequeue(uint64_t signals);
-long signal_deliver(void);
-/* Runs the program's SIGSEGV handler, or terminates the process with that signal. */
-void signal_segv(siginfo_t *info, void *context);
-
-/* The context that the current SIGSYS interrupted; NULL outside the handler. */
-extern _Thread_local ucontext_t *seccomp_context;
-
-void libc_begin(void);
-/* Installs the signal handlers and the seccomp filter. */
-void seccomp_begin(void);
-
 void random_fill(void *data, size_t size);
-int64_t time_now(void); /* reads the monotonic clock, and counts the read */
 
 /* True if the value is one that the kernel accepts as a timeout. */
 static inline bool time_is_valid(const struct timespec *time)

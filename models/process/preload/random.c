@@ -3,6 +3,8 @@
  * Random bytes for programs. They come from the seed of the run. */
 #include "preload.h"
 
+#include <sys/random.h>
+
 void random_fill(void *data, size_t size)
 {
     uint8_t *at = data;
@@ -17,6 +19,9 @@ void random_fill(void *data, size_t size)
 
 long sys_getrandom(const long *arg)
 {
+    if (((uint32_t)arg[2] & ~(uint32_t)(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE)) != 0) {
+        return -EINVAL;
+    }
     random_fill(POINTER(void, arg[0]), (size_t)arg[1]);
     return arg[1];
 }

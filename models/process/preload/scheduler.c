@@ -1,100 +1,112 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The library's side of the scheduler, which shm.h explains. Threads block here for futexes,
- * deadlines, descriptors and the disk. */
+ * deadlines, signals, descriptors and the disk. */
 #include "fd.h"
+#include "kernel.h"
 
 #include <linux/futex.h>
-#include <signal.h>
-#include <time.h>
 
-#define SQUALL_CHECK_S 2 /* a parked thread checks this often that squall exists */
-#define IDLE_MAX       3 /* empty polls allowed before virtual time advances */
+/* A thread yields after this many calls. Otherwise threads that nothing waits for, such as a
+ * JVM's compiler threads, would starve. */
+#define CALLS_IN_A_ROW 64
+#define BUSY_CALLS     200 /* calls at one instant, after which the caller sleeps */
+#define CALL_NS        500 /* the CPU time of one call, and the sleep that it adds */
+#define IDLE_MAX       3   /* empty polls allowed before virtual time advances */
 #define IDLE_NS        1000000
 #define SAMPLES        32     /* samples that identify a spin loop */
-#define SAMPLE_NS      200000 /* minimum CPU time between samples */
+#define SAMPLE_NS      200000 /* minimum real CPU time between samples */
 #define STATES_MAX     16     /* distinct register states of a spin loop */
-#define SPINS_MAX      100    /* preemptions allowed without a system call between them */
+#define SPINS_SHORT    100    /* sleeps of IDLE_NS in one loop; each later one is twice as long */
+#define SPINS_MAX      116
 
 struct shm *shm;
-_Thread_local int self = -1;
-uint32_t threads_starting;
-
-void scheduler_check_caller(void)
-{
-    if (self >= 0 && (thread_self()->is_parked != 0 || REAL(SYS_gettid) != thread_self()->tid)) {
-        shm->is_untracked = 1;
-    }
-}
 
 static void give(uint32_t next)
 {
-    scheduler_check_caller();
-    SHM_ASSERT(has_turn());
     SHM_ASSERT(next == SHM_THREADS || shm_can_run(shm, &shm->thread[next]));
-    thread_self()->is_parked = 1;
-    shm->holder = next;
     shm_turn *turn = next == SHM_THREADS ? &shm->squall : &shm->thread[next].turn;
+    shm->holder = next;
     if (shm_give(turn)) {
         REAL(SYS_futex, ARG(turn), FUTEX_WAKE, 1);
     }
 }
 
-/* Waits until an exiting thread is gone. Only then is the memory that it leaves deterministic. */
-static void await_end(void)
+void scheduler_enter(uint32_t slot)
 {
-    while (shm->dying != 0 && REAL(SYS_tgkill, shm->dying_process, shm->dying, 0) == 0) {
-        REAL(SYS_sched_yield);
-    }
-    shm->dying = 0;
-}
-
-static void await(void)
-{
-    shm_turn *turn = &thread_self()->turn;
-    const struct timespec patience = {SQUALL_CHECK_S, 0};
+    shm_turn *turn = &shm->thread[slot].turn;
     while (!shm_take(turn)) {
-        if (REAL(SYS_futex, ARG(turn), FUTEX_WAIT, TURN_AWAITED, ARG(&patience)) == -ETIMEDOUT &&
-            REAL(SYS_kill, shm->squall_pid, 0) == -ESRCH) {
-            REAL(SYS_exit_group, 1);
-        }
+        REAL(SYS_futex, ARG(turn), FUTEX_WAIT, TURN_AWAITED);
     }
-    thread_self()->is_parked = 0;
-    SHM_ASSERT(has_turn());
+    SHM_ASSERT(shm->holder == slot);
     SHM_ASSERT(thread_self()->state != THREAD_FREE);
-    await_end();
 }
 
-static void pass(void)
+static void switch_to(uint32_t next)
 {
     SHM_ASSERT(has_turn());
-    const uint32_t next = shm_pick(shm);
-    if (next != (uint32_t)self) {
+    const uint32_t slot = (uint32_t)self;
+    if (next != slot) {
         give(next);
-        await();
+        scheduler_enter(slot);
     }
+}
+
+void scheduler_yield(void)
+{
+    switch_to(shm_pick(shm));
+}
+
+void scheduler_flush_outbox(void)
+{
+    SHM_ASSERT(shm->reporting == 0);
+    shm->reporting = (uint32_t)self + 1;
+    switch_to(SHM_THREADS);
+}
+
+void scheduler_leave(bool to_squall)
+{
+    SHM_ASSERT(thread_self()->state == THREAD_FREE);
+    give(to_squall ? SHM_THREADS : shm_pick(shm));
+}
+
+/* ------------------------------------------------------------------------------------ blocking */
+
+static void block(enum shm_thread_state state)
+{
+    struct shm_thread *thread = thread_self();
+    SHM_ASSERT(thread->state == THREAD_READY);
+    thread->state = state;
+    scheduler_yield();
+    thread->state = THREAD_READY;
 }
 
 long scheduler_wait(int64_t until_ns, uint64_t has_seen)
 {
     struct shm_thread *thread = thread_self();
     const int64_t event_ns = has_seen == NO_DESCRIPTORS ? SHM_NEVER : timerfd_next();
-    long result = 0;
-    SHM_ASSERT(thread->state == THREAD_READY);
     thread->until_ns = until_ns < event_ns ? until_ns : event_ns;
     thread->has_seen = has_seen;
+    if (thread->awaits_disk == 0 && signal_interrupts()) {
+        return -EINTR;
+    }
     do {
-        thread->state = THREAD_BLOCKED;
-        pass();
-        thread->state = THREAD_READY;
-        result = signal_deliver();
-    } while (result == 0 && !shm_is_due(shm, thread)); /* an ignored signal */
-    return result;
+        block(THREAD_BLOCKED);
+        if (signal_interrupts()) {
+            return -EINTR;
+        }
+    } while (!shm_is_due(shm, thread)); /* another thread has taken the signal */
+    return 0;
 }
 
-void scheduler_yield(void)
+long scheduler_sleep(int64_t until_ns)
 {
-    pass();
+    long result = 0;
+    do {
+        thread_self()->was_woken = 0;
+        result = scheduler_wait(until_ns, NO_DESCRIPTORS);
+    } while (result == 0 && shm->now_ns < until_ns);
+    return result;
 }
 
 void scheduler_idle(void)
@@ -106,28 +118,59 @@ void scheduler_idle(void)
     }
 }
 
-/* Detects spin loops. A thread that polls memory for a change by another thread shows the same
- * few register states in every sample. A thread that computes rarely repeats one. */
-void scheduler_sample(uint64_t state)
+long sys_yield(const long *arg)
+{
+    (void)arg;
+    thread_self()->was_woken = 0;
+    scheduler_idle();
+    return 0;
+}
+
+/* ---------------------------------------------------------------------------------- busy loops */
+
+/* Only squall advances the clock. Once a node has made BUSY_CALLS at one instant, each thread that
+ * makes another one sleeps, so the node becomes idle and the simulation continues. */
+void scheduler_account(bool may_switch)
+{
+    struct shm_thread *thread = thread_self();
+    struct shm_process *process = own_process();
+    thread->cpu_ns += CALL_NS;
+    process->cpu_ns += CALL_NS;
+    if (process->cpu_ns >= process->cpu_timer_ns) {
+        shm_timers_update(shm);
+    }
+    shm->calls++;
+    if (++shm->busy_calls > BUSY_CALLS && may_switch) {
+        thread->until_ns = shm->now_ns + (int64_t)BUSY_CALLS * CALL_NS;
+        block(THREAD_DELAYED);
+    } else if ((shm->calls % CALLS_IN_A_ROW == 0 && may_switch) || thread->is_stopped) {
+        scheduler_yield();
+    }
+}
+
+/* A thread that polls memory shows the same few register states in every sample. A thread that
+ * computes rarely repeats one. Returns the number of earlier sleeps in this loop, or -1. */
+static int count_spins(uint64_t state)
 {
     static struct {
         uint64_t states[STATES_MAX];
         uint32_t count;
         uint32_t samples;
-        uint32_t spins;
-        uint64_t calls;
+        int spins;
+        uint64_t entries;
         int64_t used_ns;
     } seen;
-    struct timespec used;
+    struct timespec used = {0, 0};
     REAL(SYS_clock_gettime, CLOCK_PROCESS_CPUTIME_ID, ARG(&used));
-    const int64_t used_ns = used.tv_sec * NS_PER_S + used.tv_nsec;
-    if (shm->running != (uint32_t)self + 1 || used_ns - seen.used_ns < SAMPLE_NS) {
-        return;
+    const int64_t used_ns = time_add(0, &used);
+    if (used_ns >= seen.used_ns && used_ns - seen.used_ns < SAMPLE_NS) {
+        return -1;
     }
     seen.used_ns = used_ns;
-    if (seen.calls != shm->calls) {
-        seen.count = seen.samples = seen.spins = 0;
-        seen.calls = shm->calls;
+    if (seen.entries != syscall_entries) {
+        seen.count = seen.samples = 0;
+        seen.spins = 0;
+        seen.entries = syscall_entries;
     }
     uint32_t i = 0;
     while (i < seen.count && seen.states[i] != state) {
@@ -135,91 +178,26 @@ void scheduler_sample(uint64_t state)
     }
     if (i == STATES_MAX) {
         seen.count = seen.samples = 0;
-        return;
+        return -1;
     }
     seen.states[i] = state;
     seen.count = i < seen.count ? seen.count : i + 1;
-    if (++seen.samples == SAMPLES && seen.spins < SPINS_MAX) {
-        shm->running = 0;
-        scheduler_wait(shm->now_ns + IDLE_NS, NO_DESCRIPTORS);
-        shm->running = (uint32_t)self + 1;
-        seen.count = seen.samples = 0;
-        seen.spins++;
-        seen.calls = shm->calls;
-    }
-}
-
-void scheduler_flush_outbox(void)
-{
-    SHM_ASSERT(shm->reporting == 0);
-    shm->reporting = (uint32_t)self + 1;
-    give(SHM_THREADS);
-    await();
-}
-
-void scheduler_leave(bool is_process)
-{
-    SHM_ASSERT(has_turn());
-    SHM_ASSERT(thread_self()->state == THREAD_READY);
-    const uint32_t process = thread_self()->process;
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        struct shm_thread *thread = &shm->thread[i];
-        if (thread->process == process && thread->joins == thread_self()->tid) {
-            thread->was_woken =
-                1; /* the kernel clears the tid, but its wake misses this scheduler */
-        }
-        if (i == (uint32_t)self || (is_process && shm->thread[i].process == process)) {
-            shm->thread[i].state = THREAD_FREE;
-        }
-    }
-    shm->dying = is_process ? 0 : thread_self()->tid;
-    shm->dying_process = (int32_t)REAL(SYS_getpid);
-    give(shm_pick(shm));
-}
-
-int scheduler_new_slot(uint32_t process)
-{
-    if (self < 0) { /* a thread that libc created itself is forking */
-        shm->is_untracked = 1;
-    }
-    SHM_ASSERT(has_turn());
-    uint32_t slot = 0;
-    while (slot < SHM_THREADS && shm->thread[slot].state != THREAD_FREE) {
-        slot++;
-    }
-    if (slot == SHM_THREADS) {
+    if (++seen.samples < SAMPLES || seen.spins == SPINS_MAX) {
         return -1;
     }
-    const struct shm_thread *own = thread_self();
-    shm->thread[slot] =
-        (struct shm_thread){.state = THREAD_READY,
-                            .process = process,
-                            .parent = process == own->process ? own->parent : own->process,
-                            .until_ns = SHM_NEVER,
-                            .has_seen = UINT64_MAX};
-    shm->threads = slot < shm->threads ? shm->threads : slot + 1;
-    return (int)slot;
+    seen.count = seen.samples = 0;
+    return seen.spins++;
 }
 
-void scheduler_enter(int slot)
+bool scheduler_sample(uint64_t state)
 {
-    SHM_ASSERT(slot >= 0 && slot < SHM_THREADS);
-    shm->thread[slot].is_parked = 1;
-    shm->thread[slot].tid = (int32_t)REAL(SYS_gettid);
-    self = slot;
-    await();
-    shm->running = (uint32_t)self + 1;
-}
-
-void scheduler_begin(struct shm *memory)
-{
-    shm = memory;
-    scheduler_enter(0);
-}
-
-long sys_yield(const long *arg)
-{
-    (void)arg;
-    scheduler_idle();
-    return 0;
+    const int spins = count_spins(state);
+    if (spins < 0) {
+        return false;
+    }
+    const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
+    const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
+    shm->running = 0;
+    scheduler_sleep(only_timer_helps ? shm->timer_ns : shm->now_ns + sleep_ns);
+    return true;
 }

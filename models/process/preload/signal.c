@@ -1,91 +1,68 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Signals: handlers, masks, kill(2), signalfd(2) and sigtimedwait(2). A signal for another thread
- * is queued in its slot, and delivered when that thread returns from a wait. */
-#include "preload.h"
+ * Signal delivery and the system calls for signals. shm_signal.c generates them. A thread receives
+ * its signals at the end of an intercepted system call, so the point of delivery is
+ * deterministic. */
+#include "kernel.h"
 
-#include <signal.h>
-#include <time.h>
+#define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
+#define SET_BYTES   ((long)sizeof(uint64_t))
+/* The SA_ flags that Linux 6.1 keeps, with SA_RESTORER and SA_EXPOSE_TAGBITS. */
+#define KNOWN_FLAGS                                                                                \
+    (SA_NOCLDSTOP | SA_NOCLDWAIT | SA_SIGINFO | SA_ONSTACK | SA_RESTART | SA_NODEFER |             \
+     SA_RESETHAND | 0x04000800)
 
-#define TRAPS                                                                                      \
-    (UINT64_C(1) << (SIGSYS - 1) | UINT64_C(1) << (SIGSEGV - 1) |                                  \
-     UINT64_C(1) << (SHM_SAMPLE_SIGNAL - 1))
+/* --------------------------------------------------------------------------------------- masks */
 
-/* The kernel's struct sigaction. */
-struct handler {
-    void (*run)(int signal, siginfo_t *info, void *context);
-    unsigned long flags;
-    void *restorer;
-    uint64_t mask;
-};
-static struct handler
-    on_child; /* SIGCHLD, which the kernel would send at a nondeterministic time */
-static struct handler on_fault; /* SIGSEGV, which the library also needs for rdtsc */
-
-static uint64_t wanted;  /* signals accepted with signalfd or sigtimedwait */
-uint64_t signal_pending; /* those of them that are pending */
-uint32_t signal_arrivals;
-
-static bool is_function(const struct handler *handler)
+uint64_t signal_pending_set(void)
 {
-    return handler->run != NULL && (uintptr_t)handler->run != 1; /* SIG_DFL, SIG_IGN */
+    return shm_signal_pending(shm, (uint32_t)self);
 }
 
-void signal_segv(siginfo_t *info, void *context)
+void signal_set_mask(uint64_t mask)
 {
-    static const struct handler usual = {.flags = 0};
-    const struct handler handler = on_fault;
-    if ((handler.flags & SA_RESETHAND) != 0) {
-        on_fault = usual;
-    }
-    if (is_function(&handler)) {
-        handler.run(SIGSEGV, info, context);
-    } else { /* the default action terminates the process */
-        REAL(SYS_rt_sigaction, SIGSEGV, ARG(&usual), 0, sizeof(usual.mask));
-        REAL(SYS_tgkill, REAL(SYS_getpid), REAL(SYS_gettid), SIGSEGV);
+    struct shm_thread *thread = thread_self();
+    thread->blocked = mask & ~UNBLOCKABLE;
+    if (shm->signals != 0) {
+        thread->has_signal = 1;
+        shm_signal_retarget(shm, thread->process);
     }
 }
 
-static bool run_sigchld_handler(void)
+void signal_use_mask(const uint64_t *mask)
 {
-    siginfo_t info = {.si_signo = SIGCHLD};
-    const bool has_handler = is_function(&on_child);
-    if (has_handler) {
-        on_child.run(SIGCHLD, &info, NULL);
+    struct shm_thread *thread = thread_self();
+    if (mask != NULL) {
+        const uint64_t temporary = *mask;
+        thread->saved_mask = thread->blocked;
+        thread->has_saved_mask = 1;
+        signal_set_mask(temporary);
     }
-    return has_handler;
 }
 
-static bool keep_handler(long signal, const long *arg)
+static void restore_mask(void)
 {
-    struct handler *kept = signal == SIGCHLD ? &on_child : &on_fault;
-    if (signal != SIGCHLD && signal != SIGSEGV) {
-        return false;
+    struct shm_thread *thread = thread_self();
+    if (thread->has_saved_mask) {
+        thread->has_saved_mask = 0;
+        signal_set_mask(thread->saved_mask);
     }
-    const struct handler old = *kept;
-    if (arg[1] != 0) {
-        *kept = *POINTER(const struct handler, arg[1]);
-    }
-    if (arg[2] != 0) {
-        *POINTER(struct handler, arg[2]) = old;
-    }
-    return true;
 }
 
-/* Changes the mask that applies when the SIGSYS handler returns. TRAPS cannot be blocked. */
 long sys_sigprocmask(const long *arg)
 {
-    uint64_t mask;
-    if (seccomp_context == NULL) {
+    const uint64_t old = thread_self()->blocked;
+    const int how = (int)arg[0];
+    if (arg[3] != SET_BYTES) {
         return -EINVAL;
     }
-    memcpy(&mask, &seccomp_context->uc_sigmask, sizeof(mask));
-    const uint64_t old = mask;
     if (arg[1] != 0) {
         const uint64_t set = *POINTER(const uint64_t, arg[1]);
-        mask = arg[0] == SIG_BLOCK ? mask | set : arg[0] == SIG_UNBLOCK ? mask & ~set : set;
-        mask &= ~TRAPS;
-        memcpy(&seccomp_context->uc_sigmask, &mask, sizeof(mask));
+        if (how != SIG_BLOCK && how != SIG_UNBLOCK && how != SIG_SETMASK) {
+            return -EINVAL;
+        }
+        const uint64_t kept = how == SIG_SETMASK ? 0 : old & ~set;
+        signal_set_mask(how == SIG_UNBLOCK ? kept : kept | set);
     }
     if (arg[2] != 0) {
         *POINTER(uint64_t, arg[2]) = old;
@@ -93,165 +70,298 @@ long sys_sigprocmask(const long *arg)
     return 0;
 }
 
+long sys_sigpending(const long *arg)
+{
+    const uint64_t pending = signal_pending_set() & thread_self()->blocked;
+    if ((unsigned long)arg[1] > sizeof(pending)) {
+        return -EINVAL;
+    }
+    memcpy(POINTER(void, arg[0]), &pending, (size_t)arg[1]);
+    return 0;
+}
+
 long sys_sigaction(const long *arg)
 {
-    uint64_t handler[4]; /* struct handler; the last word is the mask */
-    if (arg[0] == SIGSYS || keep_handler(arg[0], arg)) {
-        return 0;
+    const int signal = (int)arg[0];
+    if (arg[3] != SET_BYTES || signal < 1 || signal > SHM_SIGNAL_MAX ||
+        (arg[1] != 0 && (SIGNAL_BIT(signal) & UNBLOCKABLE) != 0)) {
+        return -EINVAL;
     }
-    if (arg[1] == 0) {
-        return REAL(SYS_rt_sigaction, arg[0], 0, arg[2], arg[3]);
+    struct shm_action *action = &own_process()->action[signal];
+    const struct shm_action old = *action;
+    if (arg[1] != 0) {
+        const struct shm_action new = *POINTER(const struct shm_action, arg[1]);
+        *action = (struct shm_action){new.handler, new.flags &KNOWN_FLAGS, new.restorer,
+                                      new.mask & ~UNBLOCKABLE};
+        if (shm_signal_effect(own_process(), signal) == SIGNAL_IS_IGNORED) {
+            shm_signal_discard(shm, process_self(), SIGNAL_BIT(signal));
+        }
     }
-    memcpy(handler, POINTER(void, arg[1]), sizeof(handler));
-    handler[3] &= ~TRAPS;
-    return REAL(SYS_rt_sigaction, arg[0], ARG(handler), arg[2], arg[3]);
+    if (arg[2] != 0) {
+        *POINTER(struct shm_action, arg[2]) = old;
+    }
+    return 0;
 }
 
-bool signal_queue(int signal)
+/* ------------------------------------------------------------------------------------ delivery */
+
+/* Signals that were blocked when they arrived may turn out to be ignored, or to stop the process.
+ * Neither interrupts a call. */
+bool signal_interrupts(void)
 {
-    const uint64_t bit = UINT64_C(1) << (signal - 1);
-    uint64_t blocked = 0;
-    REAL(SYS_rt_sigprocmask, SIG_BLOCK, 0, ARG(&blocked), sizeof(blocked));
-    if (((wanted | blocked) & bit) == 0) {
-        return false;
+    struct shm_thread *thread = thread_self();
+    struct shm_process *process = own_process();
+    while (thread->has_signal && process->fatal_signal == 0) {
+        const uint64_t pending = signal_pending_set();
+        const int signal = __builtin_ffsl((long)(pending & ~thread->blocked & ~thread->awaited));
+        siginfo_t info;
+        if (signal == 0) {
+            thread->has_signal = (pending & thread->awaited) != 0;
+            break;
+        }
+        const enum signal_effect effect = shm_signal_effect(process, signal);
+        if (effect == SIGNAL_IS_HANDLED || effect == SIGNAL_TERMINATES) {
+            break;
+        }
+        shm_signal_take(shm, (uint32_t)self, SIGNAL_BIT(signal), &info);
+        if (effect == SIGNAL_STOPS) {
+            shm_process_stop(shm, process, signal);
+            scheduler_yield();
+        }
     }
-    signal_pending |= bit;
-    signal_arrivals++;
-    shm->events++;
-    return true;
+    return thread->has_signal != 0;
 }
 
-/* Removes and returns the lowest pending signal of the set; 0: none is pending. */
-int signal_dequeue(uint64_t signals)
+bool signal_finish_call(long result)
 {
-    const int signal = __builtin_ffsl((long)(signal_pending & signals));
-    signal_pending &= signal != 0 ? ~(UINT64_C(1) << (signal - 1)) : signal_pending;
+    const struct shm_thread *thread = thread_self();
+    if (result == -EINTR || result == RESTART_CALL) {
+        return true;
+    }
+    restore_mask();
+    return thread->has_signal && signal_interrupts();
+}
+
+static void enter_handler(ucontext_t *context, const siginfo_t *info)
+{
+    struct shm_thread *thread = thread_self();
+    struct shm_action *action = &own_process()->action[info->si_signo];
+    const uint64_t itself = (action->flags & SA_NODEFER) != 0 ? 0 : SIGNAL_BIT(info->si_signo);
+    if (!frame_push(context, info, thread->has_saved_mask ? thread->saved_mask : thread->blocked)) {
+        task_end(CLD_KILLED, SIGSEGV);
+    }
+    thread->has_saved_mask = 0;
+    signal_set_mask(thread->blocked | action->mask | itself);
+    if ((action->flags & SA_RESETHAND) != 0) {
+        action->handler = 0;
+    }
+}
+
+/* Moves back to the `syscall` instruction. */
+static void rewind_call(ucontext_t *context, long number)
+{
+    context->uc_mcontext.gregs[REG_RAX] = number;
+    context->uc_mcontext.gregs[REG_RIP] -= 2;
+}
+
+void signal_deliver(ucontext_t *context, long restart)
+{
+    const struct shm_thread *thread = thread_self();
+    const struct shm_process *process = own_process();
+    siginfo_t info;
+    while (signal_interrupts() || thread->has_saved_mask) {
+        if (process->fatal_signal != 0) {
+            task_end(CLD_KILLED, process->fatal_signal);
+        }
+        if (!shm_signal_take(shm, (uint32_t)self, ~thread->blocked, &info)) {
+            restore_mask();
+            continue;
+        }
+        const enum signal_effect effect = shm_signal_effect(process, info.si_signo);
+        if (effect == SIGNAL_TERMINATES) {
+            task_end(CLD_KILLED, info.si_signo);
+        } else if (effect == SIGNAL_STOPS) {
+            shm_process_stop(shm, own_process(), info.si_signo);
+            scheduler_yield();
+        } else if (effect == SIGNAL_IS_HANDLED) {
+            if (restart >= 0 && (process->action[info.si_signo].flags & SA_RESTART) != 0) {
+                rewind_call(context, restart);
+            } else if (restart >= 0) {
+                context->uc_mcontext.gregs[REG_RAX] = -EINTR;
+            }
+            restart = -1;
+            enter_handler(context, &info);
+        }
+    }
+    if (restart >= 0) {
+        rewind_call(context, restart);
+    }
+}
+
+void signal_fault(ucontext_t *context, const siginfo_t *info)
+{
+    if (shm_signal_effect(own_process(), info->si_signo) != SIGNAL_IS_HANDLED ||
+        (thread_self()->blocked & SIGNAL_BIT(info->si_signo)) != 0) {
+        task_end(CLD_KILLED, info->si_signo);
+    }
+    enter_handler(context, info);
+}
+
+/* ------------------------------------------------------------------------------------- sending */
+
+struct shm_signal signal_from_self(uint32_t process, int number, int code)
+{
+    struct shm_signal signal;
+    memset(&signal, 0, sizeof(signal));
+    signal.process = process;
+    signal.thread = SHM_THREADS;
+    signal.info.si_signo = number;
+    signal.info.si_code = code;
+    signal.info.si_pid = own_process()->pid;
+    signal.info.si_uid = SHM_USER;
     return signal;
 }
 
-/* Delivers the signals that were queued for this thread while it was parked. Returns 0 or
- * -EINTR. */
-long signal_deliver(void)
+static long send(const struct shm_signal *signal)
 {
-    struct shm_thread *thread = thread_self();
-    long result = 0;
-    for (int i = 0; thread->signals != 0; i++) {
-        if ((thread->signals >> i & 1) == 0) {
-            continue;
-        }
-        thread->signals &= ~(UINT64_C(1) << i);
-        if (i + 1 == SIGCHLD) {
-            task_reap();
-        }
-        if (signal_queue(i + 1)) {
-            continue;
-        }
-        if (i + 1 == SIGCHLD) {
-            result = run_sigchld_handler() ? -EINTR : result;
-        } else {
-            REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, i + 1);
-            result = -EINTR;
+    const int number = signal->info.si_signo;
+    if (signal->process == SHM_PROCESSES) {
+        return -ESRCH;
+    }
+    if (number < 0 || number > SHM_SIGNAL_MAX) {
+        return -EINVAL;
+    }
+    return number == 0 || shm_signal_send(shm, signal) ? 0 : -EAGAIN;
+}
+
+void signal_raise(int signal)
+{
+    struct shm_signal own = signal_from_self(process_self(), signal, SI_USER);
+    own.thread = (uint32_t)self;
+    send(&own);
+}
+
+long sys_kill(const long *arg)
+{
+    const int64_t pid = (int)arg[0];
+    const int64_t group = pid == 0 ? own_process()->group : -pid;
+    struct shm_signal signal = signal_from_self(SHM_PROCESSES, (int)arg[1], SI_USER);
+    if (pid > 0) {
+        signal.process = task_find_process(pid);
+        return pid == 1 ? -EPERM : send(&signal);
+    }
+    long result = -ESRCH;
+    for (signal.process = 0; signal.process < SHM_PROCESSES; signal.process++) {
+        const struct shm_process *process = &shm->process[signal.process];
+        const bool is_meant = pid == -1 ? process != own_process() : process->group == group;
+        if (process->state != PROCESS_FREE && is_meant) {
+            result = send(&signal);
         }
     }
     return result;
 }
 
-static long send_to(struct shm_thread *thread, long signal)
+/* `ids` are the pid, or 0 for any, and the tid. */
+static long send_to_thread(struct shm_signal signal, const int ids[2])
 {
-    if (signal == 0) {
-        return 0;
+    if (ids[1] <= 0) {
+        return -EINVAL;
     }
-    shm->raised |= UINT64_C(1) << ((signal - 1) & 63);
-    if (signal == SIGKILL && thread->process != thread_self()->process) {
-        task_kill(thread);
-        return 0;
+    signal.thread = task_find_thread(ids[1]);
+    if (signal.thread == SHM_THREADS) {
+        return -ESRCH;
     }
-    if (thread != thread_self()) {
-        thread->signals |= UINT64_C(1) << (signal - 1);
-        return 0;
-    }
-    return signal_queue((int)signal) ? 0 : REAL(SYS_tgkill, REAL(SYS_getpid), thread->tid, signal);
-}
-
-long sys_kill(const long *arg)
-{
-    const long pid = (int)arg[0] > 0 ? arg[0] : shm->process_first;
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        struct shm_thread *thread = &shm->thread[i];
-        if (thread->state != THREAD_FREE && task_pid(thread->process) == pid) {
-            return send_to(thread, arg[1]);
-        }
-    }
-    return -ESRCH;
-}
-
-static long send_to_thread(long tid, long signal)
-{
-    const uint32_t slot = task_slot_of(tid);
-    return slot < shm->threads ? send_to(&shm->thread[slot], signal) : -ESRCH;
+    signal.process = shm->thread[signal.thread].process;
+    return ids[0] != 0 && shm->process[signal.process].pid != ids[0] ? -ESRCH : send(&signal);
 }
 
 long sys_tkill(const long *arg)
 {
-    return send_to_thread(arg[0], arg[1]);
+    return send_to_thread(signal_from_self(0, (int)arg[1], SI_TKILL), (int[]){0, (int)arg[0]});
 }
 
 long sys_tgkill(const long *arg)
 {
-    return send_to_thread(arg[1], arg[2]);
+    return (int)arg[0] <= 0 ? -EINVAL
+                            : send_to_thread(signal_from_self(0, (int)arg[2], SI_TKILL),
+                                             (int[]){(int)arg[0], (int)arg[1]});
 }
 
-/* pause and sigsuspend. Only a thread of this node can send the signal. */
-long sys_pause(const long *arg)
+/* A process may not pose as the kernel or as kill(2), except to itself. */
+static bool is_forged(const siginfo_t *info, int target)
 {
-    (void)arg;
-    return scheduler_wait(SHM_NEVER, NO_DESCRIPTORS);
+    return (info->si_code >= 0 || info->si_code == SI_TKILL) && target != thread_self()->tid;
 }
 
-long sys_sigtimedwait(const long *arg)
+long sys_sigqueueinfo(const long *arg)
 {
-    const uint64_t signals = *POINTER(const uint64_t, arg[0]);
-    const struct timespec *delay = POINTER(const struct timespec, arg[2]);
-    const int64_t until_ns =
-        delay == NULL ? SHM_NEVER : shm->now_ns + delay->tv_sec * NS_PER_S + delay->tv_nsec;
-    wanted |= signals;
-    while ((signal_pending & signals) == 0) {
-        if (until_ns <= shm->now_ns) {
-            return -EAGAIN;
-        }
-        if (scheduler_wait(until_ns, shm->events) == -EINTR) {
-            return -EINTR;
-        }
+    const int pid = (int)arg[0];
+    struct shm_signal signal = {pid > 0 ? task_find_process(pid) : SHM_PROCESSES, SHM_THREADS,
+                                *POINTER(const siginfo_t, arg[2])};
+    signal.info.si_signo = (int)arg[1];
+    return is_forged(&signal.info, pid) ? -EPERM : send(&signal);
+}
+
+long sys_tgsigqueueinfo(const long *arg)
+{
+    struct shm_signal signal = {.info = *POINTER(const siginfo_t, arg[3])};
+    signal.info.si_signo = (int)arg[2];
+    if ((int)arg[0] <= 0) {
+        return -EINVAL;
     }
-    const int signal = signal_dequeue(signals);
-    if (POINTER(siginfo_t, arg[1]) != NULL) {
-        *POINTER(siginfo_t, arg[1]) = (siginfo_t){.si_signo = signal};
-    }
-    return signal;
+    return is_forged(&signal.info, (int)arg[1])
+               ? -EPERM
+               : send_to_thread(signal, (int[]){(int)arg[0], (int)arg[1]});
 }
 
-void signal_raise(int signal)
-{
-    send_to(thread_self(), signal);
-}
-
-void signal_use_mask(const uint64_t *mask)
-{
-    (void)mask;
-}
-
-uint64_t signal_pending_set(void)
-{
-    return signal_pending;
-}
+/* ------------------------------------------------------------------------------------- waiting */
 
 int signal_take(uint64_t signals, siginfo_t *info)
 {
-    *info = (siginfo_t){.si_signo = signal_dequeue(signals)};
-    return info->si_signo;
+    return shm_signal_take(shm, (uint32_t)self, signals & ~UNBLOCKABLE, info) ? info->si_signo : 0;
 }
 
 uint32_t signal_changes(void)
 {
-    return signal_arrivals;
+    return own_process()->signals_sent;
+}
+
+long sys_pause(const long *arg)
+{
+    (void)arg;
+    return scheduler_sleep(SHM_NEVER);
+}
+
+long sys_sigsuspend(const long *arg)
+{
+    if (arg[1] != SET_BYTES || arg[0] == 0) {
+        return arg[1] != SET_BYTES ? -EINVAL : -EFAULT;
+    }
+    signal_use_mask(POINTER(const uint64_t, arg[0]));
+    return scheduler_sleep(SHM_NEVER);
+}
+
+long sys_sigtimedwait(const long *arg)
+{
+    const struct timespec *delay = POINTER(const struct timespec, arg[2]);
+    struct shm_thread *thread = thread_self();
+    siginfo_t info;
+    if (arg[3] != SET_BYTES || (delay != NULL && !time_is_valid(delay))) {
+        return -EINVAL;
+    }
+    const uint64_t signals = *POINTER(const uint64_t, arg[0]) & ~UNBLOCKABLE;
+    const int64_t until_ns = time_deadline(delay);
+    long result = 0;
+    if ((signal_pending_set() & signals) == 0 && until_ns > shm->now_ns) {
+        thread->awaited = signals;
+        result = scheduler_sleep(until_ns);
+        thread->awaited = 0;
+    }
+    if (signal_take(signals, &info) == 0) {
+        return result == -EINTR ? -EINTR : -EAGAIN;
+    }
+    if (arg[1] != 0) {
+        *POINTER(siginfo_t, arg[1]) = info;
+    }
+    return info.si_signo;
 }

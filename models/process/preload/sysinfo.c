@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The simulated machine as programs query it: one CPU, fixed memory and disk sizes, and no resource
- * usage. */
-#include "preload.h"
+ * The simulated machine as programs query it: one CPU, one NUMA node and a fixed memory size. */
+#include "kernel.h"
 
-#include <sched.h>
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 #include <sys/utsname.h>
 
-#define MEMORY (UINT64_C(4) << 30)
+#define MEMORY  (UINT64_C(4) << 30)
+#define TICK_NS (NS_PER_S / 100)
 
-/* One CPU and one NUMA node. */
 long sys_getcpu(const long *arg)
 {
     for (int i = 0; i < 2; i++) {
@@ -23,21 +21,51 @@ long sys_getcpu(const long *arg)
     return 0;
 }
 
-long sys_affinity(const long *arg)
+long sys_get_mempolicy(const long *arg)
 {
-    const size_t size = (size_t)arg[1] < sizeof(long) ? (size_t)arg[1] : sizeof(long);
-    memset(POINTER(void, arg[2]), 0, (size_t)arg[1]);
-    *POINTER(uint8_t, arg[2]) = 1;
-    return (long)size;
+    const long has_node = arg[3] & 4; /* MPOL_F_MEMS_ALLOWED */
+    if (arg[0] != 0) {
+        *POINTER(int, arg[0]) = 0;
+    }
+    if (arg[1] != 0 && arg[2] > 1) {
+        memset(POINTER(void, arg[1]), 0, ((size_t)arg[2] + 62) / 64 * sizeof(long));
+        *POINTER(long, arg[1]) = has_node != 0;
+    }
+    return 0;
+}
+
+/* The host decides which pages are resident, so all of them appear to be. */
+long sys_mincore(const long *arg)
+{
+    const long result = REAL(SYS_mincore, arg[0], arg[1], arg[2]);
+    if (result == 0) {
+        memset(POINTER(void, arg[2]), 1, ((size_t)arg[1] + PAGE_BYTES - 1) / PAGE_BYTES);
+    }
+    return result;
+}
+
+/* The CPU has no memory protection keys. */
+long sys_pkey(const long *arg)
+{
+    (void)arg;
+    return shm->call == SYS_pkey_alloc ? -ENOSPC : -EINVAL;
+}
+
+long sys_personality(const long *arg)
+{
+    return (uint32_t)arg[0] == UINT32_MAX || (uint32_t)arg[0] == 0
+               ? 0
+               : outbox_refuse(REFUSAL_UNSUPPORTED, "a change", EINVAL);
 }
 
 long sys_sysinfo(const long *arg)
 {
-    *POINTER(struct sysinfo, arg[0]) = (struct sysinfo){.uptime = shm->now_ns / NS_PER_S,
-                                                        .totalram = MEMORY,
-                                                        .freeram = MEMORY / 2,
-                                                        .procs = 1,
-                                                        .mem_unit = 1};
+    struct sysinfo *info = memset(POINTER(void, arg[0]), 0, sizeof(*info));
+    info->uptime = shm->now_ns / NS_PER_S;
+    info->totalram = MEMORY;
+    info->freeram = MEMORY / 2;
+    info->procs = 1;
+    info->mem_unit = 1;
     return 0;
 }
 
@@ -50,39 +78,33 @@ long sys_uname(const long *arg)
     }
     memset(name, 0, sizeof(*name));
     memcpy(name->sysname, "Linux", 6);
-    for (size_t i = 0; own[i] != '\0' && i < sizeof(name->nodename) - 1; i++) {
-        name->nodename[i] = own[i];
-    }
+    memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));
     memcpy(name->release, "6.1.0", 6);
     memcpy(name->version, "#1 SMP", 7);
     memcpy(name->machine, "x86_64", 7);
     return 0;
 }
 
-/* CPU time is not simulated, so programs have used none. */
 long sys_times(const long *arg)
 {
-    if (POINTER(struct tms, arg[0]) != NULL) {
-        memset(POINTER(void, arg[0]), 0, sizeof(struct tms));
+    if (arg[0] != 0) {
+        *POINTER(struct tms, arg[0]) =
+            (struct tms){.tms_utime = own_process()->cpu_ns / TICK_NS,
+                         .tms_cutime = own_process()->children_cpu_ns / TICK_NS};
     }
-    return time_now() / (NS_PER_S / 100);
+    return shm->now_ns / TICK_NS;
 }
 
 long sys_getrusage(const long *arg)
 {
-    memset(POINTER(void, arg[1]), 0, sizeof(struct rusage));
-    return 0;
-}
-
-/* The kernel's encoding of the nice value 0. */
-long sys_getpriority(const long *arg)
-{
-    (void)arg;
-    return 20;
-}
-
-long sys_getparam(const long *arg)
-{
-    POINTER(struct sched_param, arg[1])->sched_priority = 0;
+    const int64_t cpu_ns[] = {own_process()->children_cpu_ns, own_process()->cpu_ns,
+                              thread_self()->cpu_ns};
+    const int who = (int)arg[0];
+    if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) {
+        return -EINVAL;
+    }
+    const struct timespec used = time_split(cpu_ns[who - RUSAGE_CHILDREN]);
+    *POINTER(struct rusage, arg[1]) =
+        (struct rusage){.ru_utime = {used.tv_sec, used.tv_nsec / NS_PER_US}};
     return 0;
 }

@@ -19,6 +19,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -40,12 +41,12 @@ static long refuse(const long *arg)
 }
 
 syscall_handler *const syscall_handlers[SYSCALL_COUNT] = {
-#define SIMULATED(name, handler, note) [SYS_##name] = (handler),
-#define IGNORED(name, note)            [SYS_##name] = ignore,
-#define REFUSED(name, error, note)     [SYS_##name] = refuse,
+#define SIMULATED(name, handler, note)         [SYS_##name] = (handler),
+#define IGNORED(name, note)                    [SYS_##name] = ignore,
+#define REFUSED(name, error, note)             [SYS_##name] = refuse,
+#define REFUSED_BY(name, handler, error, note) [SYS_##name] = (handler),
 #include "syscalls.def"
 };
-const uint32_t syscall_count = SYSCALL_COUNT;
 
 /* --------------------------------------------------------------------------------------- flags */
 

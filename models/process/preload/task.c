@@ -1,275 +1,248 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Threads and processes of a node: creation, exit, wait(2) and virtual ids. A forked process has
- * its own thread slots and inherits the parent's sockets. execve(2) is refused, because the
- * seccomp filter would trap the new program before this library is loaded. */
+ * Creation and exit of threads and processes. Programs, including their libc, see only virtual
+ * ids, which count up from SHM_FIRST_PID. A process always ends in one of its own threads, while
+ * that has the turn, also when a signal kills it. */
 #include "fd.h"
 #include "file.h"
+#include "kernel.h"
 
 #include <dlfcn.h>
-#include <pthread.h>
-#include <signal.h>
-#include <sys/mman.h>
+#include <linux/sched.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
-#include <sys/types.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
-#define PROCESSES_MAX 64
-#define TIDS_FIRST    100000 /* base of the virtual tids of threads other than main threads */
+#define SHARING        (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD)
+#define RSEQ_BYTES     32
+#define RSEQ_SIGNATURE 0x53053053 /* of glibc on x86-64 */
 
-typedef void *routine(void *argument);
-
-/* The dynamic linker finds these symbols before those of libc. */
-int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict attributes,
-                       routine *run, void *restrict argument) AS(pthread_create);
-pid_t own_fork(void) AS(fork);
-
-/* The arguments of thread_start, by slot. */
-static struct start_args {
-    routine *run;
-    void *argument;
-    int slot;
-} thread_starts[SHM_THREADS];
-
-/* Children of this process, in order of creation. */
-static struct child {
-    int32_t pid; /* real pid; 0: none */
-    uint32_t process;
-    bool is_open; /* its descriptors are not closed yet */
-} children[PROCESSES_MAX];
-
-static int32_t own_pid; /* real pid */
-static int child_slot;  /* slot of the process being forked */
-static bool is_forking; /* inside own_fork, which counts the references to sockets */
-
-static void *thread_start(void *argument)
+uint32_t task_find_thread(long tid)
 {
-    const struct start_args start_args = *(const struct start_args *)argument;
-    scheduler_enter(start_args.slot);
-    SHM_ASSERT(threads_starting > 0);
-    threads_starting--;
-    return start_args.run(start_args.argument);
-}
-
-int own_pthread_create(pthread_t *restrict id, const pthread_attr_t *restrict attributes,
-                       routine *run, void *restrict argument)
-{
-    static int (*real)(pthread_t *, const pthread_attr_t *, routine *, void *);
-    if (real == NULL) {
-        void *symbol = dlsym(RTLD_NEXT, "pthread_create");
-        memcpy(&real, &symbol, sizeof(real));
+    if ((int)tid == 0) {
+        return (uint32_t)self;
     }
-    if (shm == NULL || self < 0) {
-        return real(id, attributes, run, argument);
-    }
-    const int slot = scheduler_new_slot(thread_self()->process);
-    if (slot < 0) {
-        return EAGAIN;
-    }
-    thread_starts[slot] = (struct start_args){run, argument, slot};
-    threads_starting++;
-    const int result = real(id, attributes, thread_start, &thread_starts[slot]);
-    if (result != 0) {
-        shm->thread[slot].state = THREAD_FREE;
-        threads_starting--;
-        shm->host_errno = result == EAGAIN ? result : shm->host_errno;
-    }
-    return result;
-}
-
-static void before_fork(void)
-{
-    if (shm != NULL && !is_forking) { /* libc forks by itself, as in daemon(3) */
-        shm->is_untracked = 1;
-    }
-    child_slot = shm == NULL ? -1 : scheduler_new_slot(++shm->processes);
-    if (child_slot >= 0) {
-        fd_fork(process_self(), shm->processes % SHM_PROCESSES);
-        file_fork(process_self(), shm->processes % SHM_PROCESSES);
-    }
-}
-
-static void in_child(void)
-{
-    if (child_slot >= 0) {
-        own_pid = (int32_t)REAL(SYS_getpid);
-        REAL(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
-        memset(children, 0, sizeof(children));
-        scheduler_enter(child_slot);
-    }
-}
-
-int32_t task_pid(uint32_t process)
-{
-    return shm->process_first + (int32_t)process - 1;
-}
-
-pid_t own_fork(void)
-{
-    static pid_t (*real)(void);
-    if (real == NULL) {
-        void *symbol = dlsym(RTLD_NEXT, "fork");
-        memcpy(&real, &symbol, sizeof(real));
-    }
-    if (shm == NULL) {
-        return real();
-    }
-    is_forking = true;
-    const pid_t pid = real();
-    is_forking = false;
-    if (pid <= 0) {
-        shm->host_errno = pid < 0 ? errno : shm->host_errno;
-        return pid;
-    }
-    for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
-        if (children[i].pid == 0 && !children[i].is_open) {
-            children[i] = (struct child){pid, shm->thread[child_slot].process, true};
-            break;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        if (shm->thread[slot].state != THREAD_FREE && shm->thread[slot].tid == (int)tid) {
+            return slot;
         }
     }
-    return task_pid(shm->thread[child_slot].process);
+    return SHM_THREADS;
+}
+
+uint32_t task_find_process(long id)
+{
+    const uint32_t slot = task_find_thread(id);
+    if (slot != SHM_THREADS) {
+        return shm->thread[slot].process;
+    }
+    uint32_t index = 0;
+    while (index < SHM_PROCESSES &&
+           (shm->process[index].state == PROCESS_FREE || shm->process[index].pid != (int)id)) {
+        index++;
+    }
+    return index;
+}
+
+/* ---------------------------------------------------------------------------- the first thread */
+
+/* libc has stored the real tid in its thread descriptor. It describes that field for debuggers. */
+static int32_t *libc_tid(void)
+{
+    int32_t *address = NULL;
+    if (REAL(SYS_prctl, PR_GET_TID_ADDRESS, ARG(&address)) == 0) {
+        return address;
+    }
+    const uint32_t *field = dlsym(RTLD_DEFAULT, "_thread_db_pthread_tid");
+    return field != NULL ? POINTER(int32_t, ARG(__builtin_thread_pointer()) + field[2]) : NULL;
+}
+
+/* The kernel would keep writing the number of the real CPU into the program's memory. */
+static void unregister_rseq(void)
+{
+    extern const ptrdiff_t rseq_offset __asm__("__rseq_offset")
+        __attribute__((weak, visibility("default")));
+    if (&rseq_offset != NULL) {
+        REAL(SYS_rseq, ARG(__builtin_thread_pointer()) + rseq_offset, RSEQ_BYTES, 1,
+             RSEQ_SIGNATURE);
+    }
 }
 
 void task_begin(void)
 {
-    own_pid = (int32_t)REAL(SYS_getpid);
-    pthread_atfork(before_fork, NULL, in_child);
+    struct shm_thread *thread = thread_self();
+    int32_t *tid = libc_tid();
+    size_t size = 0;
+    if (tid != NULL) {
+        *tid = thread->tid;
+    }
+    thread->clear_tid = (uintptr_t)tid;
+    REAL(SYS_set_tid_address, ARG(&private_self()->is_alive));
+    REAL(SYS_get_robust_list, 0, ARG(&thread->robust_list), ARG(&size));
+    REAL(SYS_set_robust_list, 0, (long)size);
+    unregister_rseq();
 }
 
-long sys_exit(const long *arg)
+/* ------------------------------------------------------------------------------------ creation */
+
+/* A disk response still arrives in the slot of a thread that was killed. */
+static uint32_t free_slot(void)
 {
-    if (REAL(SYS_getpid) == own_pid) {
-        scheduler_leave(false);
+    uint32_t slot = 0;
+    while (slot < SHM_THREADS &&
+           (shm->thread[slot].state != THREAD_FREE || shm->thread[slot].awaits_disk != 0)) {
+        slot++;
     }
-    return REAL(SYS_exit, arg[0]);
+    return slot;
 }
 
-/* A vfork child, which shares memory until execve, does not count as a process of the node. */
-long sys_exit_group(const long *arg)
+static uint32_t free_process(void)
 {
-    if (REAL(SYS_getpid) == own_pid) {
-        if (thread_self()->process != 1) {
-            fd_exit(process_self()); /* so that peers see the close at a deterministic time */
-        }
-        shm->events++;
-        if (thread_self()->process == 1) {
-            outbox_add(&(struct shm_record){.kind = RECORD_EXIT, .word = (uint32_t)arg[0]}, NULL);
-        } else {
-            shm_notify_parent(shm, thread_self()->parent);
-        }
-        scheduler_leave(true);
+    uint32_t index = 0;
+    while (index < SHM_PROCESSES && shm->process[index].state != PROCESS_FREE) {
+        index++;
     }
-    return REAL(SYS_exit_group, arg[0]);
+    return index;
 }
 
-static bool is_running(uint32_t process)
+static void start_process(struct shm_process *child, const struct clone_args *request)
 {
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        if (shm->thread[i].state != THREAD_FREE && shm->thread[i].process == process) {
-            return true;
-        }
-    }
-    return false;
+    const struct shm_process *parent = own_process();
+    const uint32_t index = (uint32_t)(child - shm->process);
+    *child = (struct shm_process){.state = PROCESS_LIVE,
+                                  .parent = process_self(),
+                                  .pid = shm->last_id,
+                                  .group = parent->group,
+                                  .session = parent->session,
+                                  .exit_signal = (int32_t)request->exit_signal,
+                                  .nice = parent->nice,
+                                  .cpu_timer_ns = SHM_NEVER};
+    memcpy(child->limit, parent->limit, sizeof(child->limit));
+    memcpy(child->action, parent->action, sizeof(child->action));
+    fd_fork(process_self(), index);
+    file_fork(process_self(), index);
 }
 
-/* Reports to squall if an external signal, such as the OOM killer's, terminated the child. */
-static void check_death(const struct child *child)
+static void start_thread(struct shm_thread *child, uint32_t process,
+                         const struct clone_args *request)
 {
-    siginfo_t info = {.si_pid = 0};
-    if (child->pid != 0 &&
-        REAL(SYS_waitid, P_PID, child->pid, ARG(&info), WEXITED | WNOHANG | WNOWAIT, 0) == 0 &&
-        info.si_pid != 0 && info.si_code != CLD_EXITED && shm_is_host_signal(shm, info.si_status)) {
-        shm->host_signal = info.si_status;
+    const struct shm_thread *parent = thread_self();
+    const uint32_t slot = (uint32_t)(child - shm->thread);
+    *child = (struct shm_thread){
+        .state = THREAD_READY,
+        .process = process,
+        .tid = shm->last_id,
+        .until_ns = SHM_NEVER,
+        .has_seen = NO_DESCRIPTORS,
+        .blocked = parent->blocked,
+        .has_signal = 1,
+        .clear_tid = (request->flags & CLONE_CHILD_CLEARTID) != 0 ? request->child_tid : 0};
+    if (process != parent->process) {
+        child->stack_base = parent->stack_base;
+        child->stack_size = parent->stack_size;
+        child->stack_flags = parent->stack_flags;
     }
+    shm->threads = slot < shm->threads ? shm->threads : slot + 1;
 }
 
-void task_reap(void)
+static long check_clone(const struct clone_args *request)
 {
-    for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
-        struct child *child = &children[i];
-        if (!child->is_open || is_running(child->process)) {
-            continue;
-        }
-        check_death(child);
-        fd_exit(child->process % SHM_PROCESSES);
-        file_exit(child->process % SHM_PROCESSES);
-        child->is_open = false;
+    const uint64_t sharing = request->flags & SHARING;
+    if (request->exit_signal > SHM_SIGNAL_MAX || request->flags >> 32 != 0) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "these arguments", EINVAL);
     }
+    if (sharing != 0 && sharing != SHARING) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "partly shared state", EACCES);
+    }
+    return flag_check(FLAGS_CLONE, (long)request->flags);
 }
 
-/* Returns a terminated child that matches `pid` as in wait4(2), or NULL. `has_one` is set if any
- * child matches. */
-static struct child *find_dead(long pid, bool *has_one)
+/* After vfork(2) the parent waits, although the child has a copy of its memory. */
+static void await_exit(const struct shm_process *child, int32_t pid)
 {
-    *has_one = false;
-    for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
-        struct child *child = &children[i];
-        if (child->pid != 0 && (pid <= 0 || pid == task_pid(child->process))) {
-            *has_one = true;
-            if (!is_running(child->process)) {
-                return child;
-            }
-        }
+    const uint64_t mask = thread_self()->blocked;
+    signal_set_mask(UINT64_MAX);
+    while (child->state == PROCESS_LIVE && child->pid == pid &&
+           scheduler_wait(SHM_NEVER, shm->events) == 0) {
     }
-    return NULL;
+    signal_set_mask(mask);
 }
 
-static struct child *wait_for(long pid, long options, long *result)
+/* request->stack is the initial stack pointer. */
+static long create(const struct clone_args *request)
 {
-    bool has_one = false;
-    struct child *child = find_dead(pid, &has_one);
-    *result = has_one ? 0 : -ECHILD;
-    while (child == NULL && has_one && (options & WNOHANG) == 0) {
-        if (scheduler_wait(SHM_NEVER, shm->events) == -EINTR) {
-            *result = -EINTR;
-            return NULL;
-        }
-        child = find_dead(pid, &has_one);
+    const bool is_thread = (request->flags & CLONE_THREAD) != 0;
+    const long error = check_clone(request);
+    if (error != 0) {
+        return error;
     }
-    if (child != NULL) {
-        check_death(child);
+    if (shm->unreaped != 0) { /* real threads of an ended process may still wait in free slots */
+        scheduler_flush_outbox();
     }
-    return child;
+    const uint32_t slot = free_slot();
+    const uint32_t index = is_thread ? process_self() : free_process();
+    if (slot == SHM_THREADS || index == SHM_PROCESSES) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "too many threads or processes", EAGAIN);
+    }
+    const int32_t id = ++shm->last_id;
+    if ((request->flags & CLONE_PARENT_SETTID) != 0) {
+        *POINTER(int32_t, request->parent_tid) = id;
+    }
+    if (!is_thread) {
+        start_process(&shm->process[index], request);
+    }
+    start_thread(&shm->thread[slot], index, request);
+    const long real_tid = trap_clone(&(struct trap_clone){
+        .slot = slot,
+        .is_thread = is_thread,
+        .has_tls = (request->flags & CLONE_SETTLS) != 0,
+        .tls = (long)request->tls,
+        .stack = (long)request->stack,
+        .child_tid = (request->flags & CLONE_CHILD_SETTID) != 0 ? (long)request->child_tid : 0});
+    if (real_tid < 0) { /* a host error: squall ends the run, and never returns the turn */
+        shm->host_errno = (int32_t)-real_tid;
+        scheduler_flush_outbox();
+    }
+    shm->thread[slot].real_tid = (int32_t)real_tid;
+    if (!is_thread) {
+        shm->process[index].real_pid = (int32_t)real_tid;
+    }
+    if (!is_thread && (request->flags & CLONE_VFORK) != 0) {
+        await_exit(&shm->process[index], id);
+    }
+    return id;
 }
 
-long sys_wait4(const long *arg)
+long sys_clone(const long *arg)
 {
-    long result = 0;
-    struct child *child = wait_for((int)arg[0], arg[2], &result);
-    if (child == NULL) {
-        return result == -ECHILD ? REAL(SYS_wait4, arg[0], arg[1], arg[2], arg[3]) : result;
-    }
-    const uint32_t process = child->process;
-    if (POINTER(struct rusage, arg[3]) != NULL) {
-        memset(POINTER(struct rusage, arg[3]), 0, sizeof(struct rusage));
-    }
-    result = REAL(SYS_wait4, child->pid, arg[1], 0, 0); /* it is exiting: no virtual time passes */
-    child->pid = 0;
-    return result < 0 ? result : task_pid(process);
+    return create(&(struct clone_args){.flags = (uint32_t)arg[0] & ~(uint32_t)CSIGNAL,
+                                       .exit_signal = (uint64_t)arg[0] & CSIGNAL,
+                                       .stack = (uint64_t)arg[1],
+                                       .parent_tid = (uint64_t)arg[2],
+                                       .child_tid = (uint64_t)arg[3],
+                                       .tls = (uint64_t)arg[4]});
 }
 
-long sys_waitid(const long *arg)
+long sys_clone3(const long *arg)
 {
-    long result = 0;
-    siginfo_t *info = POINTER(siginfo_t, arg[2]);
-    const long pid = arg[0] == P_PID ? (int)arg[1] : -1;
-    struct child *child = wait_for(pid, arg[3], &result);
-    if (child == NULL) {
-        if (result == 0 && info != NULL) {
-            memset(info, 0, sizeof(*info));
-        }
-        return result == -ECHILD ? REAL(SYS_waitid, arg[0], arg[1], arg[2], arg[3], arg[4])
-                                 : result;
+    struct clone_args request = {0};
+    const size_t size = (size_t)arg[1];
+    if (size < CLONE_ARGS_SIZE_VER0) {
+        return -EINVAL;
     }
-    const uint32_t process = child->process;
-    result = REAL(SYS_waitid, P_PID, child->pid, arg[2], arg[3], 0);
-    if (result == 0 && info != NULL) {
-        info->si_pid = task_pid(process);
-    }
-    child->pid = (arg[3] & WNOWAIT) != 0 ? child->pid : 0;
-    return result;
+    memcpy(&request, POINTER(void, arg[0]), size < sizeof(request) ? size : sizeof(request));
+    request.stack += request.stack_size;
+    return request.set_tid_size != 0 ? -EPERM : create(&request);
+}
+
+long sys_fork(const long *arg)
+{
+    (void)arg;
+    return create(&(struct clone_args){.exit_signal = SIGCHLD});
+}
+
+long sys_vfork(const long *arg)
+{
+    (void)arg;
+    return create(&(struct clone_args){.flags = CLONE_VFORK, .exit_signal = SIGCHLD});
 }
 
 long sys_execve(const long *arg)
@@ -278,72 +251,109 @@ long sys_execve(const long *arg)
     return outbox_refuse(REFUSAL_PROGRAM, POINTER(const char, path), EACCES);
 }
 
-/* The victim is parked, and never gets the turn again. */
-void task_kill(const struct shm_thread *thread)
+long sys_set_tid_address(const long *arg)
 {
-    SHM_ASSERT(thread->state != THREAD_FREE && thread->process != thread_self()->process);
-    const uint32_t process = thread->process;
-    for (uint32_t i = 0; i < PROCESSES_MAX; i++) {
-        if (children[i].pid != 0 && children[i].process == process) {
-            REAL(SYS_kill, children[i].pid, SIGKILL);
-            REAL(SYS_waitid, P_PID, children[i].pid, 0, WEXITED | WNOWAIT, 0);
+    thread_self()->clear_tid = (uint64_t)arg[0];
+    return thread_self()->tid;
+}
+
+/* ---------------------------------------------------------------------------------------- exit */
+
+/* init adopts the children, and reaps them. */
+static void orphan_children(void)
+{
+    for (uint32_t index = 0; index < SHM_PROCESSES; index++) {
+        struct shm_process *child = &shm->process[index];
+        if (child->state == PROCESS_FREE || child->parent != process_self()) {
+            continue;
+        }
+        child->parent = SHM_PROCESSES;
+        if (child->state == PROCESS_ZOMBIE) {
+            child->state = PROCESS_FREE;
+        } else if (child->orphan_signal != 0) {
+            const struct shm_signal signal = signal_from_self(index, child->orphan_signal, SI_USER);
+            shm_signal_send(shm, &signal);
         }
     }
-    shm_reap(shm, process);
-    shm_notify_parent(shm, thread->parent);
 }
 
-/* The result of gettid() for a slot. For a main thread it equals that of getpid(). */
-static int32_t virtual_tid(uint32_t slot)
+static bool is_awaited(const struct shm_process *process)
 {
-    const struct shm_thread *thread = &shm->thread[slot];
-    return thread->tid == own_pid ? task_pid(thread->process) : TIDS_FIRST + (int32_t)slot;
-}
-
-/* libc uses real tids, and programs use the virtual ones from gettid(). */
-uint32_t task_slot_of(long tid)
-{
-    uint32_t i = 0;
-    while (i < shm->threads && (shm->thread[i].state == THREAD_FREE ||
-                                (shm->thread[i].tid != tid && virtual_tid(i) != tid))) {
-        i++;
+    if (process->parent == SHM_PROCESSES) {
+        return false;
     }
-    return i;
+    const struct shm_action *action = &shm->process[process->parent].action[SIGCHLD];
+    return process->exit_signal != SIGCHLD ||
+           (action->handler != 1 && (action->flags & SA_NOCLDWAIT) == 0);
 }
 
-long task_tid(long tid)
+void task_end(int event, int status)
 {
-    const uint32_t slot = task_slot_of(tid);
-    return slot < shm->threads ? virtual_tid(slot) : tid;
+    const uint32_t index = process_self();
+    struct shm_process *process = own_process();
+    const bool is_first = process->pid == SHM_FIRST_PID;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        struct shm_thread *thread = &shm->thread[slot];
+        if (thread->state != THREAD_FREE && thread->process == index && slot != (uint32_t)self) {
+            thread->state = THREAD_FREE;
+            futex_exit(thread);
+        }
+    }
+    futex_exit(thread_self());
+    fd_exit(index);
+    file_exit(index);
+    REAL(SYS_close_range, 0, UINT32_MAX);
+    timer_exit_process(index);
+    shm_signal_discard(shm, index, UINT64_MAX);
+    orphan_children();
+    process->event = event;
+    process->event_status = status;
+    outbox_add(&(struct shm_record){.kind = is_first ? RECORD_EXIT : RECORD_ENDED,
+                                    .word = (uint32_t)process->real_pid},
+               NULL);
+    shm->unreaped++;
+    process->state = is_awaited(process) ? PROCESS_ZOMBIE : PROCESS_FREE;
+    thread_self()->state = THREAD_FREE;
+    shm_process_notify(shm, process);
+    scheduler_leave(is_first);
+    for (;;) {
+        REAL(SYS_exit_group, 0);
+    }
 }
 
-long sys_getpid(const long *arg)
+long sys_exit_group(const long *arg)
 {
-    (void)arg;
-    return task_pid(thread_self()->process);
+    task_end(CLD_EXITED, (int)arg[0] & 0xff);
 }
 
-long sys_getppid(const long *arg)
+static bool has_sibling(void)
 {
-    (void)arg;
-    return thread_self()->process == 1 ? 1 : shm->process_first;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        const struct shm_thread *thread = &shm->thread[slot];
+        if (thread != thread_self() && thread->state != THREAD_FREE &&
+            thread->process == process_self()) {
+            return true;
+        }
+    }
+    return false;
 }
 
-long sys_gettid(const long *arg)
+long sys_exit(const long *arg)
 {
-    (void)arg;
-    return virtual_tid((uint32_t)self);
-}
-
-/* All processes of a node form one process group and one session. */
-long sys_getpgid(const long *arg)
-{
-    (void)arg;
-    return shm->process_first;
-}
-
-/* The pid argument is virtual and unknown to the kernel, so the call applies to the caller. */
-long sys_prlimit(const long *arg)
-{
-    return REAL(SYS_prlimit64, 0, arg[1], arg[2], arg[3]);
+    siginfo_t info;
+    if (!has_sibling()) {
+        return sys_exit_group(arg);
+    }
+    futex_exit(thread_self());
+    timer_exit_thread((uint32_t)self);
+    for (uint32_t i = shm->signals; i-- > 0;) { /* signals for this thread alone are lost */
+        if (shm->signal[i].thread == (uint32_t)self) {
+            shm_signal_take(shm, (uint32_t)self, SIGNAL_BIT(shm->signal[i].info.si_signo), &info);
+            i = shm->signals;
+        }
+    }
+    thread_self()->state = THREAD_FREE;
+    shm_signal_retarget(shm, process_self());
+    scheduler_leave(false);
+    return REAL(SYS_exit, 0);
 }

@@ -1,43 +1,76 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Clocks, sleeps and timeouts. Virtual time does not advance while threads run. A thread that
- * reads the clock very often is busy-waiting, so each further read advances the clock slightly. */
-#include "preload.h"
+ * Clocks, sleeps and timeouts. Only squall advances the node's clock. The CPU time of a thread is a
+ * fixed amount for each counted system call (scheduler_account). */
+#include "kernel.h"
 
 #include <sys/time.h>
-#include <time.h>
 
-#define READS_FREE 500  /* clock reads allowed before virtual time advances */
-#define READS_SLOW 5000 /* consecutive reads after which it advances faster */
+/* A negative clock id holds an inverted pid or tid above these bits (clock_getcpuclockid(3)). */
+#define CPU_CLOCK_BITS   3
+#define CPU_CLOCK_THREAD 4
+#define CPU_CLOCK_FILE   3
 
-int64_t time_now(void)
+static enum clock_kind read_cpu_clock(int clock, int64_t *ns)
 {
-    static uint64_t last; /* shm->calls at the previous read */
-    static uint32_t in_a_row;
-    in_a_row = shm->calls == last + 1 ? in_a_row + 1 : 0;
-    last = shm->calls;
-    if (++shm->reads > READS_FREE) {
-        shm->now_ns += (in_a_row > READS_SLOW ? 100 : 1) * NS_PER_US;
+    const int id = ~(clock >> CPU_CLOCK_BITS);
+    if ((clock & CPU_CLOCK_FILE) == CPU_CLOCK_FILE) {
+        return CLOCK_IS_INVALID;
     }
-    return shm->now_ns;
+    if ((clock & CPU_CLOCK_THREAD) != 0) {
+        const uint32_t slot = task_find_thread(id);
+        *ns = slot < SHM_THREADS ? shm->thread[slot].cpu_ns : 0;
+        return slot < SHM_THREADS ? CLOCK_IS_CPU : CLOCK_IS_INVALID;
+    }
+    const uint32_t index = task_find_process(id);
+    *ns = index < SHM_PROCESSES ? shm->process[index].cpu_ns : 0;
+    return index < SHM_PROCESSES ? CLOCK_IS_CPU : CLOCK_IS_INVALID;
 }
 
-static int64_t clock_of(long clock)
+enum clock_kind time_read(long clock, int64_t *ns)
 {
-    const bool is_date = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-    return time_now() + (is_date ? shm->date_ns : 0);
+    switch ((int)clock) {
+    case CLOCK_REALTIME:
+    case CLOCK_REALTIME_COARSE:
+    case CLOCK_REALTIME_ALARM:
+    case CLOCK_TAI:
+        *ns = shm->now_ns + shm->date_ns;
+        return CLOCK_IS_DATE;
+    case CLOCK_MONOTONIC:
+    case CLOCK_MONOTONIC_RAW:
+    case CLOCK_MONOTONIC_COARSE:
+    case CLOCK_BOOTTIME:
+    case CLOCK_BOOTTIME_ALARM:
+        *ns = shm->now_ns;
+        return CLOCK_IS_MONOTONIC;
+    case CLOCK_PROCESS_CPUTIME_ID:
+        *ns = own_process()->cpu_ns;
+        return CLOCK_IS_CPU;
+    case CLOCK_THREAD_CPUTIME_ID:
+        *ns = thread_self()->cpu_ns;
+        return CLOCK_IS_CPU;
+    default:
+        return (int)clock < 0 ? read_cpu_clock((int)clock, ns) : CLOCK_IS_INVALID;
+    }
 }
 
 long sys_clock_gettime(const long *arg)
 {
-    const int64_t now = clock_of(arg[0]);
-    *POINTER(struct timespec, arg[1]) = (struct timespec){now / NS_PER_S, now % NS_PER_S};
+    int64_t ns = 0;
+    if (time_read(arg[0], &ns) == CLOCK_IS_INVALID) {
+        return -EINVAL;
+    }
+    *POINTER(struct timespec, arg[1]) = time_split(ns);
     return 0;
 }
 
 long sys_clock_getres(const long *arg)
 {
-    if (POINTER(struct timespec, arg[1]) != NULL) {
+    int64_t ns = 0;
+    if (time_read(arg[0], &ns) == CLOCK_IS_INVALID) {
+        return -EINVAL;
+    }
+    if (arg[1] != 0) {
         *POINTER(struct timespec, arg[1]) = (struct timespec){0, 1};
     }
     return 0;
@@ -45,54 +78,62 @@ long sys_clock_getres(const long *arg)
 
 long sys_gettimeofday(const long *arg)
 {
-    const int64_t now = clock_of(CLOCK_REALTIME);
-    if (POINTER(struct timeval, arg[0]) != NULL) {
-        *POINTER(struct timeval, arg[0]) =
-            (struct timeval){now / NS_PER_S, now % NS_PER_S / NS_PER_US};
+    const struct timespec now = time_split(shm->now_ns + shm->date_ns);
+    if (arg[0] != 0) {
+        *POINTER(struct timeval, arg[0]) = (struct timeval){now.tv_sec, now.tv_nsec / NS_PER_US};
+    }
+    if (arg[1] != 0) {
+        *POINTER(struct timezone, arg[1]) = (struct timezone){0, 0};
     }
     return 0;
 }
 
 long sys_time(const long *arg)
 {
-    const long now = clock_of(CLOCK_REALTIME) / NS_PER_S;
-    if (POINTER(long, arg[0]) != NULL) {
+    const long now = (shm->now_ns + shm->date_ns) / NS_PER_S;
+    if (arg[0] != 0) {
         *POINTER(long, arg[0]) = now;
     }
     return now;
 }
 
-static long sleep_until(int64_t until_ns, struct timespec *rest)
+long sys_clock_nanosleep(const long *arg)
 {
-    const long result =
-        until_ns <= shm->now_ns ? (scheduler_yield(), 0) : scheduler_wait(until_ns, NO_DESCRIPTORS);
-    if (result == -EINTR && rest != NULL) {
-        const int64_t left = until_ns > shm->now_ns ? until_ns - shm->now_ns : 0;
-        *rest = (struct timespec){left / NS_PER_S, left % NS_PER_S};
+    const struct timespec *wanted = POINTER(const struct timespec, arg[2]);
+    const bool is_absolute = (arg[1] & TIMER_ABSTIME) != 0;
+    int64_t now_ns = 0;
+    const enum clock_kind kind = time_read(arg[0], &now_ns);
+    if (kind == CLOCK_IS_INVALID || !time_is_valid(wanted)) {
+        return -EINVAL;
     }
-    return result;
+    if (kind == CLOCK_IS_CPU) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "CPU clock", EINVAL);
+    }
+    const int64_t until_ns = time_add(shm->now_ns - (is_absolute ? now_ns : 0), wanted);
+    if (until_ns <= shm->now_ns) {
+        scheduler_yield();
+        return 0;
+    }
+    if (scheduler_sleep(until_ns) == 0 || until_ns <= shm->now_ns) {
+        return 0;
+    }
+    if (!is_absolute && arg[3] != 0) {
+        *POINTER(struct timespec, arg[3]) = time_split(until_ns - shm->now_ns);
+    }
+    return -EINTR;
 }
 
 long sys_nanosleep(const long *arg)
 {
-    const struct timespec *wanted = POINTER(const struct timespec, arg[0]);
-    return sleep_until(shm->now_ns + wanted->tv_sec * NS_PER_S + wanted->tv_nsec,
-                       POINTER(struct timespec, arg[1]));
-}
-
-long sys_clock_nanosleep(const long *arg)
-{
-    const struct timespec *wanted = POINTER(const struct timespec, arg[2]);
-    const int64_t ns = wanted->tv_sec * NS_PER_S + wanted->tv_nsec;
-    if ((arg[1] & TIMER_ABSTIME) == 0) {
-        return sleep_until(shm->now_ns + ns, POINTER(struct timespec, arg[3]));
-    }
-    return sleep_until(arg[0] == CLOCK_REALTIME ? ns - shm->date_ns : ns, NULL);
+    return sys_clock_nanosleep((const long[]){CLOCK_MONOTONIC, 0, arg[0], arg[1]});
 }
 
 int64_t time_deadline_ms(long ms)
 {
-    return ms == 0 ? 0 : (int)ms < 0 ? SHM_NEVER : shm->now_ns + (int)ms * INT64_C(1000000);
+    if ((int)ms <= 0) {
+        return (int)ms == 0 ? 0 : SHM_NEVER;
+    }
+    return shm->now_ns + (int)ms * INT64_C(1000000);
 }
 
 int64_t time_deadline(const struct timespec *delay)
@@ -100,6 +141,5 @@ int64_t time_deadline(const struct timespec *delay)
     if (delay == NULL) {
         return SHM_NEVER;
     }
-    const int64_t ns = delay->tv_sec * NS_PER_S + delay->tv_nsec;
-    return ns == 0 ? 0 : shm->now_ns + ns;
+    return delay->tv_sec == 0 && delay->tv_nsec == 0 ? 0 : time_add(shm->now_ns, delay);
 }

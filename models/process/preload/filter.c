@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The seccomp(2) filter. It allows the calls of the stub (trap.c), the PASSED rows of
+ * syscalls.def and anonymous mmap(2). Every other call raises SIGSYS, whoever makes it. A program
+ * cannot remove the filter. */
+#include "kernel.h"
+
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+
+#define CODE_MAX (2 * SYSCALL_COUNT + 16)
+
+#define LOAD(field, shift)                                                                         \
+    ((struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,                                        \
+                                  (uint32_t)offsetof(struct seccomp_data, field) + (shift)))
+/* Skips `count` instructions unless the test holds. */
+#define UNLESS(test, value, count)                                                                 \
+    ((struct sock_filter)BPF_JUMP(BPF_JMP | (test) | BPF_K, (uint32_t)(value), 0, count))
+#define RETURN(action) ((struct sock_filter)BPF_STMT(BPF_RET | BPF_K, action))
+
+static const uint16_t passed[] = {
+#define PASSED(name, note) SYS_##name,
+#include "syscalls.def"
+};
+
+static bool has_memory_limit;
+
+bool filter_is_allocation(long number, const struct syscall_args *args)
+{
+    return (number == SYS_mmap && (args->arg[3] & MAP_ANONYMOUS) != 0) ||
+           (number == SYS_mremap && syscall_handlers[SYS_mremap] == NULL);
+}
+
+static bool is_limited(int resource)
+{
+    struct rlimit limit;
+    return REAL(SYS_getrlimit, resource, ARG(&limit)) == 0 && limit.rlim_cur != RLIM_INFINITY;
+}
+
+static uint16_t build(struct sock_filter *code)
+{
+    const uint64_t after_stub = STUB_ADDRESS + 2;
+    struct sock_filter *at = code;
+    *at++ = LOAD(instruction_pointer, 0);
+    *at++ = UNLESS(BPF_JEQ, after_stub, 3);
+    *at++ = LOAD(instruction_pointer, 4);
+    *at++ = UNLESS(BPF_JEQ, after_stub >> 32, 1);
+    *at++ = RETURN(SECCOMP_RET_ALLOW);
+    *at++ = LOAD(arch, 0);
+    *at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0);
+    *at++ = RETURN(SECCOMP_RET_TRAP);
+    *at++ = LOAD(nr, 0);
+    for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++) {
+        if (passed[i] != SYS_mremap || !has_memory_limit) {
+            *at++ = UNLESS(BPF_JEQ, passed[i], 1);
+            *at++ = RETURN(SECCOMP_RET_ALLOW);
+        }
+    }
+    if (!has_memory_limit) {
+        *at++ = UNLESS(BPF_JEQ, SYS_mmap, 3);
+        *at++ = LOAD(args[3], 0);
+        *at++ = UNLESS(BPF_JSET, MAP_ANONYMOUS, 1);
+        *at++ = RETURN(SECCOMP_RET_ALLOW);
+    }
+    *at++ = RETURN(SECCOMP_RET_TRAP);
+    return (uint16_t)(at - code);
+}
+
+bool filter_begin(void)
+{
+    struct sock_filter code[CODE_MAX];
+    has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
+    const struct sock_fprog program = {build(code), code};
+    return REAL(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1) == 0 &&
+           REAL(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, ARG(&program)) == 0;
+}

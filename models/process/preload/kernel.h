@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The interfaces between traps, dispatch, threads and signals. Handlers for files and descriptors
+ * need only preload.h. */
+#ifndef SQUALL_PRELOAD_KERNEL_H
+#define SQUALL_PRELOAD_KERNEL_H
+
+#include "../shm_signal.h"
+#include "preload.h"
+
+#include <elf.h>
+#include <ucontext.h>
+
+/* Everything that the library maps has a fixed address outside the range that the kernel assigns
+ * first, so the program's addresses do not depend on its size. The Makefile links the library at
+ * 0x7e8000000000. */
+#define STUB_ADDRESS   0x7e8010000000L
+#define STACKS_ADDRESS 0x7e8020000000L
+#define SHM_ADDRESS    0x7e8100000000L
+
+#define PAGE_BYTES   4096
+#define START_FAILED 125 /* exit status if the library cannot initialize */
+
+/* The state of a thread that refers to the memory of its process. */
+struct thread_private {
+    ucontext_t *context; /* the registers of the program at the last trap */
+    void **recovery;     /* where a fault in trap_guarded continues; NULL: outside of it */
+    long result;         /* of an interposed call that traps only to receive a signal */
+    bool has_result;
+    bool is_uncounted;
+    bool has_stack;
+    uint32_t is_alive; /* the kernel clears this futex when the real thread no longer runs */
+};
+extern struct thread_private thread_privates[SHM_THREADS];
+
+static inline struct thread_private *private_self(void)
+{
+    return &thread_privates[self];
+}
+
+static inline struct shm_process *own_process(void)
+{
+    return &shm->process[process_self()];
+}
+
+/* -------------------------------------------------------------------------- trap.c and filter.c */
+
+/* Maps the stub, and installs the signal handlers of the library. False: it failed. */
+bool trap_begin(void);
+/* Makes a system call outside the stub, so that the filter traps it. */
+long trap_syscall(long number, const struct syscall_args *args);
+/* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
+long trap_guarded(syscall_handler *handler, const long *arg);
+#define TRAP_FAULT (-513)
+
+struct trap_clone {
+    uint32_t slot;
+    bool is_thread;
+    bool has_tls;
+    long tls;
+    long stack;     /* of the program; 0: that of the caller */
+    long child_tid; /* the new thread stores its tid here; 0: nowhere */
+};
+/* Creates a real thread or process. At its first turn, it returns 0 from the caller's trapped
+ * system call. Returns the real tid or -errno. */
+long trap_clone(const struct trap_clone *request);
+
+/* Installs the seccomp filter. False: it failed. */
+bool filter_begin(void);
+/* True if the call was trapped only to see whether it hits a memory limit of the host. */
+bool filter_is_allocation(long number, const struct syscall_args *args);
+
+/* ---------------------------------------------------------------------------------- dispatch.c */
+
+/* Runs the handler of a call, and accounts for it. It may return RESTART_CALL. */
+long syscall_run(long number, const struct syscall_args *args);
+/* The number of syscall_run calls in this process. */
+extern uint64_t syscall_entries;
+
+/* --------------------------------------------------------------------------------- scheduler.c */
+
+/* Waits for the first turn of a new thread. */
+void scheduler_enter(uint32_t slot);
+/* Ends a counted call: charges its CPU time, and lets others run if it is their turn. */
+void scheduler_account(bool may_switch);
+/* Takes a sample of a long-running thread. `state` is a hash of its registers. True: the thread
+ * was spinning, and has slept. */
+bool scheduler_sample(uint64_t state);
+/* Passes the turn on from a thread whose slot is free. */
+void scheduler_leave(bool to_squall);
+
+/* ------------------------------------------------------------------------ signal.c and frame.c */
+
+/* True if a handler must run, or the process must end, before the thread continues. */
+bool signal_interrupts(void);
+/* Call it with the result of a system call. False: signal_deliver has nothing to do. */
+bool signal_finish_call(long result);
+/* Applies the pending signals to the registers with which the program continues. `restart` is the
+ * number of a call that returned RESTART_CALL, or -1. */
+void signal_deliver(ucontext_t *context, long restart);
+/* Delivers the signal of a faulting instruction, which cannot be blocked or ignored. */
+void signal_fault(ucontext_t *context, const siginfo_t *info);
+void signal_set_mask(uint64_t mask);
+/* A signal from the calling process for any thread of a process. */
+struct shm_signal signal_from_self(uint32_t process, int number, int code);
+
+/* The part of ucontext_t that the kernel uses. */
+struct frame_context {
+    unsigned long flags;
+    void *link;
+    stack_t stack;
+    mcontext_t machine;
+    uint64_t mask;
+};
+/* Copies a context. Its floating-point state goes directly below `top`. Returns the lowest address
+ * that it used. */
+uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uintptr_t top);
+/* Saves the context on the program's stack, and makes it enter the signal's handler. `mask`
+ * applies when the handler returns. False: the stack is invalid or full. */
+bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
+
+/* -------------------------------------------------------------------------------------- others */
+
+/* Prepares the first process and its main thread. */
+void task_begin(void);
+/* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
+_Noreturn void task_end(int event, int status);
+/* The index of the process with this pid, or with a thread of this tid. 0 means the caller.
+ * SHM_PROCESSES: there is none. */
+uint32_t task_find_process(long id);
+/* The slot of the thread with this tid. 0 means the caller. SHM_THREADS: there is none. */
+uint32_t task_find_thread(long tid);
+
+/* Releases the robust mutexes of a thread of this process, and wakes a thread that joins it. */
+void futex_exit(const struct shm_thread *thread);
+/* Deletes the timers of a process, or disarms those that signal one thread. */
+void timer_exit_process(uint32_t process);
+void timer_exit_thread(uint32_t slot);
+/* Sets the resource limits of the first process. */
+void limits_begin(void);
+
+enum clock_kind {
+    CLOCK_IS_INVALID,
+    CLOCK_IS_MONOTONIC,
+    CLOCK_IS_DATE,
+    CLOCK_IS_CPU,
+};
+/* Classifies a clockid_t, and reads it. */
+enum clock_kind time_read(long clock, int64_t *ns);
+
+static inline struct timespec time_split(int64_t ns)
+{
+    return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
+}
+
+/* Replaces the host's random bytes, identity and vDSO in the auxiliary vector and in libc. */
+void auxv_rewrite(Elf64_auxv_t *vector);
+
+#endif

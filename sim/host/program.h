@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Engine services for the built-in model whose nodes are real processes of the host. */
+#ifndef SQUALL_SIM_PROGRAM_H
+#define SQUALL_SIM_PROGRAM_H
+
+#include "squall.h"
+
+/* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
+ * and the run ends after the current event. */
+bool program_charge_cpu(struct sq_env *env, int64_t ns);
+/* How often the node has been paused in this run. */
+uint32_t program_pauses(struct sq_env *env);
+
+#endif
