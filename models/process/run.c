@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */

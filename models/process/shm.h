@@ -126,7 +126,7 @@ struct shm {
     char names[4096]; /* node names, each with its NUL, in address order */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];
-    struct shm_timer timer[SHM_TIMERS];
+    struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
     struct shm_signal signal[SHM_SIGNALS];
     uint8_t outbox[SHM_OUTBOX];
     struct shm_files files;

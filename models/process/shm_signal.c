@@ -272,7 +272,7 @@ bool shm_signal_send(struct shm *shm, const struct shm_signal *signal)
 /* -------------------------------------------------------------------------------------- timers */
 
 /* A POSIX timer has at most one pending signal. Further expirations are its overruns. */
-static siginfo_t *pending_signal_of(struct shm *shm, const struct shm_timer *timer)
+static siginfo_t *pending_signal_of(struct shm *shm, const struct shm_signal_timer *timer)
 {
     for (uint32_t i = 0; timer->id >= 0 && i < shm->signals; i++) {
         siginfo_t *info = &shm->signal[i].info;
@@ -284,7 +284,7 @@ static siginfo_t *pending_signal_of(struct shm *shm, const struct shm_timer *tim
     return NULL;
 }
 
-static void expire(struct shm *shm, struct shm_timer *timer, int64_t now_ns)
+static void expire(struct shm *shm, struct shm_signal_timer *timer, int64_t now_ns)
 {
     const int64_t missed =
         timer->interval_ns > 0 ? (now_ns - timer->next_ns) / timer->interval_ns : 0;
@@ -312,7 +312,7 @@ void shm_timers_update(struct shm *shm)
         shm->process[shm->timer[i].signal.process].cpu_timer_ns = SHM_NEVER;
     }
     for (uint32_t i = 0; i < shm->timers; i++) {
-        struct shm_timer *timer = &shm->timer[i];
+        struct shm_signal_timer *timer = &shm->timer[i];
         struct shm_process *process = &shm->process[timer->signal.process];
         const int64_t now_ns = timer->is_cpu ? process->cpu_ns : shm->now_ns;
         int64_t *earliest_ns = timer->is_cpu ? &process->cpu_timer_ns : &shm->timer_ns;

@@ -9,12 +9,12 @@
 
 #include <signal.h>
 
-#define SHM_FIRST_PID    1000
-#define SHM_LIMITS       16 /* resources of getrlimit(2) */
-#define SHM_SIGNAL_MAX   64
-#define SHM_SIGNAL_QUEUE 1024 /* queued signals of a node above which real-time signals fail */
-#define SHM_SIGNALS      (SHM_SIGNAL_QUEUE + 32 * (SHM_THREADS + SHM_PROCESSES))
-#define SHM_TIMERS       256
+#define SHM_FIRST_PID     1000
+#define SHM_LIMITS        16 /* resources of getrlimit(2) */
+#define SHM_SIGNAL_MAX    64
+#define SHM_SIGNAL_QUEUE  1024 /* queued signals of a node above which real-time signals fail */
+#define SHM_SIGNALS       (SHM_SIGNAL_QUEUE + 32 * (SHM_THREADS + SHM_PROCESSES))
+#define SHM_SIGNAL_TIMERS 256
 
 /* In a signal set, bit i is signal i + 1. */
 #define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal)-1))
@@ -117,7 +117,7 @@ struct shm_signal {
 };
 
 /* A timer of setitimer(2) or timer_create(2). */
-struct shm_timer {
+struct shm_signal_timer {
     uint32_t is_used;
     int32_t id;       /* of timer_create; -1 - ITIMER_x for setitimer */
     uint32_t is_cpu;  /* it runs on the CPU time of its process */

@@ -224,7 +224,7 @@ expect 2 "the program 'nowhere' is not on this machine" -- \
 mkdir own-programs && cp "ticking$$" own-programs/ticks
 expect 0 ' pass' -- env PATH="$PWD/own-programs:$PATH" \
     squall replay ticking.yaml --seed 1 --allow-processes --set 'system.options.command=[ticks]'
-expect 1 'process.runs at 1.* n[12] ended with status 3; the last line that it printed: [0-3]+/.*ticking[0-9]+ on 0 is tired' -- \
+expect 1 'process.runs at 1.* n[12] exited with status 3; its last output: [0-3]+/.*ticking[0-9]+ on 0 is tired' -- \
     taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" squall replay ticking.yaml --seed 1 --allow-processes --set "system.options.command=[./ticking$$, end]"
 # Whoever kills squall kills its programs.
 squall replay ticking.yaml --seed 1 --allow-processes --set time.limit=100000s >/dev/null 2>&1 &

@@ -262,7 +262,7 @@ if ! grep -q __asan_init "$squall_path"; then
         with_memory 8000000 'bytes(9 << 30)' --out host
     has_no_runs 'a memory limit'
 fi
-expect 1 'was ended by signal 9' -- node 'os.kill(os.getpid(), 9)'
+expect 1 'was killed by signal 9' -- node 'os.kill(os.getpid(), 9)'
 
 busy="import time; [time.sleep(0.001) for _ in iter(int, 1)]"
 TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set time.limit=10h \

@@ -8,10 +8,10 @@
 
 #define US_PER_S 1000000
 
-static struct shm_timer *find_timer(int32_t id)
+static struct shm_signal_timer *find_timer(int32_t id)
 {
     for (uint32_t i = 0; i < shm->timers; i++) {
-        struct shm_timer *timer = &shm->timer[i];
+        struct shm_signal_timer *timer = &shm->timer[i];
         if (timer->is_used && timer->id == id && timer->signal.process == process_self()) {
             return timer;
         }
@@ -20,16 +20,16 @@ static struct shm_timer *find_timer(int32_t id)
 }
 
 /* A disarmed timer of the calling process; NULL: the table is full. */
-static struct shm_timer *new_timer(int32_t id)
+static struct shm_signal_timer *new_timer(int32_t id)
 {
     uint32_t i = 0;
     while (i < shm->timers && shm->timer[i].is_used) {
         i++;
     }
-    if (i == SHM_TIMERS) {
+    if (i == SHM_SIGNAL_TIMERS) {
         return NULL;
     }
-    struct shm_timer *timer = memset(&shm->timer[i], 0, sizeof(*timer));
+    struct shm_signal_timer *timer = memset(&shm->timer[i], 0, sizeof(*timer));
     shm->timers = i < shm->timers ? shm->timers : i + 1;
     timer->is_used = 1;
     timer->id = id;
@@ -39,12 +39,12 @@ static struct shm_timer *new_timer(int32_t id)
     return timer;
 }
 
-static int64_t clock_of(const struct shm_timer *timer)
+static int64_t clock_of(const struct shm_signal_timer *timer)
 {
     return timer->is_cpu ? own_process()->cpu_ns : shm->now_ns;
 }
 
-static struct itimerspec setting_of(const struct shm_timer *timer)
+static struct itimerspec setting_of(const struct shm_signal_timer *timer)
 {
     if (timer == NULL || timer->next_ns == SHM_NEVER) {
         return (struct itimerspec){{0, 0}, {0, 0}};
@@ -54,7 +54,7 @@ static struct itimerspec setting_of(const struct shm_timer *timer)
 }
 
 /* `from_ns` is the time on the timer's clock from which it_value counts. */
-static void arm(struct shm_timer *timer, const struct itimerspec *setting, int64_t from_ns)
+static void arm(struct shm_signal_timer *timer, const struct itimerspec *setting, int64_t from_ns)
 {
     const bool is_armed = setting->it_value.tv_sec != 0 || setting->it_value.tv_nsec != 0;
     const int64_t next_ns = time_add(from_ns, &setting->it_value);
@@ -124,7 +124,7 @@ long sys_setitimer(const long *arg)
     if (arg[2] != 0) {
         sys_getitimer((const long[]){which, arg[2]});
     }
-    struct shm_timer *timer = find_timer(-1 - (int32_t)which);
+    struct shm_signal_timer *timer = find_timer(-1 - (int32_t)which);
     timer = timer != NULL ? timer : new_timer(-1 - (int32_t)which);
     if (timer == NULL) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "too many timers", ENOMEM);
@@ -176,7 +176,7 @@ long sys_timer_create(const long *arg)
         return -EINVAL;
     }
     *POINTER(int32_t, arg[2]) = id;
-    struct shm_timer *timer = new_timer(id);
+    struct shm_signal_timer *timer = new_timer(id);
     if (timer == NULL) {
         return outbox_refuse(REFUSAL_UNSUPPORTED, "too many timers", EAGAIN);
     }
@@ -191,14 +191,14 @@ long sys_timer_create(const long *arg)
     return 0;
 }
 
-static struct shm_timer *find_posix_timer(long id)
+static struct shm_signal_timer *find_posix_timer(long id)
 {
     return (int32_t)id >= 0 ? find_timer((int32_t)id) : NULL;
 }
 
 long sys_timer_gettime(const long *arg)
 {
-    const struct shm_timer *timer = find_posix_timer(arg[0]);
+    const struct shm_signal_timer *timer = find_posix_timer(arg[0]);
     if (timer == NULL) {
         return -EINVAL;
     }
@@ -208,7 +208,7 @@ long sys_timer_gettime(const long *arg)
 
 long sys_timer_settime(const long *arg)
 {
-    struct shm_timer *timer = find_posix_timer(arg[0]);
+    struct shm_signal_timer *timer = find_posix_timer(arg[0]);
     if (timer == NULL || arg[2] == 0) {
         return -EINVAL;
     }
@@ -226,13 +226,13 @@ long sys_timer_settime(const long *arg)
 
 long sys_timer_getoverrun(const long *arg)
 {
-    const struct shm_timer *timer = find_posix_timer(arg[0]);
+    const struct shm_signal_timer *timer = find_posix_timer(arg[0]);
     return timer != NULL ? timer->overruns : -EINVAL;
 }
 
 long sys_timer_delete(const long *arg)
 {
-    struct shm_timer *timer = find_posix_timer(arg[0]);
+    struct shm_signal_timer *timer = find_posix_timer(arg[0]);
     if (timer == NULL) {
         return -EINVAL;
     }

@@ -1,0 +1,62 @@
+#!/bin/sh
+# Signals, processes, time and the system call table of `model: process`.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+${CC:-cc} -D_GNU_SOURCE -o kernel "$root/tests/process/kernel.c" -pthread || exit 2
+cat >kernel.yaml <<'END'
+squall: 2
+name: kernel
+time: {warmup: 0s, limit: 3s}
+system: {model: process, nodes: 1, options: {command: [./kernel, stay], protocol: none}}
+load: {app: {rate: 1/s}}
+checks: [{always: process.runs}]
+seeds: 1..3
+END
+expect 0 'as on Linux' -- ./kernel
+expect 0 'n1 +as on Linux' -- squall replay kernel.yaml --allow-processes --seed 1 --log node=n1
+expect 0 '!NONDETERMINISM' -- squall run kernel.yaml --allow-processes -j1 --recheck 100% --out here
+cp "$log" here.txt
+
+# The same results from another directory, with another stack limit.
+mkdir a-much-longer-name-of-a-directory
+cp kernel kernel.yaml a-much-longer-name-of-a-directory
+expect 0 -- sh -c 'cd a-much-longer* && ulimit -s 4096 && squall run kernel.yaml --allow-processes -j1'
+cp "$log" there.txt
+query='SELECT group_concat(hex(digest)) FROM run'
+holds 'the directory changes no digest' [ "$(rows here/results.sqlite "$query")" = \
+    "$(rows a-much-longer-name-of-a-directory/out/kernel/results.sqlite "$query")" ]
+
+# program STATEMENTS [OPTION...]: runs a C program that sleeps afterwards.
+program()
+{
+    printf '#include <unistd.h>\nint main(void) { %s; for (;;) pause(); }\n' "$1" >small.c
+    shift
+    ${CC:-cc} -o small small.c || exit 2
+    squall run kernel.yaml --allow-processes -j1 --seeds 1 --restart --set 'system.options.command=[./small]' "$@"
+}
+expect 0 'refused-call: syscall_999' -- program 'if (syscall(999) != -1) return 1'
+expect 0 -- program 'if (getuid() != 65534 || setuid(0) == 0) return 1'
+expect 1 'was killed by signal 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 1'
+expect 3 'cpu-limit' -- program 'for (;;) continue' --set time.cpuLimit=200ms
+
+squall explain system-calls --markdown >page.md
+holds 'the reference page is current: squall explain system-calls --markdown >docs/reference/system-calls.md' \
+    cmp page.md "$root/docs/reference/system-calls.md"
+cat >numbers.c <<'END'
+#include "models/process/syscall_table.h"
+int main(void)
+{
+    int rows[SYSCALL_COUNT] = {0};
+#define SYSCALL(name, class, note) rows[SYS_##name]++;
+#include "models/process/preload/syscalls.def"
+    for (int number = 0; number < SYSCALL_COUNT; number++) {
+        if (rows[number] != (number <= 336 || number >= 424)) return 1; /* x86-64 skips the others */
+    }
+    return 0;
+}
+END
+${CC:-cc} -I"$root" -o numbers numbers.c || exit 2
+holds 'every system call has exactly one row' ./numbers
+
+finish

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Checks signals, processes and time. It passes on Linux and under squall. With an argument, it
+ * keeps running afterwards, as a node must. */
+#include <errno.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#define MUST(condition) must(condition, #condition)
+
+static volatile sig_atomic_t handled;
+static volatile uintptr_t handler_frame;
+
+static void must(int holds, const char *condition)
+{
+    if (!holds) {
+        (void)fprintf(stderr, "failed: %s\n", condition);
+        _exit(1);
+    }
+}
+
+static void count(int number)
+{
+    (void)number;
+    handler_frame = (uintptr_t)__builtin_frame_address(0);
+    handled++;
+}
+
+static void set_action(int number, void (*handler)(int), int flags)
+{
+    sigaction(number, &(struct sigaction){.sa_handler = handler, .sa_flags = flags}, NULL);
+    handled = 0;
+}
+
+static void alarm_in_20_ms(void)
+{
+    setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0, 20000}}, NULL);
+}
+
+/* The alarm comes before the data. */
+static ssize_t read_through_alarm(void (*handler)(int), int flags)
+{
+    int ends[2];
+    char byte = 0;
+    MUST(pipe(ends) == 0);
+    if (fork() == 0) {
+        usleep(300000);
+        _exit(write(ends[1], "x", 1) != 1);
+    }
+    set_action(SIGALRM, handler, flags);
+    alarm_in_20_ms();
+    const ssize_t result = read(ends[0], &byte, 1);
+    MUST(wait(NULL) > 0);
+    return result;
+}
+
+static void masks(void)
+{
+    sigset_t none;
+    sigset_t set;
+    sigemptyset(&none);
+    sigemptyset(&set);
+    sigaddset(&set, SIGCHLD);
+    set_action(SIGCHLD, count, 0);
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    if (fork() == 0) {
+        _exit(0);
+    }
+    MUST(wait(NULL) > 0 && handled == 0 && sigpending(&set) == 0 && sigismember(&set, SIGCHLD));
+    MUST(sigsuspend(&none) == -1 && handled == 1);
+    MUST(raise(SIGCHLD) == 0 && handled == 1);
+    MUST(ppoll(NULL, 0, NULL, &none) == -1 && errno == EINTR && handled == 2);
+    set_action(SIGCHLD, SIG_DFL, 0);
+}
+
+static void alternate_stack(void)
+{
+    static char stack[65536];
+    MUST(sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = sizeof(stack)}, NULL) == 0);
+    set_action(SIGUSR1, count, SA_ONSTACK);
+    MUST(raise(SIGUSR1) == 0 && handler_frame - (uintptr_t)stack < sizeof(stack));
+}
+
+static void groups(void)
+{
+    int status = 0;
+    const pid_t child = fork();
+    while (child == 0) {
+        pause();
+    }
+    MUST(setpgid(child, child) == 0 && kill(-child, SIGSTOP) == 0);
+    MUST(waitpid(child, &status, WUNTRACED) == child && WIFSTOPPED(status));
+    MUST(kill(-child, SIGTERM) == 0 && kill(child, SIGCONT) == 0);
+    MUST(waitpid(-child, &status, 0) == child && WTERMSIG(status) == SIGTERM);
+}
+
+static void *sleep_indefinitely(void *unused)
+{
+    nanosleep(&(struct timespec){INT64_MAX, 0}, NULL);
+    return unused;
+}
+
+static void clocks(void)
+{
+    pthread_t thread;
+    void *result = NULL;
+    const clock_t used = clock();
+    MUST(pthread_create(&thread, NULL, sleep_indefinitely, NULL) == 0 && usleep(300000) == 0);
+    MUST(clock() - used < CLOCKS_PER_SEC / 10);
+    MUST(pthread_cancel(thread) == 0 && pthread_join(thread, &result) == 0 && result != NULL);
+    const time_t start = time(NULL);
+    for (int i = 0; i < 100000; i++) {
+        MUST(time(NULL) - start <= 1);
+    }
+    set_action(SIGALRM, count, 0);
+    alarm_in_20_ms();
+    while (handled == 0) {
+    }
+}
+
+int main(int argc, char **argv)
+{
+    (void)argv;
+    MUST(read_through_alarm(count, 0) == -1 && handled == 1);
+    MUST(read_through_alarm(count, SA_RESTART) == 1 && handled == 1);
+    MUST(read_through_alarm(SIG_IGN, 0) == 1);
+    masks();
+    alternate_stack();
+    groups();
+    clocks();
+    (void)fputs("as on Linux\n", stderr);
+    while (argc > 1) {
+        pause();
+    }
+    return 0;
+}
