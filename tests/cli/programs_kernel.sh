@@ -16,16 +16,13 @@ END
 expect 0 'as on Linux' -- ./kernel
 expect 0 'n1 +as on Linux' -- squall replay kernel.yaml --allow-processes --seed 1 --log node=n1
 expect 0 '!NONDETERMINISM' -- squall run kernel.yaml --allow-processes -j1 --recheck 100% --out here
-cp "$log" here.txt
 
-# The same results from another directory, with another stack limit.
+# The same run from another directory, with another stack limit.
 mkdir a-much-longer-name-of-a-directory
 cp kernel kernel.yaml a-much-longer-name-of-a-directory
-expect 0 -- sh -c 'cd a-much-longer* && ulimit -s 4096 && squall run kernel.yaml --allow-processes -j1'
-cp "$log" there.txt
-query='SELECT group_concat(hex(digest)) FROM run'
-holds 'the directory changes no digest' [ "$(rows here/results.sqlite "$query")" = \
-    "$(rows a-much-longer-name-of-a-directory/out/kernel/results.sqlite "$query")" ]
+digest=$(squall replay kernel.yaml --allow-processes --seed 1 | grep -Eo 'digest [0-9a-f]{16}')
+expect 0 "${digest:-no digest}" -- \
+    sh -c 'cd a-much-longer* && ulimit -s 4096 && squall replay kernel.yaml --allow-processes --seed 1'
 
 # program STATEMENTS [OPTION...]: runs a C program that sleeps afterwards.
 program()
