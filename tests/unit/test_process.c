@@ -43,6 +43,7 @@ TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
     struct shm *shm = calloc(1, sizeof(*shm));
     uint32_t turns[5] = {0};
     shm->threads = 5;
+    shm->timer_ns = SHM_NEVER;
     shm->thread[1] = (struct shm_thread){.state = THREAD_READY};
     shm->thread[2] =
         (struct shm_thread){.state = THREAD_BLOCKED, .until_ns = 10, .has_seen = UINT64_MAX};
