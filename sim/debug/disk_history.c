@@ -19,6 +19,7 @@
 #include "sim/debug/cause.h"
 #include "sim/debug/git_bare.h"
 #include "sim/debug/git_import.h"
+#include "sim/host/disk_inode.h"
 #include "sim/host/node.h"
 #include "sim/run.h"
 #include "sim/worker/interrupt.h"
@@ -221,15 +222,23 @@ static void on_call(struct disk_filter *filter, struct disk_call *call, uint32_t
     case DISK_TRUNCATE:
         touch(recorded, call->path, call->offset, UINT64_MAX);
         break;
+    case DISK_LINK:
+        touch(recorded, call->name_to, 0, UINT64_MAX);
+        break;
+    case DISK_ALLOCATE:
+        touch(recorded, call->name, call->offset, UINT64_MAX);
+        break;
     case DISK_RENAME:
+        recorded->is_other |= call->name[strlen(call->name) - 1] == '/'; /* a whole directory */
         touch(recorded, call->name_to, 0, UINT64_MAX);
         touch(recorded, call->name, 0, UINT64_MAX);
         break;
     case DISK_REMOVE:
         touch(recorded, call->name, 0, UINT64_MAX);
         break;
-    case DISK_SYNC: /* some file systems go back when it fails */
-        if (spec_disk_of(spec, recorded->node->index)->failed_sync != SPEC_FAILED_REVERTED) {
+    case DISK_SYNC: /* some file systems go back when it fails; a mapping may have changed */
+        if (spec_disk_of(spec, recorded->node->index)->failed_sync != SPEC_FAILED_REVERTED &&
+            (call->inode == NULL || call->inode->window == NULL)) {
             return;
         }
         touch(recorded, call->path, 0, UINT64_MAX);

@@ -36,19 +36,15 @@
  * fails.
  *
  * Not modelled: the device's time for what is written back, and errors that it meets; file systems
- * that go read-only when their journal cannot be written; eviction from the page cache, hard links,
- * directories, permissions, and a limit on dirty pages that would throttle writers. */
+ * that go read-only when their journal cannot be written; eviction from the page cache, and a limit
+ * on dirty pages that would throttle writers. */
 #include "sim/host/disk.h"
 
 #include "sim/base/base.h"
-#include "sim/base/hash.h"
-#include "sim/host/disk_power.h"
+#include "sim/host/disk_state.h"
 
 #include <string.h>
 
-#define NS_PER_S INT64_C(1000000000)
-/* How often the kernel looks for old data. */
-#define WRITE_BACK_NS (5 * NS_PER_S)
 /* No call is ever done later than this: sums of durations saturate here and still can be added. */
 #define TIME_NS_MAX     (INT64_MAX / 4)
 #define FILE_INDEX_BITS 12
@@ -56,8 +52,6 @@
 #define GENERATION_MASK ((1U << (32 - FILE_INDEX_BITS)) - 1)
 #define FLIGHTS_MAX     (UINT32_C(1) << 20)
 #define LIST_END        UINT32_MAX
-#define MARK_BITS       40 /* of a mark: operations of a file */
-#define MARK_MASK       ((UINT64_C(1) << MARK_BITS) - 1)
 
 /* An open file. A sq_file is the generation and the index + 1. */
 struct handle {
@@ -68,31 +62,12 @@ struct handle {
 
 /* A sync that has begun and not ended. */
 struct flight {
-    struct disk_inode *inode; /* referenced; NULL for the directory */
+    struct disk_inode *inode; /* referenced; NULL for all directories */
     uint64_t frontier;
     uint64_t directory_frontier;
     uint64_t dirty_bytes; /* that it took over */
     bool is_used;
     uint32_t next_free;
-};
-
-/* What every call needs comes first, on as few lines of the processor's cache as possible. */
-struct disk {
-    struct disk_trail trail;
-    const struct spec_disk *spec;
-    struct disk_filter *filters;
-    struct vec handles; /* struct handle */
-    struct vec flights; /* struct flight */
-    uint32_t handle_free;
-    uint32_t flight_free;
-    uint32_t life;            /* of the process; part of every ticket */
-    int64_t free_at_ns;       /* when the device has served all that it was asked so far */
-    int64_t operation_ns_min; /* 1/iops */
-    uint64_t syncs;
-    struct disk_inode_table inodes;
-    struct disk_directory directory;
-    struct rng rng;
-    struct disk_power power;
 };
 
 /* ------------------------------------------------------------------------------------------------
@@ -212,13 +187,6 @@ static int64_t occupy(struct disk *disk, int64_t now_ns, const struct dist *late
     return disk->free_at_ns;
 }
 
-/* Data of this age, or older, have been written back; -1: none have. */
-static int64_t written_until(const struct disk *disk, int64_t now_ns)
-{
-    int64_t age_ns = disk->spec->data_age_ns;
-    return age_ns == 0 || now_ns < age_ns ? -1 : now_ns - now_ns % WRITE_BACK_NS - age_ns;
-}
-
 /* ------------------------------------------------------------------------------------------------
  * files, flights */
 
@@ -236,6 +204,9 @@ static struct handle *handle_of(const struct disk *disk, sq_file file)
 /* The open file that the call means; without one the call fails. */
 static struct disk_inode *inode_of(const struct disk *disk, struct disk_call *call)
 {
+    if (call->inode != NULL) {
+        return call->inode;
+    }
     const struct handle *handle = handle_of(disk, call->file);
     if (handle == NULL) {
         call->status = SQ_E_INVALID;
@@ -335,9 +306,20 @@ static bool is_name(const char *name)
            strnlen(name, DISK_NAME_BYTES_MAX + 1) <= DISK_NAME_BYTES_MAX;
 }
 
+/* The flat API cannot open or replace a directory. */
+static bool is_file_name(const struct disk *disk, const char *name)
+{
+    const struct disk_directory *tree = &disk->directory;
+    if (!is_name(name) || !tree->has_tree) {
+        return is_name(name);
+    }
+    const struct disk_name *entry = disk_directory_find_at(tree, disk_directory_place(tree, name));
+    return entry == NULL || !disk_inode_is_directory(entry->cached);
+}
+
 static void begin_open(struct disk *disk, struct disk_call *call)
 {
-    if (!is_name(call->name)) {
+    if (!is_file_name(disk, call->name)) {
         call->status = SQ_E_INVALID;
         return;
     }
@@ -357,7 +339,8 @@ static void begin_open(struct disk *disk, struct disk_call *call)
         call->status = SQ_E_UNAVAILABLE;
     } else if (is_created) {
         struct disk_inode *inode = disk_inode_new(&disk->inodes, call->name);
-        disk_directory_create(&disk->directory, call->name, inode);
+        disk_directory_create(&disk->directory, disk_directory_place(&disk->directory, call->name),
+                              inode);
         call->opened = open_handle(disk, inode);
     } else {
         call->opened = open_handle(disk, name->cached);
@@ -489,7 +472,7 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
         return;
     }
     ask_filters(disk, call, inode->label, SPEC_IO_SYNC);
-    disk_inode_write_back(&disk->inodes, inode, written_until(disk, call->done_ns));
+    disk_inode_write_back(&disk->inodes, inode, disk_written_until(disk, call->done_ns));
     int64_t transfer = transfer_ns(inode->dirty_bytes, disk->spec->write_bandwidth);
     call->done_ns = occupy(disk, call->done_ns, &disk->spec->sync, transfer);
     if (call->status != SQ_OK) {
@@ -507,13 +490,18 @@ static void begin_sync(struct disk *disk, struct disk_call *call)
 
 static void begin_sync_dir(struct disk *disk, struct disk_call *call)
 {
-    ask_filters(disk, call, NULL, SPEC_IO_DIRECTORY);
+    const bool has_path = call->inode != NULL && call->inode != disk->directory.root;
+    ask_filters(disk, call, has_path ? call->inode->label : NULL, SPEC_IO_DIRECTORY);
     call->done_ns = occupy(disk, call->done_ns, &disk->spec->sync, 0);
     if (call->status != SQ_OK) {
         return;
     }
     struct flight *flight = take_flight(disk, &call->ticket);
     flight->directory_frontier = disk->directory.sequence;
+    flight->inode = call->inode;
+    if (call->inode != NULL) {
+        disk_inode_reference(call->inode);
+    }
 }
 
 static void begin_size(const struct disk *disk, struct disk_call *call)
@@ -529,7 +517,7 @@ static void begin_size(const struct disk *disk, struct disk_call *call)
 static void begin_change(struct disk *disk, struct disk_call *call)
 {
     bool is_rename = call->method == DISK_RENAME;
-    if (!is_name(call->name) || (is_rename && !is_name(call->name_to))) {
+    if (!is_name(call->name) || (is_rename && !is_file_name(disk, call->name_to))) {
         call->status = SQ_E_INVALID;
         return;
     }
@@ -541,7 +529,8 @@ static void begin_change(struct disk *disk, struct disk_call *call)
     if (name == NULL) {
         call->status = SQ_E_NOENT;
     } else if (is_rename) {
-        disk_directory_rename(&disk->directory, name, call->name_to);
+        disk_directory_rename(&disk->directory, name,
+                              disk_directory_place(&disk->directory, call->name_to));
     } else {
         disk_directory_remove(&disk->directory, name);
     }
@@ -564,7 +553,11 @@ void disk_begin(struct disk *disk, int64_t now_ns, struct disk_call *call)
     call->cut = 0;
     call->ticket = 0;
     call->path = NULL;
-    switch (call->method) {
+    switch (call->announced != 0 ? DISK_LINK : call->method) {
+    case DISK_LINK:
+    case DISK_ALLOCATE:
+        ask_filters(disk, call, call->name, call->announced);
+        break;
     case DISK_OPEN:
         begin_open(disk, call);
         break;
@@ -631,8 +624,9 @@ static void end_sync(struct disk *disk, struct disk_call *call)
         }
         if (flight->inode == NULL || disk->spec->directory == SPEC_DIRECTORY_ORDERED) {
             disk_directory_settle(&disk->directory, flight->directory_frontier);
-        } else if (disk->spec->directory == SPEC_DIRECTORY_OWN) {
-            disk_directory_settle_own(&disk->directory, flight->inode, flight->directory_frontier);
+        } else if (disk->spec->directory == SPEC_DIRECTORY_OWN || call->method == DISK_SYNC_DIR) {
+            disk_directory_settle_own(&disk->directory, flight->inode, flight->directory_frontier,
+                                      disk->spec->directory == SPEC_DIRECTORY_OWN);
         }
     }
     free_flight(disk, flight);
@@ -657,27 +651,23 @@ bool disk_exists(const struct disk *disk, const char *name)
     return is_name(name) && disk_directory_find(&disk->directory, name) != NULL;
 }
 
-bool disk_look(const struct disk *disk, const char *name, sq_file file, struct disk_look *look)
+uint64_t disk_file_size(const struct disk *disk, const char *name)
 {
-    const struct disk_inode *inode = NULL;
-    const struct disk_name *entry = NULL;
-    if (file != 0) {
-        const struct handle *handle = handle_of(disk, file);
-        inode = handle == NULL ? NULL : handle->inode;
-        entry = inode == NULL ? NULL : disk_directory_find(&disk->directory, inode->label);
-    } else if (is_name(name)) {
-        entry = disk_directory_find(&disk->directory, name);
-        inode = entry == NULL ? NULL : entry->cached;
-    }
-    if (inode == NULL) {
-        return false;
-    }
-    *look = (struct disk_look){
-        .size = inode->size,
-        .number = inode->number,
-        .has_name = entry != NULL && entry->cached == inode,
-    };
-    return true;
+    const struct disk_name *entry =
+        is_name(name) ? disk_directory_find(&disk->directory, name) : NULL;
+    return entry != NULL ? entry->cached->size : UINT64_MAX;
+}
+
+struct disk_inode *disk_file_inode(const struct disk *disk, sq_file file)
+{
+    const struct handle *handle = handle_of(disk, file);
+    return handle != NULL ? handle->inode : NULL;
+}
+
+struct disk_directory *disk_tree(struct disk *disk, int64_t now_ns)
+{
+    disk->inodes.now_ns = now_ns;
+    return &disk->directory;
 }
 
 const char *disk_list(const struct disk *disk, uint32_t index)
@@ -718,7 +708,7 @@ void disk_crash(struct disk *disk)
 /* Settles what is old enough to have been written without a sync. */
 static void write_back(struct disk *disk, int64_t now_ns)
 {
-    int64_t until_ns = written_until(disk, now_ns);
+    int64_t until_ns = disk_written_until(disk, now_ns);
     for (uint32_t i = 0; i < disk->inodes.slot_count; i++) {
         struct disk_inode *inode = *(struct disk_inode **)vec_at(&disk->inodes.slots, i);
         if (inode->is_live) {
@@ -771,63 +761,7 @@ void disk_wipe(struct disk *disk)
 }
 
 /* ------------------------------------------------------------------------------------------------
- * what is on the medium */
-
-/* Does the medium have the first `count` operations of the file? Not when a sync has failed and
- * left stale pages: there are holes in what was written. */
-static bool has_reached(const struct disk *disk, int64_t now_ns, const struct disk_inode *inode,
-                        uint64_t count)
-{
-    const int64_t until_ns = written_until(disk, now_ns);
-    uint64_t reached = inode->sequence - inode->undo_count;
-    struct disk_undo *undo = disk_inode_first(inode);
-    while (reached < count && reached < inode->sequence && undo->made_ns <= until_ns) {
-        undo = disk_undo_next(undo);
-        reached++;
-    }
-    return reached >= count && inode->stale == NULL;
-}
-
-static bool has_safe_name(const struct disk *disk, int64_t now_ns, const struct disk_inode *inode)
-{
-    const int64_t age_ns = disk->spec->name_age_ns;
-    for (uint32_t i = 0; i < disk_directory_pending(&disk->directory); i++) {
-        const struct disk_change *change = disk_directory_change(&disk->directory, i);
-        if (change->inode == inode && (age_ns == 0 || change->made_ns > now_ns - age_ns)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* A mark is the number of the inode, and how many operations it had. */
-uint64_t disk_unsafe(const struct disk *disk, int64_t now_ns, const char *name)
-{
-    const struct disk_name *found = disk_directory_find(&disk->directory, name);
-    if (found == NULL) {
-        return UINT64_MAX;
-    }
-    const struct disk_inode *inode = found->cached;
-    if (has_reached(disk, now_ns, inode, inode->sequence) && has_safe_name(disk, now_ns, inode)) {
-        return 0;
-    }
-    return (uint64_t)inode->number << MARK_BITS | (inode->sequence & MARK_MASK);
-}
-
-bool disk_is_safe(const struct disk *disk, int64_t now_ns, uint64_t mark)
-{
-    const uint64_t slot = (mark >> MARK_BITS) - 1;
-    if (mark == 0 || slot >= disk->inodes.slot_count) {
-        return mark == 0;
-    }
-    const struct disk_inode *inode =
-        *(struct disk_inode **)vec_at(&disk->inodes.slots, (uint32_t)slot);
-    return inode->is_live && has_reached(disk, now_ns, inode, mark & MARK_MASK) &&
-           has_safe_name(disk, now_ns, inode);
-}
-
-/* ------------------------------------------------------------------------------------------------
- * faults, reports */
+ * faults */
 
 void disk_filter_add(struct disk *disk, struct disk_filter *filter)
 {
@@ -851,42 +785,4 @@ void disk_filter_remove(struct disk *disk, struct disk_filter *filter)
     }
     *at = filter->next;
     filter->next = NULL;
-}
-
-bool disk_glance(const struct disk *disk, const char *name, struct disk_glance *glance)
-{
-    const struct disk_name *entry = disk_directory_look(&disk->directory, name);
-    const struct disk_inode *inode = entry == NULL        ? NULL
-                                     : glance->is_durable ? entry->durable
-                                                          : entry->cached;
-    glance->is_synced = entry == NULL || entry->cached == entry->durable;
-    if (inode == NULL) {
-        return false;
-    }
-    glance->is_synced &= inode->undo_count == 0 && inode->stale == NULL;
-    glance->version = hash_mix(inode->number, inode->sequence);
-    if (glance->is_durable) {
-        glance->version = hash_mix(inode->number, inode->sequence - inode->undo_count);
-        glance->file_size = disk_inode_durable_size(inode);
-        glance->got = disk_inode_read_durable(inode, glance->data, glance->size, glance->offset);
-    } else {
-        glance->file_size = inode->size;
-        glance->got = disk_inode_read(inode, glance->data, glance->size, glance->offset);
-    }
-    return true;
-}
-
-uint64_t disk_used_bytes(const struct disk *disk)
-{
-    return disk->inodes.used_pages * DISK_PAGE_BYTES;
-}
-
-uint64_t disk_syncs(const struct disk *disk)
-{
-    return disk->syncs;
-}
-
-uint64_t disk_durable_digest(const struct disk *disk)
-{
-    return disk_directory_digest(&disk->directory);
 }

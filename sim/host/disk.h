@@ -17,6 +17,8 @@
 #include "sim/spec/run.h"
 
 struct disk;
+struct disk_directory;
+struct disk_inode;
 
 enum disk_method {
     DISK_OPEN,
@@ -29,6 +31,8 @@ enum disk_method {
     DISK_REMOVE,
     DISK_RENAME,
     DISK_SYNC_DIR,
+    DISK_LINK,     /* only with disk_call.announced */
+    DISK_ALLOCATE, /* the same */
 };
 
 struct disk_call {
@@ -37,6 +41,11 @@ struct disk_call {
     const char *name;    /* OPEN, REMOVE, RENAME (from) */
     const char *name_to; /* RENAME */
     sq_file file;
+    /* Replaces `file`; the caller keeps it alive. SYNC_DIR: the directory, or NULL for all. */
+    struct disk_inode *inode;
+    /* Not 0: the call only asks the filters, with these bits of enum spec_io_method. The caller
+     * makes the change itself (disk_tree) if the status is SQ_OK after disk_begin. */
+    uint32_t announced;
     uint32_t flags;     /* enum sq_open_flags */
     void *data;         /* READ: filled by disk_end */
     const void *source; /* WRITE: taken by disk_begin */
@@ -96,14 +105,12 @@ void disk_begin(struct disk *disk, int64_t now_ns, struct disk_call *call);
  * SQ_E_INVALID. */
 void disk_end(struct disk *disk, struct disk_call *call);
 bool disk_exists(const struct disk *disk, const char *name);
-/* What the page cache knows of a file without asking the device. */
-struct disk_look {
-    uint64_t size;
-    uint32_t number; /* tells it from all others that are there */
-    bool has_name;   /* false: removed, and still open */
-};
-/* Of an open file, or with file == 0 of the one that has the name; false when there is none. */
-bool disk_look(const struct disk *disk, const char *name, sq_file file, struct disk_look *look);
+/* The size of a file in the page cache; UINT64_MAX: there is no such file. */
+uint64_t disk_file_size(const struct disk *disk, const char *name);
+/* The inode of an open file, or NULL. */
+struct disk_inode *disk_file_inode(const struct disk *disk, sq_file file);
+/* The names and, through them, the inodes. Changes to them are dated `now_ns`. */
+struct disk_directory *disk_tree(struct disk *disk, int64_t now_ns);
 /* As struct sq_disk_ops.list. */
 const char *disk_list(const struct disk *disk, uint32_t index);
 

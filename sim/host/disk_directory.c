@@ -11,7 +11,12 @@
  *
  * Each change has a number and knows when it was made. Mostly a prefix of the list becomes durable.
  * Where the sync of a file takes only the names of that file along, changes leave the list from its
- * middle, with those that they rest on: the earlier ones of the same names.
+ * middle, with those that they rest on: the earlier ones of the same names. The same happens when
+ * one directory is synced.
+ *
+ * A record belongs to the inode of its directory, not to a path, so renaming a directory is one
+ * change. An entry can be durable in a directory whose own name is not. A power loss then removes
+ * it, as fsck would move it out of sight.
  *
  * The listing is in the order in which entries were created. A rename onto an existing name
  * takes over that entry; onto a new one it makes an entry at the end. The listing is sorted by
@@ -30,6 +35,7 @@ void disk_directory_init(struct disk_directory *directory, struct disk_inode_tab
 {
     ASSERT(directory != NULL);
     *directory = (struct disk_directory){.inodes = inodes, .arena = arena};
+    directory->root = arena_alloc(arena, sizeof(*directory->root));
     map_init(&directory->by_hash);
     vec_init(&directory->listing, sizeof(struct disk_name *), NAMES_MAX);
     vec_init(&directory->scratch, sizeof(struct disk_name *), NAMES_MAX);
@@ -88,53 +94,55 @@ void disk_directory_reset(struct disk_directory *directory)
     directory->change_head = 0;
     directory->sequence = 0;
     directory->born = 0;
+    directory->has_tree = false;
+    directory->has_flat_paths = false;
+    *directory->root = (struct disk_inode){
+        .is_live = true, .users = 1, .serial = DISK_ROOT_SERIAL, .attributes.mode = S_IFDIR | 0755};
 }
 
 /* ------------------------------------------------------------------------------------------------
  * names */
 
+static uint64_t hash_of(struct disk_place place)
+{
+    const uint64_t hash = hash_text(place.text);
+    return place.parent->serial == DISK_ROOT_SERIAL ? hash : hash_mix(hash, place.parent->serial);
+}
+
+static struct disk_place place_of(const struct disk_name *name)
+{
+    return (struct disk_place){name->parent, name->text};
+}
+
 static struct disk_name *lookup(const struct disk_directory *directory, uint64_t hash,
-                                const char *text)
+                                struct disk_place place)
 {
     const uint64_t *found = map_find(&directory->by_hash, hash);
     struct disk_name *name = found != NULL ? name_from(*found) : NULL;
-    while (name != NULL && strcmp(name->text, text) != 0) {
+    while (name != NULL && (name->parent != place.parent || strcmp(name->text, place.text) != 0)) {
         name = name->next;
     }
     return name;
 }
 
-/* The record of a name, made when there is none. */
-static struct disk_name *intern(struct disk_directory *directory, const char *text)
+/* Files a record under a place. The text may be the end of the record's own. */
+static void add_key(struct disk_directory *directory, struct disk_name *name, uint64_t hash,
+                    struct disk_place place)
 {
-    uint64_t hash = hash_text(text);
-    struct disk_name *name = lookup(directory, hash, text);
-    if (name != NULL) {
-        return name;
-    }
-    name = directory->free;
-    if (name != NULL) {
-        directory->free = name->next;
-    } else {
-        name = arena_alloc(directory->arena, sizeof(*name));
-    }
-    size_t length = strlen(text);
+    size_t length = strlen(place.text);
     ASSERT(length > 0);
     ASSERT(length <= DISK_NAME_BYTES_MAX);
-    memset(name, 0, offsetof(struct disk_name, text));
-    memcpy(name->text, text, length + 1);
+    memmove(name->text, place.text, length + 1);
     name->hash = hash;
+    name->parent = place.parent;
+    disk_inode_reference(place.parent);
     const uint64_t *found = map_find(&directory->by_hash, hash);
     name->next = found != NULL ? name_from(*found) : NULL;
     map_put(&directory->by_hash, hash, (uint64_t)(uintptr_t)name);
-    return name;
 }
 
-static void release_if_unused(struct disk_directory *directory, struct disk_name *name)
+static void remove_key(struct disk_directory *directory, const struct disk_name *name)
 {
-    if (name->cached != NULL || name->durable != NULL || name->changes > 0) {
-        return;
-    }
     uint64_t *found = map_find(&directory->by_hash, name->hash);
     ASSERT(found != NULL);
     struct disk_name *first = name_from(*found);
@@ -151,7 +159,91 @@ static void release_if_unused(struct disk_directory *directory, struct disk_name
         }
         before->next = name->next;
     }
-    free_name(directory, name);
+    disk_inode_unreference(directory->inodes, name->parent);
+}
+
+/* The record of a name, made when there is none. */
+static struct disk_name *intern(struct disk_directory *directory, struct disk_place place)
+{
+    uint64_t hash = hash_of(place);
+    struct disk_name *name = lookup(directory, hash, place);
+    if (name != NULL) {
+        return name;
+    }
+    name = directory->free;
+    if (name != NULL) {
+        directory->free = name->next;
+    } else {
+        name = arena_alloc(directory->arena, sizeof(*name));
+    }
+    memset(name, 0, offsetof(struct disk_name, text));
+    add_key(directory, name, hash, place);
+    directory->has_flat_paths |= strchr(place.text, '/') != NULL;
+    return name;
+}
+
+static void release_if_unused(struct disk_directory *directory, struct disk_name *name)
+{
+    if (name->cached == NULL && name->durable == NULL && name->changes == 0) {
+        remove_key(directory, name);
+        free_name(directory, name);
+    }
+}
+
+/* Adds a cached entry to its directory, and counts it as a link of its inode. */
+static void attach(struct disk_name *name)
+{
+    struct disk_inode *parent = name->parent;
+    name->previous_child = NULL;
+    name->next_child = parent->children;
+    if (parent->children != NULL) {
+        parent->children->previous_child = name;
+    }
+    parent->children = name;
+    parent->subdirectories += disk_inode_is_directory(name->cached) ? 1 : 0;
+    name->cached->links++;
+    name->cached->entry = name;
+}
+
+static void detach(const struct disk_name *name)
+{
+    struct disk_inode *parent = name->parent;
+    *(name->previous_child != NULL ? &name->previous_child->next_child : &parent->children) =
+        name->next_child;
+    if (name->next_child != NULL) {
+        name->next_child->previous_child = name->previous_child;
+    }
+    parent->subdirectories -= disk_inode_is_directory(name->cached) ? 1 : 0;
+    name->cached->links--;
+    if (name->cached->entry == name) {
+        name->cached->entry = NULL;
+    }
+}
+
+/* Labels the inode of a cached entry with the path of that entry. */
+static void label(const struct disk_name *name)
+{
+    disk_directory_path(place_of(name), disk_inode_is_directory(name->cached), name->cached->label);
+}
+
+static void label_all(const struct disk_directory *directory)
+{
+    for (uint32_t i = 0; i < directory->listing.count; i++) {
+        const struct disk_name *name = name_at(&directory->listing, i);
+        if (name->cached->entry == name) {
+            label(name);
+        }
+    }
+}
+
+/* The inode has lost the name that it was known by, and has another hard link. */
+static void find_other_entry(const struct disk_directory *directory, struct disk_inode *inode)
+{
+    for (uint32_t i = 0; inode->entry == NULL; i++) {
+        struct disk_name *name = name_at(&directory->listing, i);
+        inode->entry = name->cached == inode ? name : NULL;
+    }
+    label(inode->entry);
 }
 
 /* Index in the listing of the first entry that is not older than `born`. */
@@ -194,8 +286,19 @@ static void set_cached(struct disk_directory *directory, struct disk_name *name,
     } else if (before != NULL && inode == NULL) {
         unlist(directory, name);
     }
-    name->cached = inode;
     if (before != NULL) {
+        detach(name);
+    }
+    name->cached = inode;
+    if (inode != NULL) {
+        attach(name);
+        label(name);
+        directory->has_tree |= disk_inode_is_directory(inode);
+    }
+    if (before != NULL) {
+        if (before->entry == NULL && before->links > 0) {
+            find_other_entry(directory, before);
+        }
         disk_inode_unuse(directory->inodes, before);
     }
 }
@@ -223,6 +326,9 @@ static void release_change(struct disk_directory *directory, const struct disk_c
     if (change->inode != NULL) {
         disk_inode_unreference(directory->inodes, change->inode);
     }
+    if (change->former != NULL) {
+        disk_inode_unreference(directory->inodes, change->former);
+    }
     ASSERT(change->name->changes > 0);
     change->name->changes--;
     release_if_unused(directory, change->name);
@@ -234,7 +340,7 @@ static void release_change(struct disk_directory *directory, const struct disk_c
 }
 
 /* Joins the list. The names must be in use already, and still: commits the oldest changes when
- * there are too many. */
+ * there are too many. It takes over the caller's reference to `former`. */
 static void push_change(struct disk_directory *directory, struct disk_change change)
 {
     if (disk_directory_pending(directory) == DISK_DIRECTORY_CHANGES_MAX) {
@@ -260,24 +366,62 @@ static void push_change(struct disk_directory *directory, struct disk_change cha
     directory->sequence++;
 }
 
-const struct disk_name *disk_directory_look(const struct disk_directory *directory,
-                                            const char *text)
+struct disk_name *disk_directory_find_at(const struct disk_directory *directory,
+                                         struct disk_place place)
 {
-    return lookup(directory, hash_text(text), text);
-}
-
-struct disk_name *disk_directory_find(const struct disk_directory *directory, const char *text)
-{
-    ASSERT(text != NULL);
-    struct disk_name *name = lookup(directory, hash_text(text), text);
+    struct disk_name *name = lookup(directory, hash_of(place), place);
     return name != NULL && name->cached != NULL ? name : NULL;
 }
 
-void disk_directory_create(struct disk_directory *directory, const char *text,
+/* Copies the first component of a path. False: it is the last one, or it is not a plain name. */
+static bool take_component(const char *path, char component[DISK_NAME_BYTES_MAX + 1])
+{
+    const size_t length = strcspn(path, "/");
+    if (length == 0 || length > DISK_NAME_BYTES_MAX || path[length] == '\0' ||
+        path[length + 1] == '\0') {
+        return false;
+    }
+    memcpy(component, path, length);
+    component[length] = '\0';
+    return strcmp(component, ".") != 0 && strcmp(component, "..") != 0;
+}
+
+struct disk_place disk_directory_place(const struct disk_directory *directory, const char *path)
+{
+    ASSERT(path != NULL);
+    struct disk_place place = {directory->root, path};
+    char component[DISK_NAME_BYTES_MAX + 1];
+    while (directory->has_tree && take_component(place.text, component)) {
+        const struct disk_name *name =
+            disk_directory_find_at(directory, (struct disk_place){place.parent, component});
+        if (name == NULL || !disk_inode_is_directory(name->cached)) {
+            break;
+        }
+        place = (struct disk_place){name->cached, place.text + strlen(component) + 1};
+    }
+    return place;
+}
+
+const struct disk_name *disk_directory_look(const struct disk_directory *directory,
+                                            const char *path)
+{
+    const struct disk_place place = disk_directory_place(directory, path);
+    const struct disk_name *name = lookup(directory, hash_of(place), place);
+    return name != NULL && disk_inode_is_directory(name->cached) ? NULL : name;
+}
+
+struct disk_name *disk_directory_find(const struct disk_directory *directory, const char *path)
+{
+    struct disk_name *name =
+        disk_directory_find_at(directory, disk_directory_place(directory, path));
+    return name != NULL && disk_inode_is_directory(name->cached) ? NULL : name;
+}
+
+void disk_directory_create(struct disk_directory *directory, struct disk_place place,
                            struct disk_inode *inode)
 {
     /* The entry comes before the change: making room for a change gives unused names back. */
-    struct disk_name *name = intern(directory, text);
+    struct disk_name *name = intern(directory, place);
     ASSERT(name->cached == NULL);
     directory->born++;
     uint64_t born = directory->born;
@@ -287,23 +431,104 @@ void disk_directory_create(struct disk_directory *directory, const char *text,
                     .kind = DISK_CHANGE_CREATE, .name = name, .inode = inode, .born = born});
 }
 
+void disk_directory_install(struct disk_directory *directory, struct disk_place place,
+                            struct disk_inode *inode)
+{
+    struct disk_name *name = intern(directory, place);
+    if (name->changes > 0) {
+        disk_directory_create(directory, place, inode);
+        return;
+    }
+    ASSERT(name->cached == NULL);
+    directory->born++;
+    set_cached(directory, name, inode, directory->born);
+    set_durable(directory, name, inode, directory->born);
+}
+
+struct disk_inode *disk_directory_install_directory(struct disk_directory *directory,
+                                                    struct disk_place place)
+{
+    struct disk_inode *inode = disk_inode_new(directory->inodes, "");
+    inode->attributes = place.parent->attributes;
+    disk_directory_install(directory, place, inode);
+    return inode;
+}
+
+/* A record stays where it is if a file or another record is in its way. */
+static void adopt(struct disk_directory *directory, struct disk_name *name)
+{
+    struct disk_place place = place_of(name);
+    char component[DISK_NAME_BYTES_MAX + 1];
+    while (take_component(place.text, component)) {
+        const struct disk_place step = {place.parent, component};
+        const struct disk_name *found = disk_directory_find_at(directory, step);
+        if (found != NULL && !disk_inode_is_directory(found->cached)) {
+            break;
+        }
+        place.parent =
+            found != NULL ? found->cached : disk_directory_install_directory(directory, step);
+        place.text += strlen(component) + 1;
+    }
+    const uint64_t hash = hash_of(place);
+    if (lookup(directory, hash, place) != NULL) {
+        return;
+    }
+    if (name->cached != NULL) {
+        detach(name);
+    }
+    remove_key(directory, name);
+    add_key(directory, name, hash, place);
+    if (name->cached != NULL) {
+        attach(name);
+    }
+}
+
+void disk_directory_adopt(struct disk_directory *directory)
+{
+    if (!directory->has_flat_paths) {
+        return;
+    }
+    collect_names(directory);
+    for (uint32_t i = 0; i < directory->scratch.count; i++) {
+        struct disk_name *name = name_at(&directory->scratch, i);
+        if (name->parent == directory->root || name->parent->entry != NULL) {
+            adopt(directory, name);
+        }
+    }
+    directory->has_flat_paths = false;
+}
+
+/* The `former` of a change that takes the name away from what it points to. */
+static struct disk_inode *keep_if_directory(const struct disk_name *name)
+{
+    if (!disk_inode_is_directory(name->cached)) {
+        return NULL;
+    }
+    ASSERT(name->cached->children == NULL);
+    disk_inode_reference(name->cached);
+    return name->cached;
+}
+
 void disk_directory_remove(struct disk_directory *directory, struct disk_name *name)
 {
     ASSERT(name->cached != NULL);
-    push_change(directory, (struct disk_change){.kind = DISK_CHANGE_REMOVE, .name = name});
+    push_change(directory, (struct disk_change){.kind = DISK_CHANGE_REMOVE,
+                                                .name = name,
+                                                .former = keep_if_directory(name)});
     set_cached(directory, name, NULL, 0);
 }
 
 void disk_directory_rename(struct disk_directory *directory, struct disk_name *name,
-                           const char *to_text)
+                           struct disk_place to_place)
 {
     struct disk_inode *inode = name->cached;
     ASSERT(inode != NULL);
-    struct disk_name *to = intern(directory, to_text);
+    struct disk_name *to = intern(directory, to_place);
     if (to == name) {
         return;
     }
     bool is_whole = to->cached != NULL && directory->is_replaced_whole;
+    struct disk_inode *former = keep_if_directory(to);
     directory->born++;
     uint64_t born = directory->born;
     set_cached(directory, to, inode, born);
@@ -311,15 +536,81 @@ void disk_directory_rename(struct disk_directory *directory, struct disk_name *n
                                                 .name = name,
                                                 .to = to,
                                                 .inode = inode,
+                                                .former = former,
                                                 .born = born,
                                                 .contents = is_whole ? inode->sequence : 0});
     set_cached(directory, name, NULL, 0);
-    disk_inode_relabel(inode, to->text);
+    if (inode->children != NULL) {
+        label_all(directory);
+    }
+}
+
+void disk_directory_exchange(struct disk_directory *directory, struct disk_name *name,
+                             struct disk_name *to)
+{
+    struct disk_inode *inode = name->cached;
+    struct disk_inode *former = to->cached;
+    ASSERT(inode != former);
+    disk_inode_reference(former);
+    push_change(directory, (struct disk_change){.kind = DISK_CHANGE_EXCHANGE,
+                                                .name = name,
+                                                .to = to,
+                                                .inode = inode,
+                                                .former = former});
+    set_cached(directory, to, inode, 0);
+    set_cached(directory, name, former, 0);
+    if (inode->children != NULL || former->children != NULL) {
+        label_all(directory);
+    }
+}
+
+/* Puts the end of `text` before path[*start], as far as there is room. */
+static void prepend(char *path, size_t *start, const char *text)
+{
+    const size_t length = strlen(text);
+    const size_t size = length < *start ? length : *start;
+    *start -= size;
+    memcpy(path + *start, text + length - size, size);
+}
+
+void disk_directory_path(struct disk_place place, bool is_directory,
+                         char path[DISK_NAME_BYTES_MAX + 1])
+{
+    size_t start = DISK_NAME_BYTES_MAX;
+    path[start] = '\0';
+    prepend(path, &start, is_directory ? "/" : "");
+    prepend(path, &start, place.text);
+    for (const struct disk_name *name = place.parent->entry; name != NULL && start > 0;
+         name = name->parent->entry) {
+        prepend(path, &start, "/");
+        prepend(path, &start, name->text);
+    }
+    memmove(path, path + start, DISK_NAME_BYTES_MAX + 1 - start);
 }
 
 const char *disk_directory_list(const struct disk_directory *directory, uint32_t index)
 {
-    return index < directory->listing.count ? name_at(&directory->listing, index)->text : NULL;
+    if (index >= directory->listing.count) {
+        return NULL;
+    }
+    struct disk_name *name = name_at(&directory->listing, index);
+    const bool is_directory = directory->has_tree && disk_inode_is_directory(name->cached);
+    if (name->parent == directory->root && !is_directory) {
+        return name->text;
+    }
+    if (name->path == NULL) {
+        name->path = arena_alloc(directory->arena, DISK_NAME_BYTES_MAX + 1);
+    }
+    disk_directory_path(place_of(name), is_directory, name->path);
+    return name->path;
+}
+
+bool disk_directory_is_within(const struct disk_inode *inode, const struct disk_inode *ancestor)
+{
+    while (inode != ancestor && inode->entry != NULL) {
+        inode = inode->entry->parent;
+    }
+    return inode == ancestor;
 }
 
 uint32_t disk_directory_pending(const struct disk_directory *directory)
@@ -348,6 +639,10 @@ void disk_directory_apply(struct disk_directory *directory, const struct disk_ch
         }
         set_durable(directory, change->to, change->inode, change->born);
         set_durable(directory, change->name, NULL, 0);
+        break;
+    case DISK_CHANGE_EXCHANGE:
+        set_durable(directory, change->to, change->inode, change->to->durable_born);
+        set_durable(directory, change->name, change->former, change->name->durable_born);
         break;
     }
 }
@@ -393,21 +688,73 @@ static void mark(const struct disk_change *change, bool is_marked)
     }
 }
 
+/* True if the change adds or removes an entry of this directory. */
+static bool is_in(const struct disk_change *change, const struct disk_inode *parent)
+{
+    return change->name->parent == parent || (change->to != NULL && change->to->parent == parent);
+}
+
+/* True if the change gives a name to `inode` or to one of its ancestors. */
+static bool leads_to(const struct disk_change *change, const struct disk_inode *inode)
+{
+    return (change->inode != NULL && disk_directory_is_within(inode, change->inode)) ||
+           (change->kind == DISK_CHANGE_EXCHANGE &&
+            disk_directory_is_within(inode, change->former));
+}
+
+static bool is_move(const struct disk_change *change)
+{
+    return change->to != NULL && change->to->parent != change->name->parent;
+}
+
+static bool moves_directory(const struct disk_change *change)
+{
+    return is_move(change) &&
+           (disk_inode_is_directory(change->inode) || disk_inode_is_directory(change->former));
+}
+
+/* A directory is empty before it is removed. A move needs its target directory, or the file would
+ * lose both names. Moves of directories keep their order, or they could form a cycle. */
+bool disk_directory_depends(const struct disk_change *later, const struct disk_change *earlier)
+{
+    if (later->kind == DISK_CHANGE_EXCHANGE
+            ? is_move(later) && leads_to(earlier, later->name->parent)
+            : is_in(earlier, later->former)) {
+        return true;
+    }
+    return is_move(later) && (leads_to(earlier, later->to->parent) ||
+                              (moves_directory(later) && moves_directory(earlier)));
+}
+
+/* Marks the changes before the index-th that it depends on. */
+static void mark_dependencies(const struct disk_directory *directory, uint32_t index)
+{
+    const struct disk_change *later = disk_directory_change(directory, index);
+    for (uint32_t i = 0; (later->former != NULL || is_move(later)) && i < index; i++) {
+        struct disk_change *earlier = disk_directory_change(directory, i);
+        earlier->is_marked = earlier->is_marked || disk_directory_depends(later, earlier);
+    }
+}
+
 void disk_directory_settle_own(struct disk_directory *directory, const struct disk_inode *inode,
-                               uint64_t frontier)
+                               uint64_t frontier, bool has_own_names)
 {
     uint32_t pending = disk_directory_pending(directory);
     for (uint32_t i = pending; i > 0; i--) {
         struct disk_change *change = disk_directory_change(directory, i - 1);
-        change->is_needed = change->inode == inode && change->number < frontier;
-        change->is_needed = change->is_needed || change->name->is_marked;
-        change->is_needed = change->is_needed || (change->to != NULL && change->to->is_marked);
-        mark(change, change->is_needed);
+        const bool is_covered = is_in(change, inode) || (has_own_names && leads_to(change, inode));
+        change->is_marked = change->is_marked || (is_covered && change->number < frontier);
+        change->is_marked = change->is_marked || change->name->is_marked;
+        change->is_marked = change->is_marked || (change->to != NULL && change->to->is_marked);
+        mark(change, change->is_marked);
+        if (change->is_marked) {
+            mark_dependencies(directory, i - 1);
+        }
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < pending; i++) {
         struct disk_change change = *disk_directory_change(directory, i);
-        if (change.is_needed) {
+        if (change.is_marked) {
             mark(&change, false);
             disk_directory_apply(directory, &change);
             release_change(directory, &change);
@@ -427,8 +774,40 @@ static int compare_born(const void *left, const void *right)
     return a->cached_born < b->cached_born ? -1 : a->cached_born > b->cached_born ? 1 : 0;
 }
 
+static bool is_reachable(const struct disk_directory *directory, const struct disk_name *name)
+{
+    for (uint32_t steps = 0; name != NULL && steps <= directory->listing.count; steps++) {
+        if (name->parent == directory->root) {
+            return true;
+        }
+        name = name->parent->entry;
+    }
+    return false;
+}
+
+/* Removes the entries of directories whose own name was lost. */
+static void remove_orphans(struct disk_directory *directory)
+{
+    vec_clear(&directory->scratch);
+    for (uint32_t i = 0; i < directory->listing.count; i++) {
+        struct disk_name *name = name_at(&directory->listing, i);
+        if (!is_reachable(directory, name)) {
+            vec_append(&directory->scratch, &name);
+        }
+    }
+    for (uint32_t i = 0; i < directory->scratch.count; i++) {
+        struct disk_name *name = name_at(&directory->scratch, i);
+        set_cached(directory, name, NULL, 0);
+        set_durable(directory, name, NULL, 0);
+        release_if_unused(directory, name);
+    }
+}
+
 void disk_directory_revert(struct disk_directory *directory)
 {
+    for (uint32_t i = 0; i < directory->listing.count; i++) {
+        detach(name_at(&directory->listing, i));
+    }
     /* First every name points to its durable inode again, then the changes let go of what nobody
      * names. */
     collect_names(directory);
@@ -441,7 +820,7 @@ void disk_directory_revert(struct disk_directory *directory)
         name->is_marked = false;
         if (name->durable != NULL) {
             disk_inode_use(directory->inodes, name->durable);
-            disk_inode_relabel(name->durable, name->text);
+            attach(name);
             vec_append(&directory->listing, &name);
         }
         if (before != NULL) {
@@ -454,6 +833,10 @@ void disk_directory_revert(struct disk_directory *directory)
         directory->change_head++;
     }
     clear_if_empty(directory);
+    if (directory->has_tree) {
+        remove_orphans(directory);
+    }
+    label_all(directory);
 }
 
 uint64_t disk_directory_digest(const struct disk_directory *directory)

@@ -171,6 +171,7 @@ void disk_inode_table_reset(struct disk_inode_table *table)
     ASSERT(table->used_pages == 0);
     table->free = NULL;
     table->slot_count = 0;
+    table->serial = DISK_ROOT_SERIAL;
     table->epoch = FIRST_EPOCH;
 }
 
@@ -196,6 +197,8 @@ struct disk_inode *disk_inode_new(struct disk_inode_table *table, const char *la
     inode->pages = pages;
     inode->undo = undo;
     inode->is_live = true;
+    inode->serial = ++table->serial;
+    inode->attributes.mode = S_IFREG | 0644;
     disk_inode_relabel(inode, label);
     return inode;
 }
@@ -507,6 +510,26 @@ static struct disk_page *new_page(struct disk_inode_table *table, struct disk_in
     }
     *place = is_short ? disk_pool_page_short(table->pool) : disk_pool_page(table->pool);
     return *place;
+}
+
+uint64_t disk_inode_holes(const struct disk_inode *inode, uint64_t offset, uint64_t size)
+{
+    uint64_t count = 0;
+    for (uint64_t index = offset / DISK_PAGE_BYTES; index < pages_up_to(offset + size); index++) {
+        count += disk_inode_page(inode, index) == NULL ? 1 : 0;
+    }
+    return count;
+}
+
+void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t offset,
+                         uint64_t size)
+{
+    reserve_pages(table, inode, pages_up_to(offset + size));
+    for (uint64_t index = offset / DISK_PAGE_BYTES; index < pages_up_to(offset + size); index++) {
+        if (disk_inode_page(inode, index) == NULL) {
+            new_page(table, inode, index, true)->epoch = table->epoch;
+        }
+    }
 }
 
 /* Is a whole page nothing but zeros behind its first bytes? Most that are not end with something:

@@ -11,6 +11,7 @@
 #include "sim/host/disk_pool.h"
 
 #include <stdbool.h>
+#include <sys/stat.h>
 
 /* A file may not grow beyond this: a wild offset must not eat the machine's memory. */
 #define DISK_FILE_BYTES_MAX (UINT64_C(1) << 34)
@@ -18,6 +19,8 @@
 #define DISK_UNDO_BYTES_MAX ((size_t)16 << 20)
 /* Longest name, without the NUL. */
 #define DISK_NAME_BYTES_MAX 255
+/* The inode number of the root directory, as on ext4. */
+#define DISK_ROOT_SERIAL 2
 
 enum disk_undo_kind {
     DISK_UNDO_WRITE,
@@ -52,6 +55,16 @@ struct disk_undo {
     uint8_t payload[];
 };
 
+/* What stat(2) shows besides the size. A change of these is durable at once. */
+struct disk_attributes {
+    uint32_t mode; /* type and permissions */
+    uint32_t user;
+    uint32_t group;
+    int64_t accessed_ns; /* dates of the node's clock */
+    int64_t modified_ns;
+    int64_t changed_ns;
+};
+
 struct disk_inode {
     uint64_t size; /* bytes; everything behind it in the last page is zero */
     struct disk_block pages;
@@ -74,7 +87,15 @@ struct disk_inode {
     uint64_t sequence;    /* operations so far; the last undo_count of them are unsynced */
     uint64_t dirty_bytes; /* written since a sync last began */
     struct disk_inode *next_free;
-    char label[DISK_NAME_BYTES_MAX + 1]; /* the last name it had */
+    uint64_t serial; /* the inode number that programs see; never reused in a run */
+    struct disk_attributes attributes;
+    /* The cached names, kept by disk_directory. */
+    uint32_t links;
+    uint32_t subdirectories;
+    struct disk_name *entry;    /* one of its names; NULL: it has none, or it is the root */
+    struct disk_name *children; /* of a directory */
+    struct fs_window *window;   /* its memory mappings (fs/fs_map.c); NULL: there are none */
+    char label[DISK_NAME_BYTES_MAX + 1]; /* the last path it had */
     uint32_t number;                     /* of its slot, from 1; the next file in it has it too */
 };
 
@@ -86,6 +107,7 @@ struct disk_inode_table {
     uint64_t used_pages;
     uint64_t epoch; /* pages with this epoch are in the page cache */
     int64_t now_ns; /* kept by the owner */
+    uint64_t serial; /* of the newest inode */
 };
 
 void disk_inode_table_init(struct disk_inode_table *table, struct disk_pool *pool);
@@ -93,8 +115,8 @@ void disk_inode_table_release(struct disk_inode_table *table);
 /* Frees all inodes whatever refers to them; the next ones come in the order of a new table. */
 void disk_inode_table_reset(struct disk_inode_table *table);
 
-/* An empty file. It has no users and no references yet: the caller adds one at once. `label` as
- * long as a name. */
+/* An empty regular file. It has no users and no references yet: the caller adds one at once.
+ * `label` as long as a name. */
 struct disk_inode *disk_inode_new(struct disk_inode_table *table, const char *label);
 void disk_inode_use(struct disk_inode_table *table, struct disk_inode *inode);
 void disk_inode_reference(struct disk_inode *inode);
@@ -107,6 +129,11 @@ void disk_inode_relabel(struct disk_inode *inode, const char *label);
  * page that is too many. The range ends at or before DISK_FILE_BYTES_MAX, here and below. */
 size_t disk_inode_fitting(const struct disk_inode *inode, uint64_t offset, size_t size,
                           uint64_t free_pages);
+/* How many pages of the range are holes. */
+uint64_t disk_inode_holes(const struct disk_inode *inode, uint64_t offset, uint64_t size);
+/* Replaces these holes with pages of zeros. It is no operation, and the size stays. */
+void disk_inode_allocate(struct disk_inode_table *table, struct disk_inode *inode, uint64_t offset,
+                         uint64_t size);
 /* One operation; size 1 .. 2^32 - 1. */
 void disk_inode_write(struct disk_inode_table *table, struct disk_inode *inode, const void *source,
                       size_t size, uint64_t offset);
@@ -158,6 +185,11 @@ size_t disk_inode_read_durable(const struct disk_inode *inode, void *data, size_
 /* Hash of the durable content; holes and pages of zeros are the same. Costs a copy of every
  * page. */
 uint64_t disk_inode_durable_digest(const struct disk_inode *inode);
+
+static inline bool disk_inode_is_directory(const struct disk_inode *inode)
+{
+    return inode != NULL && S_ISDIR(inode->attributes.mode);
+}
 
 static inline struct disk_page *disk_inode_page(const struct disk_inode *inode, uint64_t index)
 {

@@ -300,22 +300,36 @@ static void lose_contents(struct disk_power *power, struct disk_inode_table *ino
 /* ------------------------------------------------------------------------------------------------
  * names */
 
+/* True if the index-th change depends on a lost one, which is marked. */
+static bool depends_on_lost(const struct disk_directory *directory, uint32_t index)
+{
+    const struct disk_change *later = disk_directory_change(directory, index);
+    for (uint32_t i = 0; directory->has_tree && i < index; i++) {
+        const struct disk_change *earlier = disk_directory_change(directory, i);
+        if (earlier->is_marked && disk_directory_depends(later, earlier)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A subset in which every name has seen a prefix of its changes. */
 static void lose_some_changes(struct disk_power *power, struct disk_directory *directory,
                               struct rng *rng)
 {
     uint32_t pending = disk_directory_pending(directory);
     for (uint32_t i = 0; i < pending; i++) {
-        const struct disk_change *change = disk_directory_change(directory, i);
+        struct disk_change *change = disk_directory_change(directory, i);
         const bool is_unlucky = (rng_u64(rng) >> 63) != 0;
         bool is_lost = power->choice != NULL ? power->choice->names == i : is_unlucky;
         is_lost = is_lost || change->name->is_marked;
         is_lost = is_lost || (change->to != NULL && change->to->is_marked);
-        if (!is_lost) {
+        if (!is_lost && !depends_on_lost(directory, i)) {
             disk_directory_apply(directory, change);
             continue;
         }
         power->has_discarded = true;
+        change->is_marked = true;
         change->name->is_marked = true;
         if (change->to != NULL) {
             change->to->is_marked = true;

@@ -30,8 +30,7 @@ static const char *disks_list(void *context, sq_node node, uint32_t index)
 
 static uint64_t disks_size(void *context, sq_node node, const char *file)
 {
-    struct disk_look look;
-    return disk_look(disk_of(context, node), file, 0, &look) ? look.size : UINT64_MAX;
+    return disk_file_size(disk_of(context, node), file);
 }
 
 static size_t disks_read(void *context, sq_node node, const char *file, uint64_t offset, void *data,

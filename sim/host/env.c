@@ -7,6 +7,7 @@
 #include "sim/client/request.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
+#include "sim/host/env_disk.h"
 #include "sim/host/env_notes.h"
 #include "sim/host/node.h"
 #include "sim/spec/model.h"
@@ -25,22 +26,12 @@ static struct task *self(struct sq_env *env)
     return task;
 }
 
-/* Something that takes no time happens on the running fiber. In a loop that never lets go of it the
- * run is over, and the fiber does not come back. */
-static void step(struct sq_env *env)
-{
-    struct node *node = node_of(env);
-    if (!world_step(node->world, &node->env)) {
-        task_block(self(env));
-    }
-}
-
 /* ---------------------------------------------------------------------------------------- clock */
 
 static sq_time clock_monotonic_op(struct sq_env *env)
 {
     struct node *node = node_of(env);
-    step(env);
+    env_step(env);
     node->clock.spans++;
     return clock_monotonic(&node->clock, world_now(node->world));
 }
@@ -50,7 +41,7 @@ _Static_assert(SQ_EPOCH == TIME_EPOCH_NS, "plug-ins and clocks agree on when a r
 static sq_time clock_realtime_op(struct sq_env *env)
 {
     struct node *node = node_of(env);
-    step(env);
+    env_step(env);
     node->clock.dates++;
     return clock_realtime(&node->clock, world_now(node->world));
 }
@@ -131,135 +122,6 @@ static enum sq_status net_send_op(struct sq_env *env, sq_node to, const struct s
 }
 
 static const struct sq_net_ops net_ops = {net_send_op};
-
-/* ----------------------------------------------------------------------------------------- disk */
-
-static enum sq_status disk_do(struct sq_env *env, struct disk_call *call)
-{
-    struct node *node = node_of(env);
-    struct world *world = node->world;
-    int64_t now = world_now(world);
-    step(env);
-    uint64_t content = call->method == DISK_WRITE ? hash_bytes(call->source, call->size) : 0;
-    disk_begin(node->disk, now, call);
-    ASSERT(call->done_ns >= now);
-    task_sleep(self(env), call->done_ns - now, TRACE_DISK);
-    disk_end(node->disk, call);
-    if (call->method == DISK_READ && call->status == SQ_OK) {
-        content = hash_bytes(call->data, call->got);
-    }
-    trace_about(&world->trace, call);
-    world_trace(world, TRACE_DISK, node->index,
-                ((uint64_t)call->method << 56) ^ ((uint64_t)call->status << 48) ^ call->size,
-                content ^ call->offset);
-    return call->status;
-}
-
-static enum sq_status disk_open(struct sq_env *env, const char *name, uint32_t flags, sq_file *file)
-{
-    struct disk_call call = {.method = DISK_OPEN, .name = name, .flags = flags};
-    enum sq_status status = disk_do(env, &call);
-    *file = call.opened;
-    return status;
-}
-
-static void disk_close(struct sq_env *env, sq_file file)
-{
-    struct disk_call call = {.method = DISK_CLOSE, .file = file};
-    disk_do(env, &call);
-}
-
-static enum sq_status disk_read(struct sq_env *env, sq_file file, void *data, size_t size,
-                                uint64_t offset, size_t *got)
-{
-    struct disk_call call = {
-        .method = DISK_READ, .file = file, .data = data, .size = size, .offset = offset};
-    enum sq_status status = disk_do(env, &call);
-    *got = call.got;
-    return status;
-}
-
-static enum sq_status disk_write(struct sq_env *env, sq_file file, const void *data, size_t size,
-                                 uint64_t offset)
-{
-    size_t done = 0;
-    enum sq_status status;
-    do {
-        struct disk_call call = {.method = DISK_WRITE,
-                                 .file = file,
-                                 .source = (const char *)data + done,
-                                 .size = size - done,
-                                 .offset = offset + done};
-        status = disk_do(env, &call);
-        done += call.got;
-    } while (status == SQ_OK && done < size);
-    return status;
-}
-
-static enum sq_status disk_write_some(struct sq_env *env, sq_file file, const void *data,
-                                      size_t size, uint64_t offset, size_t *wrote)
-{
-    struct disk_call call = {
-        .method = DISK_WRITE, .file = file, .source = data, .size = size, .offset = offset};
-    const enum sq_status status = disk_do(env, &call);
-    *wrote = call.got;
-    return call.got > 0 ? SQ_OK : status;
-}
-
-static enum sq_status disk_sync(struct sq_env *env, sq_file file)
-{
-    struct disk_call call = {.method = DISK_SYNC, .file = file};
-    return disk_do(env, &call);
-}
-
-static enum sq_status disk_truncate(struct sq_env *env, sq_file file, uint64_t size)
-{
-    struct disk_call call = {.method = DISK_TRUNCATE, .file = file, .offset = size};
-    return disk_do(env, &call);
-}
-
-static enum sq_status disk_size(struct sq_env *env, sq_file file, uint64_t *size)
-{
-    struct disk_call call = {.method = DISK_SIZE, .file = file};
-    enum sq_status status = disk_do(env, &call);
-    *size = call.file_size;
-    return status;
-}
-
-static enum sq_status disk_remove(struct sq_env *env, const char *name)
-{
-    struct disk_call call = {.method = DISK_REMOVE, .name = name};
-    return disk_do(env, &call);
-}
-
-static enum sq_status disk_rename(struct sq_env *env, const char *from, const char *to)
-{
-    struct disk_call call = {.method = DISK_RENAME, .name = from, .name_to = to};
-    return disk_do(env, &call);
-}
-
-static bool disk_exists_op(struct sq_env *env, const char *name)
-{
-    step(env);
-    return disk_exists(node_of(env)->disk, name);
-}
-
-static enum sq_status disk_sync_dir(struct sq_env *env)
-{
-    struct disk_call call = {.method = DISK_SYNC_DIR};
-    return disk_do(env, &call);
-}
-
-static const char *disk_list_op(struct sq_env *env, uint32_t index)
-{
-    return disk_list(node_of(env)->disk, index);
-}
-
-static const struct sq_disk_ops disk_ops = {
-    disk_open,     disk_close,   disk_read,       disk_write,  disk_sync,
-    disk_truncate, disk_size,    disk_remove,     disk_rename, disk_exists_op,
-    disk_sync_dir, disk_list_op, disk_write_some,
-};
 
 /* ---------------------------------------------------------------------------- processor, fibers */
 
@@ -877,7 +739,7 @@ void env_init(struct node *node)
     env->options = node->group->options;
     env->clock = &clock_ops;
     env->net = &net_ops;
-    env->disk = &disk_ops;
+    env->disk = &env_disk_ops;
     env->cpu = &cpu_ops;
     env->fiber = &fiber_ops;
     env->rand = &rand_ops;

@@ -15,6 +15,7 @@
 #include "sim/client/connection.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
+#include "sim/host/fs/fs.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 
@@ -620,6 +621,7 @@ void node_init(struct node *node, struct world *world, sq_node index)
 
 void node_release(struct node *node)
 {
+    fs_unmount(&node->env);
     if (node->has_heap) {
         heap_release(&node->heap);
     }
@@ -639,6 +641,7 @@ void node_reset(struct node *node, const struct spec_group *group, uint32_t grou
                   world->heap_fill);
         node->has_heap = true;
     }
+    fs_unmount(&node->env);
     heap_drop(&node->heap);
     vec_clear(&node->tasks);
     map_clear(&node->acceptor.open);
@@ -761,6 +764,7 @@ void node_crash(struct node *node, enum sq_life how)
     }
     node->role = SQ_ROLE_NONE;
     net_hang_up(node->world->net, node->index, how != SQ_LIFE_POWER);
+    fs_unmount(&node->env);
     disk_crash(node->disk);
     spec_end(node->model, &node->env);
     heap_drop(&node->heap);

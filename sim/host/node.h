@@ -145,6 +145,7 @@ struct node {
         *last_words; /* what its code did just before it aborts, "freed a block twice"; or NULL */
     struct supervisor supervisor;
     struct node_slot *slots;
+    struct fs *fs;       /* its open files, locks and mappings (fs/fs.h); NULL: not mounted */
     uint64_t dropped;    /* items that did not fit */
     struct text unended; /* what it has printed of a line */
     struct acceptor acceptor;
@@ -230,6 +231,16 @@ struct task *task_find(struct node *node, sq_fiber fiber);
 sq_fiber task_id(const struct task *task);
 void node_post(struct node *node, struct item item);
 struct stub *node_stub(struct node *node, uint32_t group);
+
+/* Something that takes no time happens on the running fiber. In a loop that never lets go of it the
+ * run is over, and the fiber does not come back. */
+static inline void env_step(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    if (!world_step(node->world, &node->env)) {
+        task_block(node->running);
+    }
+}
 
 /* env.c: fills node->env with the tables. */
 void env_init(struct node *node);

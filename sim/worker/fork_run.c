@@ -7,6 +7,7 @@
 
 #include "analysis/result_flat.h"
 #include "sim/base/base.h"
+#include "sim/host/fs/fs.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/patience.h"
 #include "sim/worker/socket.h"
@@ -92,6 +93,7 @@ bool fork_run(fork_run_fn *go_on, void *context, uint32_t way, int64_t cpu_limit
         struct run_result own;
         fork_run_exit_with_parent(parent);
         close(pair[0]);
+        fs_map_after_fork();
         result_init(&own);
         go_on(context, way, &own);
         answer(pair[1], &own);

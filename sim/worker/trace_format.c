@@ -185,8 +185,8 @@ static const char *life_word(uint64_t what)
 
 void trace_add_call(struct text *out, const struct disk_call *call)
 {
-    static const char *const names[] = {"open",     "close", "read",   "write",  "sync",
-                                        "truncate", "size",  "remove", "rename", "sync-dir"};
+    static const char *const names[] = {"open", "close",  "read",   "write",    "sync", "truncate",
+                                        "size", "remove", "rename", "sync-dir", "link", "allocate"};
     const char *path = call->path != NULL ? call->path : call->name;
     text_add(out, names[call->method]);
     if (path != NULL) {
@@ -194,7 +194,7 @@ void trace_add_call(struct text *out, const struct disk_call *call)
     }
     if (call->method == DISK_READ || call->method == DISK_WRITE) {
         text_printf(out, ", %zu bytes at %" PRIu64, call->size, call->offset);
-    } else if (call->method == DISK_RENAME) {
+    } else if (call->method == DISK_RENAME || call->method == DISK_LINK) {
         text_printf(out, " to %s", call->name_to);
     }
     if (call->status != SQ_OK) {

@@ -2,16 +2,15 @@
 # One sequence of file calls gives the results of Linux under both interposition layers, apart from these differences:
 #
 #   call        Linux    plugin   program  reason
-#   no-parent   ENOENT   succeeds ENOENT   the disk of a plugin is flat, so every directory exists
-#   link        succeeds refused  EPERM    the simulated disk has no links; a plugin that uses them is not loaded
-#   symlink     succeeds refused  EPERM    the same
+#   no-parent   ENOENT   succeeds ENOENT   a plugin's missing directories are created on demand
+#   link        succeeds succeeds EPERM    programs cannot create links
+#   symlink     succeeds succeeds EPERM    the same
 #   host-file   succeeds ENOENT   succeeds a program loads its libraries and scripts from the host
 #   proc        succeeds ENOENT   ENOENT   /proc differs between runs
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-plugin -o links.so -D_GNU_SOURCE -DPLUGIN "$root/tests/plugins/file_calls.c"
-plugin -o calls.so -D_GNU_SOURCE -DPLUGIN -DWITHOUT_LINKS "$root/tests/plugins/file_calls.c"
+plugin -o calls.so -D_GNU_SOURCE -DPLUGIN "$root/tests/plugins/file_calls.c"
 ${CC:-cc} -std=c17 -D_GNU_SOURCE -o calls "$root/tests/plugins/file_calls.c" || exit 2
 
 # run_calls SYSTEM
@@ -31,8 +30,7 @@ END
 
 mkdir native
 expect 0 '^34 calls, differences:\.$' -- env -C native ../calls
-expect 2 'not simulated: (symlink, link|link, symlink)' -- run_calls '{model: ./links.so, nodes: 1}'
-expect 1 '32 calls, differences: no-parent=0 host-file=-2 proc=-2\.' -- \
+expect 1 '34 calls, differences: no-parent=0 host-file=-2 proc=-2\.' -- \
     run_calls '{model: ./calls.so, nodes: 1}'
 expect 1 '34 calls, differences: link=-1 symlink=-1 proc=-2\.' -- \
     run_calls '{model: process, nodes: 1, options: {protocol: none, command: [./calls]}}'

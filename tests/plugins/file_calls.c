@@ -84,10 +84,8 @@ static void try_names(void)
     compare("unlink-inside", unlink("d/f"), 0);
     compare("rmdir", rmdir("d"), 0);
     compare("no-parent", try_open("missing/f", O_CREAT | O_WRONLY), -ENOENT);
-#ifndef WITHOUT_LINKS
     compare("link", link("log", "hard"), 0);
     compare("symlink", symlink("log", "soft"), 0);
-#endif
     compare("host-file", try_open("/bin/sh", O_RDONLY), 0);
     compare("proc", try_open("/proc/cpuinfo", O_RDONLY), 0);
 }

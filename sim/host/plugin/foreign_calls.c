@@ -25,13 +25,10 @@ static const char *const foreign[] = {
     /* shared memory */
     "remap_file_pages", "shm_open", "shmget", "sem_open", "mq_open", "semget", "msgget",
     /* files */
-    "link", "linkat", "symlink", "symlinkat", "chdir", "fchdir", "chroot", "mknod", "mkfifo",
-    "pipe", "pipe2", "dup2", "dup3", "sendfile", "sendfile64", "copy_file_range", "splice", "statx",
-    "statfs", "statfs64", "fstatfs", "statvfs", "statvfs64", "fstatvfs", "ftw", "ftw64", "nftw",
-    "nftw64", "fts_open", "glob", "glob64", "scandir", "scandir64", "realpath", "freopen",
-    "freopen64", "mkdtemp", "mkostemp", "mkostemp64", "renameat", "renameat2", "mkdirat",
-    "faccessat", "preadv", "preadv64", "pwritev", "pwritev64", "sync", "syncfs", "sync_file_range",
-    "fallocate", "fallocate64", "lockf", "lockf64", "ioctl", "__xstat", "__xstat64", "__fxstat",
+    "chroot", "mknod", "mkfifo", "pipe", "pipe2", "dup2", "dup3", "splice", "statx", "statvfs",
+    "statvfs64", "fstatvfs", "ftw", "ftw64", "nftw", "nftw64", "fts_open", "glob", "glob64",
+    "scandir", "scandir64", "realpath", "freopen", "freopen64", "mkdtemp", "mkostemp", "mkostemp64",
+    "sync_file_range", "lockf", "lockf64", "ioctl", "__xstat", "__xstat64", "__fxstat",
     "__fxstat64", "__lxstat", "__lxstat64",
     /* threads */
     "pthread_cancel", "pthread_kill", "pthread_timedjoin_np", "pthread_tryjoin_np",
@@ -43,13 +40,13 @@ static const char *const foreign[] = {
     "sysinfo", "getloadavg", "sched_getaffinity", "sched_getcpu", "getppid"};
 
 /* Simulated for plug-ins of a newer header only. */
-static const char *const hosted[] = {"open",         "open64",         "openat",
-                                     "creat",        "fopen",          "fopen64",
-                                     "opendir",      "mkstemp",        "unlink",
-                                     "rename",       "poll",           "select",
-                                     "getenv",       "getpid",         "gethostname",
-                                     "localtime",    "pthread_create", "pthread_cond_timedwait",
-                                     "sem_timedwait"};
+static const char *const hosted[] = {
+    "open", "open64", "openat", "creat", "fopen", "fopen64", "opendir", "mkstemp", "unlink",
+    "rename", "poll", "select", "getenv", "getpid", "gethostname", "localtime", "pthread_create",
+    "pthread_cond_timedwait", "sem_timedwait", "link", "linkat", "symlink", "symlinkat", "chdir",
+    "fchdir", "sendfile", "sendfile64", "copy_file_range", "statfs", "statfs64", "fstatfs",
+    "renameat", "renameat2", "mkdirat", "faccessat", "preadv", "preadv64", "pwritev", "pwritev64",
+    "sync", "syncfs", "fallocate", "fallocate64"};
 
 struct search {
     struct vec names; /* const char * */

@@ -2,12 +2,11 @@
  *
  * Interposed file calls, defined in the executable like those of interpose.c. While a plugin's node
  * code runs they go to the node's disk (posix_files.h), otherwise to the operating system. The
- * value of a descriptor shows which of the two it belongs to. Streams and directories are in
- * interpose_stream.c. */
+ * value of a descriptor shows which of the two it belongs to. Calls on names and metadata are
+ * in interpose_path.c, streams and directories in interpose_stream.c. */
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
 #include "sim/host/plugin/posix_files.h"
-#include "sim/host/plugin/posix_files_map.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,6 +16,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/uio.h>
@@ -42,32 +42,25 @@ int call_posix_fallocate(int descriptor, off_t offset, off_t size) AS(posix_fall
 int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice) AS(posix_fadvise);
 int call_fcntl(int descriptor, int command, ...) AS(fcntl);
 int call_flock(int descriptor, int operation) AS(flock);
-int call_fstat(int descriptor, struct stat *status) AS(fstat);
-int call_stat(const char *restrict path, struct stat *restrict status) AS(stat);
-int call_lstat(const char *restrict path, struct stat *restrict status) AS(lstat);
-int call_fstatat(int directory, const char *restrict path, struct stat *restrict status, int flags)
-    AS(fstatat);
-int call_access(const char *path, int mode) AS(access);
-int call_unlink(const char *path) AS(unlink);
-int call_unlinkat(int directory, const char *path, int flags) AS(unlinkat);
-int call_remove(const char *path) AS(remove);
-int call_rmdir(const char *path) AS(rmdir);
-int call_rename(const char *from, const char *to) AS(rename);
-int call_mkdir(const char *path, mode_t mode) AS(mkdir);
-ssize_t call_readlink(const char *restrict path, char *restrict target, size_t size) AS(readlink);
 char *call_getcwd(char *path, size_t size) AS(getcwd);
 int call_mkstemp(char *path) AS(mkstemp);
-int call_chmod(const char *path, mode_t mode) AS(chmod);
-int call_fchmod(int descriptor, mode_t mode) AS(fchmod);
-int call_fchown(int descriptor, uid_t owner, gid_t group) AS(fchown);
-int call_utimes(const char *path, const struct timeval *times) AS(utimes);
-int call_futimens(int descriptor, const struct timespec *times) AS(futimens);
 void *call_mmap(void *address, size_t size, int protection, int flags, int descriptor, off_t offset)
     AS(mmap);
 int call_munmap(void *address, size_t size) AS(munmap);
 void *call_mremap(void *address, size_t size, size_t new_size, int flags, void *new_address)
     AS(mremap);
 int call_msync(void *address, size_t size, int flags) AS(msync);
+ssize_t call_preadv(int descriptor, const struct iovec *parts, int count, off_t offset) AS(preadv);
+ssize_t call_pwritev(int descriptor, const struct iovec *parts, int count, off_t offset)
+    AS(pwritev);
+ssize_t call_pwritev2(int descriptor, const struct iovec *parts, int count, off_t offset, int flags)
+    AS(pwritev2);
+int call_syncfs(int descriptor) AS(syncfs);
+void call_sync(void) AS(sync);
+int call_fallocate(int descriptor, int mode, off_t offset, off_t size) AS(fallocate);
+ssize_t call_copy_file_range(int from, off_t *offset, int to, off_t *to_offset, size_t size,
+                             unsigned flags) AS(copy_file_range);
+ssize_t call_sendfile(int to, int from, off_t *offset, size_t size) AS(sendfile);
 /* What GCC makes of the calls above with -D_FORTIFY_SOURCE. */
 int call_open_2(const char *path, int flags) AS(__open_2);
 int call_openat_2(int directory, const char *path, int flags) AS(__openat_2);
@@ -86,33 +79,25 @@ ALSO(truncate64, truncate);
 ALSO(posix_fallocate64, posix_fallocate);
 ALSO(posix_fadvise64, posix_fadvise);
 ALSO(fcntl64, fcntl);
-ALSO(fstat64, fstat);
-ALSO(stat64, stat);
-ALSO(lstat64, lstat);
-ALSO(fstatat64, fstatat);
+ALSO(fallocate64, fallocate);
+ALSO(sendfile64, sendfile);
+ALSO(preadv64, preadv);
+ALSO(pwritev64, pwritev);
+ALSO(pwritev64v2, pwritev2);
 ALSO(mkstemp64, mkstemp);
 ALSO(mmap64, mmap);
 ALSO(__open64_2, __open_2);
 ALSO(__openat64_2, __openat_2);
 ALSO(__pread64_chk, __pread_chk);
 
-/* What posix_files.h returned, as the C library says it. */
-static long say(long result)
-{
-    if (result < 0) {
-        errno = (int)-result;
-        return -1;
-    }
-    return result;
-}
-
 /* ---------------------------------------------------------------------------------- descriptors */
 
 static int open_any(int directory, const char *path, int flags, mode_t mode)
 {
     struct sq_env *env = node_hosted();
-    return env == NULL ? (int)syscall(SYS_openat, directory, path, flags, mode)
-                       : (int)say(posix_files_open(env, directory, path, flags));
+    return env == NULL
+               ? (int)syscall(SYS_openat, directory, path, flags, mode)
+               : (int)posix_files_result(posix_files_open(env, directory, path, flags, mode));
 }
 
 int call_open(const char *path, int flags, ...)
@@ -152,14 +137,14 @@ int call_close(int descriptor)
 {
     struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_close, descriptor)
-                       : (int)say(posix_files_close(env, descriptor));
+                       : (int)posix_files_result(posix_files_close(env, descriptor));
 }
 
 int call_dup(int descriptor)
 {
     struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
     return env == NULL ? (int)syscall(SYS_dup, descriptor)
-                       : (int)say(posix_files_duplicate(env, descriptor));
+                       : (int)posix_files_result(posix_files_duplicate(env, descriptor));
 }
 
 int call_fcntl(int descriptor, int command, ...)
@@ -169,29 +154,35 @@ int call_fcntl(int descriptor, int command, ...)
     const uintptr_t argument = va_arg(arguments, uintptr_t);
     va_end(arguments);
     struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? (int)syscall(SYS_fcntl, descriptor, command, argument)
-                       : (int)say(posix_files_control(env, descriptor, command, argument));
-}
-
-int call_flock(int descriptor, int operation)
-{
-    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_flock, descriptor, operation);
+    return env == NULL
+               ? (int)syscall(SYS_fcntl, descriptor, command, argument)
+               : (int)posix_files_result(posix_files_control(env, descriptor, command, argument));
 }
 
 /* -------------------------------------------------------------------------------------- content */
 
+static uint32_t write_flags(int flags)
+{
+    return ((flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0) |
+           ((flags & RWF_APPEND) != 0 ? O_APPEND : 0);
+}
+
+int call_flock(int descriptor, int operation)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    return env == NULL ? (int)syscall(SYS_flock, descriptor, operation)
+                       : (int)posix_files_result(posix_files_lock(env, descriptor, operation));
+}
+
 ssize_t call_read(int descriptor, void *data, size_t size)
 {
     struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? syscall(SYS_read, descriptor, data, size)
-                       : say(posix_files_read(env, descriptor, data, size, -1));
-}
-
-ssize_t call_write(int descriptor, const void *data, size_t size)
-{
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? syscall(SYS_write, descriptor, data, size)
-                       : say(posix_files_write(env, descriptor, data, size, -1));
+    if (env == NULL) {
+        return syscall(SYS_read, descriptor, data, size);
+    }
+    const struct iovec part = {(void *)(uintptr_t)data, size};
+    const struct fs_call call = {.op = FS_READ, .offset = FS_AT_POSITION};
+    return posix_files_result(posix_files_transfer(env, descriptor, &part, 1, call));
 }
 
 ssize_t call_pread(int descriptor, void *data, size_t size, off_t offset)
@@ -200,7 +191,42 @@ ssize_t call_pread(int descriptor, void *data, size_t size, off_t offset)
     if (env == NULL) {
         return syscall(SYS_pread64, descriptor, data, size, offset);
     }
-    return say(offset < 0 ? -EINVAL : posix_files_read(env, descriptor, data, size, offset));
+    const struct iovec part = {(void *)(uintptr_t)data, size};
+    const struct fs_call call = {.op = FS_READ, .offset = offset};
+    return posix_files_result(offset < 0 ? -EINVAL
+                                         : posix_files_transfer(env, descriptor, &part, 1, call));
+}
+
+ssize_t call_readv(int descriptor, const struct iovec *parts, int count)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_readv, descriptor, parts, count);
+    }
+    const struct fs_call call = {.op = FS_READ, .offset = FS_AT_POSITION};
+    return posix_files_result(posix_files_transfer(env, descriptor, parts, count, call));
+}
+
+ssize_t call_preadv(int descriptor, const struct iovec *parts, int count, off_t offset)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_preadv, descriptor, parts, count, offset, 0);
+    }
+    const struct fs_call call = {.op = FS_READ, .offset = offset};
+    return posix_files_result(
+        offset < 0 ? -EINVAL : posix_files_transfer(env, descriptor, parts, count, call));
+}
+
+ssize_t call_write(int descriptor, const void *data, size_t size)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_write, descriptor, data, size);
+    }
+    const struct iovec part = {(void *)(uintptr_t)data, size};
+    const struct fs_call call = {.op = FS_WRITE, .offset = FS_AT_POSITION};
+    return posix_files_result(posix_files_transfer(env, descriptor, &part, 1, call));
 }
 
 ssize_t call_pwrite(int descriptor, const void *data, size_t size, off_t offset)
@@ -209,7 +235,164 @@ ssize_t call_pwrite(int descriptor, const void *data, size_t size, off_t offset)
     if (env == NULL) {
         return syscall(SYS_pwrite64, descriptor, data, size, offset);
     }
-    return say(offset < 0 ? -EINVAL : posix_files_write(env, descriptor, data, size, offset));
+    const struct iovec part = {(void *)(uintptr_t)data, size};
+    const struct fs_call call = {.op = FS_WRITE, .offset = offset};
+    return posix_files_result(offset < 0 ? -EINVAL
+                                         : posix_files_transfer(env, descriptor, &part, 1, call));
+}
+
+ssize_t call_writev(int descriptor, const struct iovec *parts, int count)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_writev, descriptor, parts, count);
+    }
+    const struct fs_call call = {.op = FS_WRITE, .offset = FS_AT_POSITION};
+    return posix_files_result(posix_files_transfer(env, descriptor, parts, count, call));
+}
+
+ssize_t call_pwritev(int descriptor, const struct iovec *parts, int count, off_t offset)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_pwritev, descriptor, parts, count, offset, 0);
+    }
+    const struct fs_call call = {.op = FS_WRITE, .offset = offset};
+    return posix_files_result(
+        offset < 0 ? -EINVAL : posix_files_transfer(env, descriptor, parts, count, call));
+}
+
+ssize_t call_pwritev2(int descriptor, const struct iovec *parts, int count, off_t offset, int flags)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_pwritev2, descriptor, parts, count, offset, 0, flags);
+    }
+    const struct fs_call call = {.op = FS_WRITE, .offset = offset, .flags = write_flags(flags)};
+    return posix_files_result(posix_files_transfer(env, descriptor, parts, count, call));
+}
+
+off_t call_lseek(int descriptor, off_t offset, int whence)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (off_t)syscall(SYS_lseek, descriptor, offset, whence);
+    }
+    const struct fs_call call = {.op = FS_SEEK, .offset = offset, .flags = (uint32_t)whence};
+    return (off_t)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+int call_fsync(int descriptor)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (int)syscall(SYS_fsync, descriptor);
+    }
+    const struct fs_call call = {.op = FS_SYNC};
+    return (int)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+int call_fdatasync(int descriptor)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (int)syscall(SYS_fdatasync, descriptor);
+    }
+    const struct fs_call call = {.op = FS_SYNC};
+    return (int)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+int call_syncfs(int descriptor)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (int)syscall(SYS_syncfs, descriptor);
+    }
+    const struct fs_call call = {.op = FS_SYNC_ALL};
+    return (int)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+void call_sync(void)
+{
+    struct sq_env *env = node_hosted();
+    if (env == NULL) {
+        (void)syscall(SYS_sync);
+    } else {
+        posix_files_call(env, AT_FDCWD, (struct fs_call){.op = FS_SYNC_ALL});
+    }
+}
+
+int call_ftruncate(int descriptor, off_t size)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (int)syscall(SYS_ftruncate, descriptor, size);
+    }
+    const struct fs_call call = {.op = FS_TRUNCATE, .size = size};
+    return (int)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+int call_truncate(const char *path, off_t size)
+{
+    struct sq_env *env = node_hosted();
+    if (env == NULL) {
+        return (int)syscall(SYS_truncate, path, size);
+    }
+    const struct fs_call call = {.op = FS_TRUNCATE, .path = path, .size = size};
+    return (int)posix_files_result(posix_files_call(env, AT_FDCWD, call));
+}
+
+int call_fallocate(int descriptor, int mode, off_t offset, off_t size)
+{
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return (int)syscall(SYS_fallocate, descriptor, mode, offset, size);
+    }
+    const struct fs_call call = {
+        .op = FS_ALLOCATE, .flags = (uint32_t)mode, .offset = offset, .size = size};
+    return (int)posix_files_result(posix_files_call(env, descriptor, call));
+}
+
+int call_posix_fallocate(int descriptor, off_t offset, off_t size)
+{
+    return fallocate(descriptor, 0, offset, size) == 0 ? 0 : errno;
+}
+
+int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice)
+{
+    if (posix_files_has(descriptor)) {
+        return 0;
+    }
+    return syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0 ? 0 : errno;
+}
+
+ssize_t call_copy_file_range(int from, off_t *offset, int to, off_t *to_offset, size_t size,
+                             unsigned flags)
+{
+    struct sq_env *env = posix_files_has(from) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_copy_file_range, from, offset, to, to_offset, size, flags);
+    }
+    const struct fs_call call = {.op = FS_COPY,
+                                 .offset = offset != NULL ? *offset : FS_AT_POSITION,
+                                 .other_offset = to_offset != NULL ? *to_offset : FS_AT_POSITION,
+                                 .size = size < INT64_MAX ? (int64_t)size : INT64_MAX};
+    const int both[] = {from, to};
+    const ssize_t copied =
+        posix_files_result(flags != 0 ? -EINVAL : posix_files_call_both(env, both, call));
+    if (copied > 0 && offset != NULL) {
+        *offset += copied;
+    }
+    if (copied > 0 && to_offset != NULL) {
+        *to_offset += copied;
+    }
+    return copied;
+}
+
+ssize_t call_sendfile(int to, int from, off_t *offset, size_t size)
+{
+    return posix_files_has(from) ? copy_file_range(from, offset, to, NULL, size, 0)
+                                 : syscall(SYS_sendfile, to, from, offset, size);
 }
 
 ssize_t call_read_chk(int descriptor, void *data, size_t size, size_t room)
@@ -228,194 +411,6 @@ ssize_t call_pread_chk(int descriptor, void *data, size_t size, off_t offset, si
     return pread(descriptor, data, size, offset);
 }
 
-/* One part after the other, until one is not done wholly. */
-ssize_t call_readv(int descriptor, const struct iovec *parts, int count)
-{
-    ssize_t sum = 0;
-    if (!posix_files_has(descriptor)) {
-        return syscall(SYS_readv, descriptor, parts, count);
-    }
-    for (int i = 0; i < count; i++) {
-        const ssize_t got = read(descriptor, parts[i].iov_base, parts[i].iov_len);
-        if (got < 0) {
-            return sum > 0 ? sum : -1;
-        }
-        sum += got;
-        if ((size_t)got < parts[i].iov_len) {
-            break;
-        }
-    }
-    return sum;
-}
-
-ssize_t call_writev(int descriptor, const struct iovec *parts, int count)
-{
-    ssize_t sum = 0;
-    if (!posix_files_has(descriptor)) {
-        return syscall(SYS_writev, descriptor, parts, count);
-    }
-    for (int i = 0; i < count; i++) {
-        const ssize_t wrote = write(descriptor, parts[i].iov_base, parts[i].iov_len);
-        if (wrote < 0) {
-            return sum > 0 ? sum : -1;
-        }
-        sum += wrote;
-        if ((size_t)wrote < parts[i].iov_len) {
-            break;
-        }
-    }
-    return sum;
-}
-
-off_t call_lseek(int descriptor, off_t offset, int whence)
-{
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? syscall(SYS_lseek, descriptor, offset, whence)
-                       : say(posix_files_seek(env, descriptor, offset, whence));
-}
-
-int call_fsync(int descriptor)
-{
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? (int)syscall(SYS_fsync, descriptor)
-                       : (int)say(posix_files_sync(env, descriptor));
-}
-
-int call_fdatasync(int descriptor)
-{
-    return posix_files_has(descriptor) ? fsync(descriptor)
-                                       : (int)syscall(SYS_fdatasync, descriptor);
-}
-
-int call_ftruncate(int descriptor, off_t size)
-{
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? (int)syscall(SYS_ftruncate, descriptor, size)
-                       : (int)say(posix_files_truncate(env, descriptor, size));
-}
-
-int call_truncate(const char *path, off_t size)
-{
-    struct sq_env *env = node_hosted();
-    if (env == NULL) {
-        return (int)syscall(SYS_truncate, path, size);
-    }
-    const int descriptor = posix_files_open(env, AT_FDCWD, path, O_WRONLY);
-    if (descriptor < 0) {
-        return (int)say(descriptor);
-    }
-    const int result = posix_files_truncate(env, descriptor, size);
-    posix_files_close(env, descriptor);
-    return (int)say(result);
-}
-
-/* Room is not kept for anybody: the file only grows. */
-int call_posix_fallocate(int descriptor, off_t offset, off_t size)
-{
-    struct stat status;
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    if (env == NULL) {
-        return syscall(SYS_fallocate, descriptor, 0, offset, size) == 0 ? 0 : errno;
-    }
-    const int result = posix_files_status(env, descriptor, &status);
-    const bool is_longer = result == 0 && status.st_size < offset + size;
-    return is_longer ? -posix_files_truncate(env, descriptor, offset + size) : -result;
-}
-
-int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice)
-{
-    return posix_files_has(descriptor) ||
-                   syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0
-               ? 0
-               : errno;
-}
-
-/* ---------------------------------------------------------------------------------------- names */
-
-int call_fstat(int descriptor, struct stat *status)
-{
-    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
-    return env == NULL ? (int)syscall(SYS_newfstatat, descriptor, "", status, AT_EMPTY_PATH)
-                       : (int)say(posix_files_status(env, descriptor, status));
-}
-
-int call_fstatat(int directory, const char *restrict path, struct stat *restrict status, int flags)
-{
-    struct sq_env *env = node_hosted();
-    if (env == NULL) {
-        return (int)syscall(SYS_newfstatat, directory, path, status, flags);
-    }
-    return (int)say((flags & AT_EMPTY_PATH) != 0 && path[0] == '\0'
-                        ? posix_files_status(env, directory, status)
-                        : posix_files_status_at(env, directory, path, status));
-}
-
-int call_stat(const char *restrict path, struct stat *restrict status)
-{
-    return fstatat(AT_FDCWD, path, status, 0);
-}
-
-int call_lstat(const char *restrict path, struct stat *restrict status)
-{
-    return fstatat(AT_FDCWD, path, status, AT_SYMLINK_NOFOLLOW);
-}
-
-int call_access(const char *path, int mode)
-{
-    struct stat status;
-    struct sq_env *env = node_hosted();
-    return env == NULL ? (int)syscall(SYS_faccessat, AT_FDCWD, path, mode)
-                       : (int)say(posix_files_status_at(env, AT_FDCWD, path, &status));
-}
-
-int call_unlinkat(int directory, const char *path, int flags)
-{
-    struct sq_env *env = node_hosted();
-    return env == NULL
-               ? (int)syscall(SYS_unlinkat, directory, path, flags)
-               : (int)say(posix_files_remove(env, directory, path, (flags & AT_REMOVEDIR) != 0));
-}
-
-int call_unlink(const char *path)
-{
-    return unlinkat(AT_FDCWD, path, 0);
-}
-
-int call_rmdir(const char *path)
-{
-    return unlinkat(AT_FDCWD, path, AT_REMOVEDIR);
-}
-
-int call_remove(const char *path)
-{
-    return unlink(path) == 0 || (errno == EISDIR && rmdir(path) == 0) ? 0 : -1;
-}
-
-int call_rename(const char *from, const char *to)
-{
-    struct sq_env *env = node_hosted();
-    return env == NULL ? (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0)
-                       : (int)say(posix_files_rename(env, from, to));
-}
-
-int call_mkdir(const char *path, mode_t mode)
-{
-    struct sq_env *env = node_hosted();
-    return env == NULL ? (int)syscall(SYS_mkdirat, AT_FDCWD, path, mode)
-                       : (int)say(posix_files_make_directory(env, path));
-}
-
-ssize_t call_readlink(const char *restrict path, char *restrict target, size_t size)
-{
-    struct stat status;
-    struct sq_env *env = node_hosted();
-    if (env == NULL) {
-        return syscall(SYS_readlinkat, AT_FDCWD, path, target, size);
-    }
-    const int result = posix_files_status_at(env, AT_FDCWD, path, &status);
-    return say(result == 0 ? -EINVAL : result);
-}
-
 char *call_getcwd(char *path, size_t size)
 {
     if (node_hosted() == NULL) {
@@ -429,11 +424,13 @@ char *call_getcwd(char *path, size_t size)
         }
         return text;
     }
-    if (path != NULL && size < 2) {
-        errno = ERANGE;
-        return NULL;
-    }
-    return path == NULL ? strdup("/") : memcpy(path, "/", 2);
+    char whole[FS_PATH_SIZE];
+    const struct fs_call call = {.op = FS_PATH,
+                                 .data = whole,
+                                 .size = path == NULL || size > sizeof(whole) ? FS_PATH_SIZE
+                                                                              : (int64_t)size};
+    const long length = posix_files_result(posix_files_call(node_hosted(), AT_FDCWD, call));
+    return length < 0 ? NULL : path == NULL ? strdup(whole) : memcpy(path, whole, (size_t)length);
 }
 
 /* mkstemp(3): the last six letters are chosen. */
@@ -458,33 +455,6 @@ int call_mkstemp(char *path)
     return -1;
 }
 
-/* There are no owners, permissions and times. */
-int call_chmod(const char *path, mode_t mode)
-{
-    return node_hosted() == NULL ? (int)syscall(SYS_fchmodat, AT_FDCWD, path, mode)
-                                 : access(path, F_OK);
-}
-
-int call_fchmod(int descriptor, mode_t mode)
-{
-    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_fchmod, descriptor, mode);
-}
-
-int call_fchown(int descriptor, uid_t owner, gid_t group)
-{
-    return posix_files_has(descriptor) ? 0 : (int)syscall(SYS_fchown, descriptor, owner, group);
-}
-
-int call_utimes(const char *path, const struct timeval *times)
-{
-    return node_hosted() == NULL ? REAL(utimes)(path, times) : access(path, F_OK);
-}
-
-int call_futimens(int descriptor, const struct timespec *times)
-{
-    return posix_files_has(descriptor) ? 0 : REAL(futimens)(descriptor, times);
-}
-
 /* --------------------------------------------------------------------------------------- memory */
 
 void *call_mmap(void *address, size_t size, int protection, int flags, int descriptor, off_t offset)
@@ -493,28 +463,29 @@ void *call_mmap(void *address, size_t size, int protection, int flags, int descr
     if (env == NULL) {
         return (void *)syscall(SYS_mmap, address, size, protection, flags, descriptor, offset);
     }
-    const bool is_written_back = (flags & MAP_SHARED) != 0 && (protection & PROT_WRITE) != 0;
+    const struct fs_call call = {.op = FS_MAP,
+                                 .flags = (uint32_t)flags,
+                                 .mode = (uint32_t)protection,
+                                 .offset = offset,
+                                 .size = (int64_t)size};
     const int error =
-        (flags & MAP_FIXED) != 0
-            ? -EINVAL
-            : posix_files_map(env, &(struct posix_files_range){descriptor, offset, size},
-                              is_written_back, &address);
-    return say(error) != 0 ? MAP_FAILED : address;
+        (flags & MAP_FIXED) != 0 ? -EINVAL : posix_files_map(env, descriptor, call, &address);
+    return posix_files_result(error) != 0 ? MAP_FAILED : address;
 }
 
 int call_munmap(void *address, size_t size)
 {
     struct sq_env *env = node_hosted();
-    return env != NULL && posix_files_unmap(env, address) ? 0
-                                                          : (int)syscall(SYS_munmap, address, size);
+    const int result = env == NULL ? 1 : fs_view_unmap(env, address, size);
+    return result == 1 ? (int)syscall(SYS_munmap, address, size) : (int)posix_files_result(result);
 }
 
 int call_msync(void *address, size_t size, int flags)
 {
     struct sq_env *env = node_hosted();
-    const int result =
-        env == NULL ? 1 : posix_files_write_back(env, address, (flags & MS_SYNC) != 0);
-    return result == 1 ? (int)syscall(SYS_msync, address, size, flags) : (int)say(result);
+    const int result = env == NULL ? 1 : fs_view_sync(env, address, size, flags);
+    return result == 1 ? (int)syscall(SYS_msync, address, size, flags)
+                       : (int)posix_files_result(result);
 }
 
 /* A simulated file is mapped anew instead, as where the kernel finds no room. */

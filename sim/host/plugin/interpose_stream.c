@@ -195,9 +195,10 @@ int call_fileno(FILE *stream)
 /* What a DIR is to a node. */
 struct directory {
     int descriptor;
-    char *list; /* posix_files_list */
-    char *at;
+    int64_t size; /* bytes in `records` */
+    int64_t at;
     struct dirent entry;
+    char records[4096]; /* of getdents64(2) */
 };
 
 static struct directory *directory_of(DIR *directory)
@@ -211,13 +212,16 @@ DIR *call_fdopendir(int descriptor)
     if (env == NULL) {
         return REAL(fdopendir)(descriptor);
     }
-    char *list = posix_files_list(env, descriptor);
-    if (list == NULL) {
+    struct stat status;
+    if (fstat(descriptor, &status) != 0) {
+        return NULL;
+    }
+    if (!S_ISDIR(status.st_mode)) {
         errno = ENOTDIR;
         return NULL;
     }
     struct directory *directory = env->mem->alloc(env, sizeof(*directory));
-    *directory = (struct directory){.descriptor = descriptor, .list = list, .at = list};
+    *directory = (struct directory){.descriptor = descriptor};
     return (DIR *)(void *)directory;
 }
 
@@ -236,17 +240,18 @@ struct dirent *call_readdir(DIR *directory)
         return REAL(readdir)(directory);
     }
     struct directory *own = directory_of(directory);
-    if (own->at[0] == '\0') {
+    if (own->at >= own->size) {
+        const struct fs_call call = {
+            .op = FS_LIST, .data = own->records, .size = sizeof(own->records)};
+        own->size = posix_files_call(node_hosted(), own->descriptor, call);
+        own->at = 0;
+    }
+    if (own->size <= 0) {
         return NULL;
     }
-    const size_t length = strlen(own->at + 1);
-    own->entry = (struct dirent){
-        .d_ino = (ino_t)(own->at - own->list) + 1,
-        .d_type = own->at[0] == 'd' ? DT_DIR : DT_REG,
-        .d_reclen = sizeof(own->entry),
-    };
-    memcpy(own->entry.d_name, own->at + 1, length + 1);
-    own->at += length + 2;
+    memcpy(&own->entry, own->records + own->at, offsetof(struct dirent, d_name));
+    memcpy(&own->entry, own->records + own->at, own->entry.d_reclen);
+    own->at += own->entry.d_reclen;
     return &own->entry;
 }
 
@@ -258,9 +263,9 @@ void call_rewinddir(DIR *directory)
         return;
     }
     struct directory *own = directory_of(directory);
-    env->mem->free(env, own->list);
-    own->list = posix_files_list(env, own->descriptor);
-    own->at = own->list;
+    lseek(own->descriptor, 0, SEEK_SET);
+    own->size = 0;
+    own->at = 0;
 }
 
 int call_dirfd(DIR *directory)
@@ -279,7 +284,6 @@ int call_closedir(DIR *directory)
     }
     struct directory *own = directory_of(directory);
     const int descriptor = own->descriptor;
-    env->mem->free(env, own->list);
     env->mem->free(env, own);
     return close(descriptor);
 }

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The state of a simulated disk. It is private to disk.c and disk_medium.c. */
+#ifndef SQUALL_SIM_DISK_STATE_H
+#define SQUALL_SIM_DISK_STATE_H
+
+#include "sim/base/units.h"
+#include "sim/host/disk.h"
+#include "sim/host/disk_power.h"
+
+/* How often the kernel looks for old data. */
+#define DISK_WRITE_BACK_NS (5 * NS_PER_S)
+
+/* What every call needs comes first, on as few lines of the processor's cache as possible. */
+struct disk {
+    struct disk_trail trail;
+    const struct spec_disk *spec;
+    struct disk_filter *filters;
+    struct vec handles; /* struct handle */
+    struct vec flights; /* struct flight */
+    uint32_t handle_free;
+    uint32_t flight_free;
+    uint32_t life;            /* of the process; part of every ticket */
+    int64_t free_at_ns;       /* when the device has served all that it was asked so far */
+    int64_t operation_ns_min; /* 1/iops */
+    uint64_t syncs;
+    struct disk_inode_table inodes;
+    struct disk_directory directory;
+    struct rng rng;
+    struct disk_power power;
+};
+
+/* Data of this age, or older, have been written back; -1: none have. */
+static inline int64_t disk_written_until(const struct disk *disk, int64_t now_ns)
+{
+    int64_t age_ns = disk->spec->data_age_ns;
+    return age_ns == 0 || now_ns < age_ns ? -1 : now_ns - now_ns % DISK_WRITE_BACK_NS - age_ns;
+}
+
+#endif

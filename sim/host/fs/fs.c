@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Mounting, open file descriptions and the dispatch of calls. The state is in the engine's memory,
+ * as a kernel's would be, so it does not count against the memory limit of the node.
+ *
+ * A crash abandons fibers in mid-call. Calls therefore keep an inode alive only through a
+ * description, and fs_unmount closes all of those. */
+#include "sim/host/fs/fs_state.h"
+
+#include "sim/base/base.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+static _Thread_local struct fs *first_mounted;
+
+struct fs *fs_first(void)
+{
+    return first_mounted;
+}
+
+/* --------------------------------------------------------------------------------- descriptions */
+
+static struct fs_file *file_at(const struct fs *fs, uint32_t number)
+{
+    return *(struct fs_file **)vec_at(&fs->files, number);
+}
+
+struct fs_file *fs_file_new(struct fs *fs, struct disk_inode *inode, uint32_t flags)
+{
+    if (fs->free_files.count == 0) {
+        const struct fs_file *fresh = calloc(1, sizeof(struct fs_file));
+        ASSERT(fresh != NULL);
+        vec_append(&fs->free_files, &fs->files.count);
+        vec_append(&fs->files, &fresh);
+    }
+    const uint32_t number = *(uint32_t *)vec_pop(&fs->free_files);
+    struct fs_file *file = file_at(fs, number);
+    *file = (struct fs_file){.inode = inode, .number = number, .references = 1, .flags = flags};
+    disk_inode_use(fs->tree->inodes, inode);
+    return file;
+}
+
+void fs_file_release(struct fs *fs, struct fs_file *file)
+{
+    ASSERT(file->references > 0);
+    if (--file->references > 0) {
+        return;
+    }
+    const bool is_mapped = file->inode->window != NULL;
+    fs_lock_close(fs, file);
+    disk_inode_unuse(fs->tree->inodes, file->inode);
+    file->inode = NULL;
+    vec_append(&fs->free_files, &file->number);
+    if (is_mapped) {
+        fs_map_prune(fs);
+    }
+}
+
+static int64_t hold_file(struct fs *fs, const struct fs_request *request)
+{
+    (void)fs;
+    request->file->references += request->file->number != FS_ROOT ? 1 : 0;
+    return 0;
+}
+
+static int64_t close_file(struct fs *fs, const struct fs_request *request)
+{
+    if (request->file->number != FS_ROOT) {
+        fs_file_release(fs, request->file);
+    }
+    return 0;
+}
+
+/* ------------------------------------------------------------------------------------- mounting */
+
+void fs_mount(struct sq_env *env, const struct fs_options *options)
+{
+    struct node *node = node_of(env);
+    if (node->fs != NULL) {
+        return;
+    }
+    struct fs *fs = calloc(1, sizeof(*fs));
+    ASSERT(fs != NULL);
+    fs->env = env;
+    fs->node = node;
+    fs->tree = disk_tree(node->disk, world_now(node->world));
+    fs->options = *options;
+    vec_init(&fs->files, sizeof(struct fs_file *), FS_ITEMS_MAX);
+    vec_init(&fs->free_files, sizeof(uint32_t), FS_ITEMS_MAX);
+    vec_init(&fs->locks, sizeof(struct fs_lock), FS_ITEMS_MAX);
+    vec_init(&fs->waiters, sizeof(struct fs_lock), FS_ITEMS_MAX);
+    vec_init(&fs->windows, sizeof(struct fs_window *), FS_ITEMS_MAX);
+    vec_init(&fs->views, sizeof(struct fs_view), FS_ITEMS_MAX);
+    vec_init(&fs->entries, sizeof(struct fs_entry), FS_ITEMS_MAX);
+    fs->next = first_mounted;
+    first_mounted = fs;
+    node->fs = fs;
+    struct disk_inode *root = fs->tree->root;
+    if (root->attributes.changed_ns == 0) {
+        const int64_t now = fs_now(fs);
+        root->attributes = (struct disk_attributes){
+            S_IFDIR | options->root_mode, options->user, options->user, now, now, now};
+    }
+    fs_file_new(fs, root, O_PATH);
+}
+
+void fs_unmount(struct sq_env *env)
+{
+    struct fs *fs = node_of(env)->fs;
+    if (fs == NULL) {
+        return;
+    }
+    fs_map_end(fs);
+    for (uint32_t i = 0; i < fs->files.count; i++) {
+        struct fs_file *file = file_at(fs, i);
+        if (file->inode != NULL) {
+            disk_inode_unuse(fs->tree->inodes, file->inode);
+        }
+        free(file);
+    }
+    struct vec *const lists[] = {&fs->files,   &fs->free_files, &fs->locks,  &fs->waiters,
+                                 &fs->windows, &fs->views,      &fs->entries};
+    for (uint32_t i = 0; i < ARRAY_COUNT(lists); i++) {
+        vec_release(lists[i]);
+    }
+    struct fs **link = &first_mounted;
+    while (*link != fs) {
+        link = &(*link)->next;
+    }
+    *link = fs->next;
+    fs->node->fs = NULL;
+    free(fs);
+}
+
+/* -------------------------------------------------------------------------------------- helpers */
+
+int64_t fs_now(const struct fs *fs)
+{
+    return clock_realtime(&fs->node->clock, world_now(fs->node->world));
+}
+
+void fs_touch(const struct fs *fs, struct disk_inode *inode)
+{
+    inode->attributes.modified_ns = fs_now(fs);
+    inode->attributes.changed_ns = inode->attributes.modified_ns;
+}
+
+/* A user other than root cannot give files away, so it owns all of them. */
+bool fs_may(const struct fs *fs, const struct disk_inode *inode, uint32_t wanted)
+{
+    const uint32_t mode = inode->attributes.mode;
+    if (fs->options.user == 0) {
+        return (wanted & X_OK) == 0 || S_ISDIR(mode) || (mode & 0111) != 0;
+    }
+    return (mode >> 6 & wanted) == wanted;
+}
+
+int fs_error(enum sq_status status)
+{
+    return status == SQ_OK          ? 0
+           : status == SQ_E_NOSPC   ? -ENOSPC
+           : status == SQ_E_NOENT   ? -ENOENT
+           : status == SQ_E_EXIST   ? -EEXIST
+           : status == SQ_E_INVALID ? -EINVAL
+                                    : -EIO;
+}
+
+uint64_t fs_free_pages(const struct fs *fs)
+{
+    const uint64_t limit = (uint64_t)fs_spec(fs)->capacity_bytes / DISK_PAGE_BYTES;
+    const uint64_t used = fs->tree->inodes->used_pages;
+    return limit > used ? limit - used : 0;
+}
+
+/* ------------------------------------------------------------------------------------- dispatch */
+
+static fs_handler *const handlers[] = {
+    [FS_HOLD] = hold_file,       [FS_CLOSE] = close_file,
+    [FS_SEEK] = fs_seek,         [FS_LIST] = fs_list,
+    [FS_STAT] = fs_stat,         [FS_STATFS] = fs_statfs,
+    [FS_ACCESS] = fs_access,     [FS_READLINK] = fs_readlink,
+    [FS_PATH] = fs_path_of,      [FS_ENTER] = fs_enter,
+    [FS_CHMOD] = fs_chmod,       [FS_CHOWN] = fs_chown,
+    [FS_UTIME] = fs_utime,       [FS_FLOCK] = fs_flock,
+    [FS_LOCK] = fs_lock,         [FS_STOP_WAITING] = fs_stop_waiting,
+    [FS_UNLOCK] = fs_unlock,     [FS_EXIT] = fs_exit,
+    [FS_OPEN] = fs_open,         [FS_READ] = fs_read,
+    [FS_WRITE] = fs_write,       [FS_COPY] = fs_copy,
+    [FS_SYNC] = fs_sync,         [FS_SYNC_ALL] = fs_sync_all,
+    [FS_TRUNCATE] = fs_truncate, [FS_ALLOCATE] = fs_allocate,
+    [FS_MAKE] = fs_make,         [FS_LINK] = fs_link,
+    [FS_REMOVE] = fs_remove,     [FS_RENAME] = fs_rename,
+    [FS_MAP] = fs_map,           [FS_MAP_SYNC] = fs_map_sync,
+};
+
+static bool is_open(const struct fs *fs, uint32_t number)
+{
+    return number < fs->files.count && file_at(fs, number)->inode != NULL;
+}
+
+int64_t fs_call(struct sq_env *env, const struct fs_call *call)
+{
+    struct fs *fs = node_of(env)->fs;
+    ASSERT(fs != NULL);
+    ASSERT(call->op < ARRAY_COUNT(handlers));
+    if (!is_open(fs, call->file) || !is_open(fs, call->other_file)) {
+        return -EBADF;
+    }
+    const struct fs_request request = {call, file_at(fs, call->file),
+                                       file_at(fs, call->other_file)};
+    disk_directory_adopt(disk_tree(fs->node->disk, world_now(fs->node->world)));
+    request.file->references++;
+    request.other->references++;
+    const int64_t result = handlers[call->op](fs, &request);
+    fs_file_release(fs, request.other);
+    fs_file_release(fs, request.file);
+    return result;
+}
+
+int fs_install(struct sq_env *env, const struct fs_content *content)
+{
+    struct fs *fs = node_of(env)->fs;
+    char rest[FS_PATH_SIZE];
+    const struct fs_call call = {.path = content->path + strspn(content->path, "/"), .rest = rest};
+    const struct fs_request request = {.call = &call, .file = file_at(fs, FS_ROOT)};
+    struct fs_place place;
+    const int error = fs_walk(fs, &request, FS_WALK_ENTRY | FS_WALK_PARENTS, &place);
+    if (error != 0 || place.inode != NULL) {
+        return error == FS_OUTSIDE ? -EXDEV : error != 0 ? error : -EEXIST;
+    }
+    if (place.has_slash && !S_ISDIR(content->mode)) {
+        return -EISDIR;
+    }
+    if (content->size > UINT32_MAX / 2) {
+        return -EFBIG;
+    }
+    if ((content->size + DISK_PAGE_BYTES - 1) / DISK_PAGE_BYTES > fs_free_pages(fs)) {
+        return -ENOSPC;
+    }
+    struct disk_inode *inode = disk_inode_new(fs->tree->inodes, "");
+    const int64_t now = fs_now(fs);
+    inode->attributes =
+        (struct disk_attributes){content->mode, fs->options.user, fs->options.user, now, now, now};
+    disk_directory_install(fs->tree, fs_disk_place(&place), inode);
+    if (content->size > 0) {
+        disk_inode_write(fs->tree->inodes, inode, content->data, content->size, 0);
+        disk_inode_settle(fs->tree->inodes, inode, inode->sequence);
+        inode->dirty_bytes = 0;
+    }
+    return 0;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A POSIX file system on the simulated disk of a node: path lookup, open file descriptions, locks
+ * and memory mappings. It serves plugins (plugin/interpose_file.c) and programs (models/process).
+ * Descriptor tables, the working directory and the umask belong to those front ends.
+ *
+ * A call makes its whole change before it first blocks, so calls are atomic with respect to each
+ * other. A call that fails changes nothing. The state here lasts until the node crashes. */
+#ifndef SQUALL_SIM_FS_H
+#define SQUALL_SIM_FS_H
+
+#include "sim/host/fs/fs_call.h"
+#include "squall.h"
+
+struct disk_call;
+struct fs;
+
+struct fs_options {
+    uint32_t user;      /* uid and gid of every caller and new file; 0: no permission checks */
+    uint32_t root_mode; /* permissions of the root directory of an empty disk */
+    bool is_below_root; /* absolute paths, and `..` of its root, lead out of it (FS_OUTSIDE) */
+    bool makes_parents; /* creating a file also creates the missing directories of its path */
+};
+
+/* Has no effect if the node has mounted its disk already. */
+void fs_mount(struct sq_env *env, const struct fs_options *options);
+/* Closes everything. Stores to shared mappings stay in the page cache. The engine calls it when the
+ * node crashes. */
+void fs_unmount(struct sq_env *env);
+int64_t fs_call(struct sq_env *env, const struct fs_call *call);
+
+struct fs_content {
+    const char *path; /* from the root; missing directories are created */
+    uint32_t mode;    /* with the type: a regular file, a directory or a symbolic link */
+    const void *data;
+    size_t size;
+};
+
+/* Creates a file that is durable at once. It takes no virtual time and meets no fault. Returns 0 or
+ * -errno. */
+int fs_install(struct sq_env *env, const struct fs_content *content);
+
+/* Mappings in this process, for plugins. fs_view_map takes a call for FS_MAP, and returns 0 or
+ * -errno. The others return 1 if the address is in no such mapping. */
+int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address);
+int fs_view_unmap(struct sq_env *env, void *address, size_t size);
+int fs_view_sync(struct sq_env *env, const void *address, size_t size, int flags);
+
+/* A child that continues a run after fork(2) calls this first. It gets its own copies of all mapped
+ * files. */
+void fs_map_after_fork(void);
+/* env_disk.c calls these around disk_begin. They keep mappings and the page cache coherent. */
+void fs_map_before_call(struct fs *fs, const struct disk_call *call);
+void fs_map_after_call(struct fs *fs, const struct disk_call *call);
+
+#endif

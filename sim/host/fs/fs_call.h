@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * One call of the simulated file system (fs.h). Plugins and programs both translate their file
+ * calls into this form. It needs only system headers, because
+ * the preload library includes it too.
+ *
+ * A call returns what its Linux counterpart returns, or -errno. Flags and structures are those of
+ * Linux. */
+#ifndef SQUALL_SIM_FS_CALL_H
+#define SQUALL_SIM_FS_CALL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/mman.h>
+
+#define FS_ROOT        0    /* the open file description of the root directory; it is always open */
+#define FS_PATH_SIZE   4096 /* of a path, with its NUL */
+#define FS_AT_POSITION (-1) /* an offset: use and advance the position of the description */
+#define FS_WINDOW_NAME "squall-file-" /* and the inode number: the name of the memfd of FS_MAP */
+
+/* Results for a file system that is mounted below the root. `path` or `other_path` leads out of it,
+ * and `rest` holds the absolute path at which the lookup continues. Nothing has changed. */
+#define FS_OUTSIDE       (-5000)
+#define FS_OTHER_OUTSIDE (-5001)
+
+/* Each comment names the members of struct fs_call that the operation uses. "target" stands for
+ * `file` and `path`, with AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH in `flags`. */
+enum fs_op {
+    /* These never block. */
+    FS_HOLD,     /* file: adds a reference to the description */
+    FS_CLOSE,    /* file: drops one */
+    FS_SEEK,     /* file, offset; flags: whence */
+    FS_LIST,     /* file, data, size: getdents64(2) */
+    FS_STAT,     /* target; data: struct stat */
+    FS_STATFS,   /* target; data: struct statfs */
+    FS_ACCESS,   /* target, mode */
+    FS_READLINK, /* target, data, size */
+    FS_PATH,     /* target, data, size: its path from the root; returns the size with the NUL */
+    FS_ENTER,    /* target: returns a new description of a directory, for chdir(2) */
+    FS_CHMOD,    /* target, mode */
+    FS_CHOWN,    /* target, user, group */
+    FS_UTIME,    /* target; data: the two times of utimensat(2) */
+    /* A lock request fails with -EAGAIN instead of blocking. One that would wait (F_SETLKW) counts
+     * as waiting, for deadlock detection, until the next FS_LOCK or FS_STOP_WAITING of its thread.
+     * The caller retries it after each call that may have released a lock. */
+    FS_FLOCK,        /* file; flags: the operation of flock(2) */
+    FS_LOCK,         /* file, process, thread; flags: the command of fcntl(2); data: struct flock */
+    FS_STOP_WAITING, /* thread */
+    FS_UNLOCK,       /* file, process: the process has closed a descriptor of this file */
+    FS_EXIT,         /* process: releases its record locks */
+    /* These take as long as the disk does, so they need a fiber that may block. */
+    FS_OPEN,     /* file, path, flags, mode: returns a new description; data: NULL or struct stat */
+    FS_READ,     /* file, offset, data, size */
+    FS_WRITE,    /* the same; flags: O_APPEND and O_DSYNC as they apply to this write */
+    FS_COPY,     /* file, offset to other_file, other_offset; size; flags: O_DSYNC of the target */
+    FS_SYNC,     /* file */
+    FS_SYNC_ALL, /* syncfs(2) */
+    FS_TRUNCATE, /* file, path, size */
+    FS_ALLOCATE, /* file, offset, size; flags: the mode of fallocate(2) */
+    FS_MAKE,     /* file, path; mode: with the type. A symbolic link points to `other_path` */
+    FS_LINK,     /* file, path to other_file, other_path; flags: those of linkat(2) */
+    FS_REMOVE,   /* file, path; flags: those of unlinkat(2) */
+    FS_RENAME,   /* file, path to other_file, other_path; flags: those of renameat2(2) */
+    /* file, offset, size; flags and mode: the flags and protection of mmap(2). Returns a memfd of
+     * this process that holds the whole file. The caller maps it, and does not close it. */
+    FS_MAP,
+    FS_MAP_SYNC, /* inode, offset, size: msync(2) with MS_SYNC */
+};
+
+struct fs_call {
+    uint32_t op;   /* enum fs_op */
+    uint32_t file; /* an open file description; the directory in which a relative path starts */
+    uint32_t other_file;
+    uint32_t flags;
+    uint32_t mode; /* the caller has applied its umask */
+    uint32_t user;
+    uint32_t group;
+    int32_t process; /* the pid that owns record locks */
+    uint64_t thread; /* any number that identifies the caller while it waits */
+    uint64_t inode;
+    int64_t offset;
+    int64_t other_offset;
+    int64_t size;
+    const char *path; /* NULL: the call is about `file` itself */
+    const char *other_path;
+    void *data;
+    char *rest; /* FS_PATH_SIZE bytes, see FS_OUTSIDE */
+};
+
+static inline bool fs_may_block(uint32_t op)
+{
+    return op >= FS_OPEN;
+}
+
+/* True if stores through this FS_MAP of a writable description must reach the file. An inaccessible
+ * mapping counts, because it is of no use until mprotect(2) changes it. */
+static inline bool fs_map_may_store(const struct fs_call *call)
+{
+    return (call->flags & MAP_TYPE) != MAP_PRIVATE &&
+           ((call->mode & PROT_WRITE) != 0 || call->mode == PROT_NONE);
+}
+
+#endif

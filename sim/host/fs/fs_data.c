@@ -1,0 +1,345 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Calls on the content of files. A read or write moves the position when it begins, before it waits
+ * for the disk. Threads that share a description therefore never get the same range, and finding
+ * the end of the file for O_APPEND is one step with the write. */
+#include "sim/host/fs/fs_state.h"
+
+#include "sim/base/base.h"
+
+#include <unistd.h>
+
+#define TRANSFER_MAX 0x7ffff000 /* bytes per call, as in Linux */
+#define COPY_MAX     (1 << 20)  /* bytes per FS_COPY */
+#define SIZE_LIMIT   ((int64_t)DISK_FILE_BYTES_MAX)
+
+static int64_t smaller(int64_t left, int64_t right)
+{
+    return left < right ? left : right;
+}
+
+static int sync_inode(struct fs *fs, struct disk_inode *inode)
+{
+    struct disk_call call = {.method = disk_inode_is_directory(inode) ? DISK_SYNC_DIR : DISK_SYNC,
+                             .inode = inode};
+    return fs_error(env_disk_do(fs->env, &call));
+}
+
+/* Writing a file clears its set-user-ID and set-group-ID bits, unless root does it. */
+static void modify(const struct fs *fs, struct disk_inode *inode)
+{
+    uint32_t *mode = &inode->attributes.mode;
+    if (fs->options.user != 0) {
+        *mode &= ~(uint32_t)(S_ISUID | ((*mode & S_IXGRP) != 0 ? S_ISGID : 0));
+    }
+    fs_touch(fs, inode);
+}
+
+/* ------------------------------------------------------------------------------- read and write */
+
+static bool is_range(int64_t offset, int64_t size)
+{
+    return offset >= 0 && size >= 0 && size <= INT64_MAX - offset;
+}
+
+static int64_t offset_in(const struct fs_file *file, int64_t offset)
+{
+    return offset == FS_AT_POSITION ? file->position : offset;
+}
+
+int64_t fs_read(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    struct fs_file *file = request->file;
+    const int64_t offset = offset_in(file, call->offset);
+    if (!fs_is_readable(file)) {
+        return -EBADF;
+    }
+    if (!S_ISREG(file->inode->attributes.mode)) {
+        return disk_inode_is_directory(file->inode) ? -EISDIR : -EINVAL;
+    }
+    if (!is_range(offset, call->size)) {
+        return -EINVAL;
+    }
+    const int64_t size =
+        smaller(smaller(call->size, TRANSFER_MAX), (int64_t)file->inode->size - offset);
+    if (size <= 0 || call->data == NULL) {
+        return size <= 0 ? 0 : -EFAULT;
+    }
+    struct disk_call read = {.method = DISK_READ,
+                             .inode = file->inode,
+                             .data = call->data,
+                             .size = (size_t)size,
+                             .offset = (uint64_t)offset};
+    const uint64_t content = env_disk_begin(fs->env, &read);
+    if (read.status == SQ_OK && call->offset == FS_AT_POSITION) {
+        file->position = offset + size;
+    }
+    const int error = fs_error(env_disk_end(fs->env, &read, content));
+    return error != 0 ? error : (int64_t)read.got;
+}
+
+int64_t fs_write(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    struct fs_file *file = request->file;
+    int64_t offset = offset_in(file, call->offset);
+    if (!fs_is_writable(file)) {
+        return -EBADF;
+    }
+    if (!S_ISREG(file->inode->attributes.mode) || !is_range(offset, call->size)) {
+        return -EINVAL;
+    }
+    if (call->size == 0 || call->data == NULL) {
+        return call->size == 0 ? 0 : -EFAULT;
+    }
+    offset = (call->flags & O_APPEND) != 0 ? (int64_t)file->inode->size : offset;
+    if (offset >= SIZE_LIMIT) {
+        return -EFBIG;
+    }
+    struct disk_call write = {
+        .method = DISK_WRITE,
+        .inode = file->inode,
+        .source = call->data,
+        .size = (size_t)smaller(smaller(call->size, TRANSFER_MAX), SIZE_LIMIT - offset),
+        .offset = (uint64_t)offset};
+    const uint64_t content = env_disk_begin(fs->env, &write);
+    if (write.got > 0) {
+        modify(fs, file->inode);
+    }
+    if (write.got > 0 && call->offset == FS_AT_POSITION) {
+        file->position = offset + (int64_t)write.got;
+    }
+    const enum sq_status status = env_disk_end(fs->env, &write, content);
+    if (write.got == 0) {
+        return fs_error(status);
+    }
+    const int error = (call->flags & O_DSYNC) != 0 ? sync_inode(fs, file->inode) : 0;
+    return error != 0 ? error : (int64_t)write.got;
+}
+
+static int check_copy(const struct fs_request *request)
+{
+    const uint32_t from = request->file->inode->attributes.mode;
+    const uint32_t to = request->other->inode->attributes.mode;
+    if (fs_is_path_only(request->file) || fs_is_path_only(request->other)) {
+        return -EBADF;
+    }
+    if (!S_ISREG(from) || !S_ISREG(to)) {
+        return S_ISDIR(from) || S_ISDIR(to) ? -EISDIR : -EINVAL;
+    }
+    const bool appends = (request->call->flags & O_APPEND) != 0;
+    return fs_is_readable(request->file) && fs_is_writable(request->other) && !appends ? 0 : -EBADF;
+}
+
+int64_t fs_copy(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    const int64_t from = offset_in(request->file, call->offset);
+    const int64_t to = offset_in(request->other, call->other_offset);
+    const int error = check_copy(request);
+    if (error != 0 || from < 0 || to < 0) {
+        return error != 0 ? error : -EINVAL;
+    }
+    const int64_t size = smaller(call->size, (int64_t)request->file->inode->size - from);
+    if (size <= 0) {
+        return 0;
+    }
+    if (request->file->inode == request->other->inode && to < from + size && from - size < to) {
+        return -EINVAL;
+    }
+    struct fs_call part = {.flags = call->flags, .offset = from, .size = smaller(size, COPY_MAX)};
+    part.data = heap_alloc(&fs->node->heap, (size_t)part.size); /* a crash frees it */
+    int64_t result = fs_read(fs, &(struct fs_request){.call = &part, .file = request->file});
+    if (result > 0) {
+        part.offset = call->other_offset;
+        part.size = result;
+        result = fs_write(fs, &(struct fs_request){.call = &part, .file = request->other});
+    }
+    heap_free(&fs->node->heap, part.data);
+    if (result > 0 && call->offset == FS_AT_POSITION) {
+        request->file->position = from + result;
+    }
+    return result;
+}
+
+/* SEEK_DATA and SEEK_HOLE. The end of the file counts as a hole. */
+static int64_t find_page(struct fs *fs, struct disk_inode *inode, int64_t offset, bool wants_data)
+{
+    const int64_t size = (int64_t)inode->size;
+    if (offset < 0 || offset >= size) {
+        return -ENXIO;
+    }
+    fs_map_collect(fs, inode, 0, inode->size);
+    while (offset < size &&
+           (disk_inode_page(inode, (uint64_t)offset / DISK_PAGE_BYTES) != NULL) != wants_data) {
+        offset += DISK_PAGE_BYTES - offset % DISK_PAGE_BYTES;
+    }
+    return offset < size ? offset : wants_data ? -ENXIO : size;
+}
+
+int64_t fs_seek(struct fs *fs, const struct fs_request *request)
+{
+    struct fs_file *file = request->file;
+    const uint32_t whence = request->call->flags;
+    int64_t position = request->call->offset;
+    if (fs_is_path_only(file)) {
+        return -EBADF;
+    }
+    if (whence == SEEK_DATA || whence == SEEK_HOLE) {
+        position = find_page(fs, file->inode, position, whence == SEEK_DATA);
+        if (position < 0) {
+            return position;
+        }
+    } else {
+        const int64_t base = whence == SEEK_CUR   ? file->position
+                             : whence == SEEK_END ? (int64_t)file->inode->size
+                                                  : 0;
+        if (whence > SEEK_END || __builtin_add_overflow(base, position, &position) ||
+            position < 0) {
+            return -EINVAL;
+        }
+    }
+    file->position = position;
+    return position;
+}
+
+/* ----------------------------------------------------------------------------------- durability */
+
+int64_t fs_sync(struct fs *fs, const struct fs_request *request)
+{
+    struct disk_inode *inode = request->file->inode;
+    if (fs_is_path_only(request->file)) {
+        return -EBADF;
+    }
+    return S_ISFIFO(inode->attributes.mode) ? -EINVAL : sync_inode(fs, inode);
+}
+
+/* Syncs each dirty file, and then all directories. It reports the first error. */
+int64_t fs_sync_all(struct fs *fs, const struct fs_request *request)
+{
+    const struct disk_inode_table *inodes = fs->tree->inodes;
+    int first_error = 0;
+    (void)request;
+    for (uint32_t i = 0; i < inodes->slot_count; i++) {
+        struct disk_inode *inode = *(struct disk_inode **)vec_at(&inodes->slots, i);
+        if (!inode->is_live || inode->users == 0) {
+            continue;
+        }
+        fs_map_collect(fs, inode, 0, inode->size);
+        const int error = inode->undo_count > 0 ? sync_inode(fs, inode) : 0;
+        first_error = first_error != 0 ? first_error : error;
+    }
+    struct disk_call call = {.method = DISK_SYNC_DIR};
+    const int error = fs_error(env_disk_do(fs->env, &call));
+    return first_error != 0 ? first_error : error;
+}
+
+/* ---------------------------------------------------------------------------------------- sizes */
+
+static int may_truncate(const struct fs *fs, const struct fs_request *request,
+                        const struct disk_inode *inode)
+{
+    const bool is_regular = S_ISREG(inode->attributes.mode);
+    if (request->call->path == NULL) {
+        return fs_is_path_only(request->file)                ? -EBADF
+               : is_regular && fs_is_writable(request->file) ? 0
+                                                             : -EINVAL;
+    }
+    if (!is_regular) {
+        return disk_inode_is_directory(inode) ? -EISDIR : -EINVAL;
+    }
+    return fs_may(fs, inode, W_OK) ? 0 : -EACCES;
+}
+
+int64_t fs_truncate(struct fs *fs, const struct fs_request *request)
+{
+    const int64_t size = request->call->size;
+    struct disk_inode *inode = NULL;
+    int error = size < 0 ? -EINVAL : fs_find(fs, request, 0, &inode);
+    error = error != 0 ? error : may_truncate(fs, request, inode);
+    if (error != 0 || size > SIZE_LIMIT) {
+        return error != 0 ? error : -EFBIG;
+    }
+    struct disk_call call = {.method = DISK_TRUNCATE, .inode = inode, .offset = (uint64_t)size};
+    const uint64_t content = env_disk_begin(fs->env, &call);
+    if (call.status == SQ_OK) {
+        modify(fs, inode);
+    }
+    return fs_error(env_disk_end(fs->env, &call, content));
+}
+
+static int may_allocate(const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    const uint32_t action = call->flags & ~(uint32_t)FALLOC_FL_KEEP_SIZE;
+    const uint32_t mode = request->file->inode->attributes.mode;
+    if (fs_is_path_only(request->file)) {
+        return -EBADF;
+    }
+    if (call->offset < 0 || call->size <= 0) {
+        return -EINVAL;
+    }
+    if (action != 0 && action != FALLOC_FL_ZERO_RANGE &&
+        call->flags != (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) {
+        return -EOPNOTSUPP;
+    }
+    if (!fs_is_writable(request->file) || !S_ISREG(mode)) {
+        return !fs_is_writable(request->file) ? -EBADF : -ESPIPE;
+    }
+    return call->size > SIZE_LIMIT - call->offset ? -EFBIG : 0;
+}
+
+/* Overwrites the data in a range with zeros. Its pages stay allocated. */
+static void zero_range(struct fs *fs, struct disk_inode *inode, uint64_t offset, uint64_t size)
+{
+    static const uint8_t zeros[DISK_PAGE_BYTES];
+    const uint64_t end = offset + size < inode->size ? offset + size : inode->size;
+    fs_map_collect(fs, inode, offset, size);
+    for (uint64_t at = offset; at < end;) {
+        const uint64_t room = DISK_PAGE_BYTES - at % DISK_PAGE_BYTES;
+        const uint64_t part = end - at < room ? end - at : room;
+        if (disk_inode_page(inode, at / DISK_PAGE_BYTES) != NULL) {
+            disk_inode_write(fs->tree->inodes, inode, zeros, (size_t)part, at);
+        }
+        at += part;
+    }
+    fs_map_refresh(inode, offset, size);
+}
+
+int64_t fs_allocate(struct fs *fs, const struct fs_request *request)
+{
+    struct disk_inode *inode = request->file->inode;
+    const uint32_t flags = request->call->flags;
+    const uint64_t offset = (uint64_t)request->call->offset;
+    const uint64_t size = (uint64_t)request->call->size;
+    const bool reserves = (flags & FALLOC_FL_PUNCH_HOLE) == 0;
+    const int error = may_allocate(request);
+    if (error != 0) {
+        return error;
+    }
+    struct disk_call call = {.method = DISK_ALLOCATE,
+                             .announced = SPEC_IO_WRITE,
+                             .name = inode->label,
+                             .offset = offset,
+                             .size = (size_t)size};
+    env_disk_begin(fs->env, &call);
+    if (call.status == SQ_OK && reserves &&
+        disk_inode_holes(inode, offset, size) > fs_free_pages(fs)) {
+        call.status = SQ_E_NOSPC;
+    }
+    if (call.status == SQ_OK) {
+        if ((flags & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0) {
+            zero_range(fs, inode, offset, size);
+        }
+        if (reserves) {
+            disk_inode_allocate(fs->tree->inodes, inode, offset, size);
+        }
+        if ((flags & FALLOC_FL_KEEP_SIZE) == 0 && offset + size > inode->size) {
+            disk_inode_truncate(fs->tree->inodes, inode, offset + size);
+            fs_map_resize(inode);
+        }
+        modify(fs, inode);
+    }
+    return fs_error(env_disk_end(fs->env, &call, 0));
+}

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Calls that read or change metadata. None of them reaches the device or meets a fault.
+ *
+ * A directory is listed in the order of a hash of its names, which the seed keys. The hash is also
+ * the position, as on ext4, so a listing neither skips nor repeats an entry when others are added
+ * or removed. Reading does not update access times, as with the mount option noatime. */
+#include "sim/host/fs/fs_state.h"
+
+#include "sim/base/hash.h"
+#include "sim/base/units.h"
+
+#include <dirent.h>
+#include <linux/magic.h>
+#include <sys/statfs.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#define DEVICE          0x801 /* /dev/sda1 */
+#define SECTOR_BYTES    512
+#define UNLIMITED_BYTES (INT64_C(1) << 40) /* what statfs reports if there is no capacity */
+#define INODES          (UINT64_C(1) << 24)
+#define FLAGS_ARE_VALID 0x20 /* ST_VALID of the kernel */
+#define SECONDS_MAX     (INT64_MAX / NS_PER_S - 1)
+#define COOKIE_DOT      1
+#define COOKIE_DOT_DOT  2
+
+/* ----------------------------------------------------------------------------------------- stat */
+
+static struct timespec time_of(int64_t ns)
+{
+    const int64_t rest = (ns % NS_PER_S + NS_PER_S) % NS_PER_S;
+    return (struct timespec){(ns - rest) / NS_PER_S, rest};
+}
+
+void fs_fill_stat(const struct fs *fs, const struct disk_inode *inode, struct stat *status)
+{
+    const struct disk_attributes *attributes = &inode->attributes;
+    const bool is_directory = disk_inode_is_directory(inode);
+    const bool has_name = inode->links > 0 || inode == fs->tree->root;
+    const uint64_t pages = is_directory ? 1 : S_ISLNK(attributes->mode) ? 0 : inode->page_count;
+    memset(status, 0, sizeof(*status));
+    status->st_dev = DEVICE;
+    status->st_ino = inode->serial;
+    status->st_mode = attributes->mode;
+    status->st_nlink = is_directory && has_name ? 2 + inode->subdirectories : inode->links;
+    status->st_uid = attributes->user;
+    status->st_gid = attributes->group;
+    status->st_size = is_directory ? DISK_PAGE_BYTES : (off_t)inode->size;
+    status->st_blksize = DISK_PAGE_BYTES;
+    status->st_blocks = (blkcnt_t)(pages * (DISK_PAGE_BYTES / SECTOR_BYTES));
+    status->st_atim = time_of(attributes->accessed_ns);
+    status->st_mtim = time_of(attributes->modified_ns);
+    status->st_ctim = time_of(attributes->changed_ns);
+}
+
+int64_t fs_stat(struct fs *fs, const struct fs_request *request)
+{
+    struct disk_inode *inode = NULL;
+    const int error = fs_find(fs, request, request->call->flags, &inode);
+    if (error == 0) {
+        fs_fill_stat(fs, inode, request->call->data);
+    }
+    return error;
+}
+
+int64_t fs_statfs(struct fs *fs, const struct fs_request *request)
+{
+    struct statfs *status = request->call->data;
+    struct disk_inode *inode = NULL;
+    const int error = fs_find(fs, request, request->call->flags, &inode);
+    if (error != 0) {
+        return error;
+    }
+    const int64_t capacity = fs_spec(fs)->capacity_bytes;
+    const uint64_t used = fs->tree->inodes->used_pages;
+    memset(status, 0, sizeof(*status));
+    status->f_type = EXT4_SUPER_MAGIC;
+    status->f_bsize = DISK_PAGE_BYTES;
+    status->f_frsize = DISK_PAGE_BYTES;
+    status->f_blocks =
+        (uint64_t)(capacity == INT64_MAX ? UNLIMITED_BYTES : capacity) / DISK_PAGE_BYTES;
+    status->f_bfree = status->f_blocks > used ? status->f_blocks - used : 0;
+    status->f_bavail = status->f_bfree;
+    status->f_files = INODES;
+    status->f_ffree = INODES - fs->tree->listing.count;
+    status->f_namelen = DISK_NAME_BYTES_MAX;
+    status->f_flags = FLAGS_ARE_VALID | ST_NOATIME;
+    return 0;
+}
+
+int64_t fs_access(struct fs *fs, const struct fs_request *request)
+{
+    const uint32_t wanted = request->call->mode;
+    struct disk_inode *inode = NULL;
+    const int error = (wanted & ~(uint32_t)(R_OK | W_OK | X_OK)) != 0
+                          ? -EINVAL
+                          : fs_find(fs, request, request->call->flags, &inode);
+    return error != 0 ? error : fs_may(fs, inode, wanted) ? 0 : -EACCES;
+}
+
+int64_t fs_readlink(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    struct disk_inode *inode = NULL;
+    const int error = call->size <= 0
+                          ? -EINVAL
+                          : fs_find(fs, request, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH, &inode);
+    if (error != 0) {
+        return error;
+    }
+    if (!S_ISLNK(inode->attributes.mode)) {
+        return call->path != NULL && call->path[0] == '\0' ? -ENOENT : -EINVAL;
+    }
+    return (int64_t)disk_inode_read(inode, call->data, (size_t)call->size, 0);
+}
+
+int64_t fs_enter(struct fs *fs, const struct fs_request *request)
+{
+    struct disk_inode *inode = NULL;
+    const int error = fs_find(fs, request, 0, &inode);
+    if (error != 0 || !disk_inode_is_directory(inode)) {
+        return error != 0 ? error : -ENOTDIR;
+    }
+    return fs_may(fs, inode, X_OK) ? (int64_t)fs_file_new(fs, inode, O_PATH)->number : -EACCES;
+}
+
+/* -------------------------------------------------------------------------------------- changes */
+
+/* fchmod(2) and its relatives refuse a description that was opened with O_PATH. */
+static int find_to_change(struct fs *fs, const struct fs_request *request,
+                          struct disk_inode **inode)
+{
+    const struct fs_call *call = request->call;
+    if ((call->flags & ~(uint32_t)(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)) != 0) {
+        return -EINVAL;
+    }
+    if (call->path == NULL && fs_is_path_only(request->file) &&
+        (call->flags & AT_EMPTY_PATH) == 0) {
+        return -EBADF;
+    }
+    return fs_find(fs, request, call->flags, inode);
+}
+
+int64_t fs_chmod(struct fs *fs, const struct fs_request *request)
+{
+    struct disk_inode *inode = NULL;
+    const int error = find_to_change(fs, request, &inode);
+    if (error != 0 || S_ISLNK(inode->attributes.mode)) {
+        return error != 0 ? error : -EOPNOTSUPP;
+    }
+    inode->attributes.mode = (inode->attributes.mode & S_IFMT) | (request->call->mode & 07777);
+    inode->attributes.changed_ns = fs_now(fs);
+    return 0;
+}
+
+int64_t fs_chown(struct fs *fs, const struct fs_request *request)
+{
+    const struct fs_call *call = request->call;
+    struct disk_inode *inode = NULL;
+    const int error = find_to_change(fs, request, &inode);
+    if (error != 0) {
+        return error;
+    }
+    struct disk_attributes *attributes = &inode->attributes;
+    const uint32_t user = call->user == UINT32_MAX ? attributes->user : call->user;
+    const uint32_t group = call->group == UINT32_MAX ? attributes->group : call->group;
+    if (fs->options.user != 0 && (user != attributes->user || group != attributes->group)) {
+        return -EPERM;
+    }
+    attributes->user = user;
+    attributes->group = group;
+    if (!S_ISDIR(attributes->mode)) {
+        attributes->mode &=
+            ~(uint32_t)(S_ISUID | ((attributes->mode & S_IXGRP) != 0 ? S_ISGID : 0));
+    }
+    attributes->changed_ns = fs_now(fs);
+    return 0;
+}
+
+static bool is_time(const struct timespec *time)
+{
+    return (time->tv_nsec >= 0 && time->tv_nsec < NS_PER_S) || time->tv_nsec == UTIME_NOW ||
+           time->tv_nsec == UTIME_OMIT;
+}
+
+/* A date outside the range of the file system becomes the nearest one within it. */
+static void set_time(int64_t *ns, const struct timespec *time, int64_t now)
+{
+    if (time->tv_nsec == UTIME_NOW) {
+        *ns = now;
+    } else if (time->tv_nsec != UTIME_OMIT) {
+        const int64_t seconds = time->tv_sec > SECONDS_MAX    ? SECONDS_MAX
+                                : time->tv_sec < -SECONDS_MAX ? -SECONDS_MAX
+                                                              : time->tv_sec;
+        *ns = seconds * NS_PER_S + time->tv_nsec;
+    }
+}
+
+int64_t fs_utime(struct fs *fs, const struct fs_request *request)
+{
+    static const struct timespec both_now[] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
+    const struct timespec *times = request->call->data != NULL ? request->call->data : both_now;
+    struct disk_inode *inode = NULL;
+    if (times[0].tv_nsec == UTIME_OMIT && times[1].tv_nsec == UTIME_OMIT) {
+        return 0;
+    }
+    const int error = find_to_change(fs, request, &inode);
+    if (error != 0 || !is_time(&times[0]) || !is_time(&times[1])) {
+        return error != 0 ? error : -EINVAL;
+    }
+    inode->attributes.changed_ns = fs_now(fs);
+    set_time(&inode->attributes.accessed_ns, &times[0], inode->attributes.changed_ns);
+    set_time(&inode->attributes.modified_ns, &times[1], inode->attributes.changed_ns);
+    return 0;
+}
+
+/* -------------------------------------------------------------------------------------- listing */
+
+static int compare_entries(const void *left, const void *right)
+{
+    return compare_u64(&((const struct fs_entry *)left)->cookie,
+                       &((const struct fs_entry *)right)->cookie);
+}
+
+static void add_entry(struct fs *fs, const struct fs_file *file, struct fs_entry entry)
+{
+    if (entry.cookie > (uint64_t)file->position) {
+        vec_append(&fs->entries, &entry);
+    }
+}
+
+/* Puts the entries behind the position into fs->entries, in order. */
+static void gather(struct fs *fs, const struct fs_file *file)
+{
+    const struct disk_inode *directory = file->inode;
+    const struct disk_inode *parent =
+        directory->entry != NULL ? directory->entry->parent : directory;
+    const uint64_t key = hash_mix(fs->node->world->seed, hash_text(fs->env->name));
+    vec_clear(&fs->entries);
+    add_entry(fs, file, (struct fs_entry){COOKIE_DOT, directory, "."});
+    add_entry(fs, file, (struct fs_entry){COOKIE_DOT_DOT, parent, ".."});
+    for (const struct disk_name *name = directory->children; name != NULL;
+         name = name->next_child) {
+        const uint64_t cookie = COOKIE_DOT_DOT + 1 + (hash_mix(hash_text(name->text), key) >> 2);
+        if (strchr(name->text, '/') == NULL) {
+            add_entry(fs, file, (struct fs_entry){cookie, name->cached, name->text});
+        }
+    }
+    vec_sort(&fs->entries, compare_entries);
+}
+
+int64_t fs_list(struct fs *fs, const struct fs_request *request)
+{
+    const size_t head_size = offsetof(struct dirent64, d_name);
+    struct fs_file *file = request->file;
+    char *data = request->call->data;
+    int64_t used = 0;
+    if (fs_is_path_only(file) || !disk_inode_is_directory(file->inode)) {
+        return fs_is_path_only(file) ? -EBADF : -ENOTDIR;
+    }
+    if (file->inode->entry == NULL && file->inode != fs->tree->root) {
+        return -ENOENT;
+    }
+    gather(fs, file);
+    for (uint32_t i = 0; i < fs->entries.count; i++) {
+        const struct fs_entry *entry = vec_at(&fs->entries, i);
+        const size_t length = strlen(entry->name);
+        const struct dirent64 head = {.d_ino = entry->inode->serial,
+                                      .d_off = (off64_t)entry->cookie,
+                                      .d_reclen = (uint16_t)((head_size + length + 8) & ~7U),
+                                      .d_type = (uint8_t)IFTODT(entry->inode->attributes.mode)};
+        if (used + head.d_reclen > request->call->size) {
+            return used > 0 ? used : -EINVAL;
+        }
+        memset(data + used, 0, head.d_reclen);
+        memcpy(data + used, &head, head_size);
+        memcpy(data + used + head_size, entry->name, length);
+        used += head.d_reclen;
+        file->position = (int64_t)entry->cookie;
+    }
+    return used;
+}

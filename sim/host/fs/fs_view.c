@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A plugin's mappings of files. A view maps a window (fs_map.c) over a block of the node's heap, so
+ * its address is the same in every run. Unmapping puts anonymous memory back in its place. */
+#include "sim/host/fs/fs_state.h"
+
+#include "sim/base/base.h"
+
+#include <sys/mman.h>
+
+#define PAGE_BYTES ((size_t)DISK_PAGE_BYTES)
+
+static struct fs_view *view_at(const struct fs *fs, uint32_t index)
+{
+    return vec_at(&fs->views, index);
+}
+
+static size_t whole_pages(size_t size)
+{
+    return (size + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+}
+
+static void require(const void *mapped)
+{
+    if (mapped == MAP_FAILED) {
+        machine_refused("cannot map a file of a plugin: %s", strerror(errno));
+    }
+}
+
+static void show(const struct fs_view *view)
+{
+    require(mmap(view->start, view->size, view->protection,
+                 MAP_FIXED | MAP_NORESERVE | (view->is_shared ? MAP_SHARED : MAP_PRIVATE),
+                 view->file->inode->window->memory, view->offset));
+}
+
+static void hide(void *start, size_t size)
+{
+    require(mmap(start, size, PROT_READ | PROT_WRITE,
+                 MAP_FIXED | MAP_NORESERVE | MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+}
+
+/* fs->views.count: the address is in no view. */
+static uint32_t find(const struct fs *fs, const void *address)
+{
+    uint32_t i = 0;
+    while (i < fs->views.count &&
+           (uintptr_t)address - (uintptr_t)view_at(fs, i)->start >= view_at(fs, i)->size) {
+        i++;
+    }
+    return i;
+}
+
+int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address)
+{
+    struct fs *fs = node_of(env)->fs;
+    fs_call(env, &(struct fs_call){.op = FS_HOLD, .file = call->file});
+    const int64_t result = call->offset < 0 ? -EINVAL : fs_call(env, call);
+    if (result < 0) {
+        fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = call->file});
+        return (int)result;
+    }
+    struct fs_view view = {.size = whole_pages((size_t)call->size),
+                           .file = *(struct fs_file **)vec_at(&fs->files, call->file),
+                           .offset = call->offset,
+                           .protection = (int)call->mode,
+                           .is_shared = (call->flags & MAP_TYPE) != MAP_PRIVATE};
+    /* mprotect(2) is not simulated, so it could make any shared view writable. */
+    view.file->inode->window->is_writable |= view.is_shared && fs_is_writable(view.file);
+    view.block = env->mem->alloc(env, view.size + PAGE_BYTES);
+    view.start = (char *)view.block + (PAGE_BYTES - (uintptr_t)view.block % PAGE_BYTES);
+    show(&view);
+    vec_append(&fs->views, &view);
+    *address = view.start;
+    return 0;
+}
+
+/* A view shrinks if its start or end is unmapped. A hole in its middle stays mapped. */
+int fs_view_unmap(struct sq_env *env, void *address, size_t size)
+{
+    struct fs *fs = node_of(env)->fs;
+    const uint32_t index = fs == NULL ? 0 : find(fs, address);
+    if (fs == NULL || index == fs->views.count) {
+        return 1;
+    }
+    if (size == 0 || (uintptr_t)address % PAGE_BYTES != 0) {
+        return -EINVAL;
+    }
+    struct fs_view *view = view_at(fs, index);
+    const size_t before = (size_t)((char *)address - view->start);
+    if (size > view->size - before || whole_pages(size) == view->size - before) {
+        hide(address, view->size - before);
+        view->size = before;
+    } else if (before == 0) {
+        hide(address, whole_pages(size));
+        view->start += whole_pages(size);
+        view->offset += (int64_t)whole_pages(size);
+        view->size -= whole_pages(size);
+    }
+    if (view->size == 0) {
+        const struct fs_view gone = *view;
+        *view = *(struct fs_view *)vec_pop(&fs->views);
+        env->mem->free(env, gone.block);
+        fs_file_release(fs, gone.file);
+    }
+    return 0;
+}
+
+int fs_view_sync(struct sq_env *env, const void *address, size_t size, int flags)
+{
+    const struct fs *fs = node_of(env)->fs;
+    const uint32_t index = fs == NULL ? 0 : find(fs, address);
+    if (fs == NULL || index == fs->views.count) {
+        return 1;
+    }
+    const struct fs_view *view = view_at(fs, index);
+    const size_t before = (size_t)((const char *)address - view->start);
+    if (before % PAGE_BYTES != 0 || (flags & ~(MS_ASYNC | MS_SYNC | MS_INVALIDATE)) != 0 ||
+        (flags & (MS_ASYNC | MS_SYNC)) == (MS_ASYNC | MS_SYNC)) {
+        return -EINVAL;
+    }
+    if ((flags & MS_SYNC) == 0 || !view->is_shared || size == 0) {
+        return 0;
+    }
+    const size_t rest = view->size - before;
+    return (int)fs_call(env, &(struct fs_call){.op = FS_MAP_SYNC,
+                                               .inode = view->file->inode->serial,
+                                               .offset = view->offset + (int64_t)before,
+                                               .size = (int64_t)(size < rest ? size : rest)});
+}
+
+/* A private view keeps its old window, and with it the pages that the plugin has changed. */
+void fs_view_renew(const struct fs *fs)
+{
+    for (uint32_t i = 0; i < fs->views.count; i++) {
+        if (view_at(fs, i)->is_shared) {
+            show(view_at(fs, i));
+        }
+    }
+}
+
+void fs_view_end(struct fs *fs)
+{
+    while (fs->views.count > 0) {
+        const struct fs_view *view = vec_pop(&fs->views);
+        hide(view->start, view->size);
+    }
+}
