@@ -281,6 +281,34 @@ static int32_t use(struct sq_env *env, struct shm_disk *disk)
     return result;
 }
 
+/* Syncs every file, and then the names. The files are opened first, because other threads may
+ * rename or remove them during a sync. Returns the first error. */
+static int32_t sync_all(struct sq_env *env)
+{
+    uint32_t count = 0;
+    while (env->disk->list(env, count) != NULL) {
+        count++;
+    }
+    sq_file *files = env->mem->alloc(env, count * sizeof(*files));
+    int32_t first_error = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const char *name = env->disk->list(env, i);
+        files[i] = 0;
+        const int32_t error = name == NULL ? 0 : error_of(env->disk->open(env, name, 0, &files[i]));
+        first_error = first_error != 0 ? first_error : error;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (files[i] != 0) {
+            const int32_t error = error_of(env->disk->sync(env, files[i]));
+            first_error = first_error != 0 ? first_error : error;
+            env->disk->close(env, files[i]);
+        }
+    }
+    env->mem->free(env, files);
+    const int32_t error = error_of(env->disk->sync_dir(env));
+    return first_error != 0 ? first_error : error;
+}
+
 static int32_t serve(struct sq_env *env, struct shm_disk *disk)
 {
     SHM_ASSERT(disk->size <= SHM_CHUNK);
@@ -297,6 +325,8 @@ static int32_t serve(struct sq_env *env, struct shm_disk *disk)
         return error_of(env->disk->remove(env, disk->name));
     case DISK_RENAME:
         return error_of(env->disk->rename(env, disk->name, disk->other));
+    case DISK_SYNC_ALL:
+        return sync_all(env);
     case DISK_SYNC_NAMES:
         return error_of(env->disk->sync_dir(env));
     }

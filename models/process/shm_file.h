@@ -23,6 +23,7 @@ enum shm_disk_request {
     DISK_REMOVE,
     DISK_RENAME, /* to `other` */
     DISK_SYNC_NAMES,
+    DISK_SYNC_ALL,
 };
 
 /* The disk request of one thread. */

@@ -312,9 +312,14 @@ static long read_file(struct shm_description *description, const struct fd_io *i
 
 static long write_file(struct shm_description *description, const struct fd_io *io)
 {
-    (void)description;
-    return io->flags != 0 ? outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP)
-                          : file_write(io->file, io->parts, io->count, io->offset);
+    const uint32_t sync_flags = RWF_DSYNC | RWF_SYNC;
+    if ((io->flags & ~sync_flags) != 0) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "flags", EOPNOTSUPP);
+    }
+    const long written = file_write(io->file, io->parts, io->count, io->offset);
+    const bool syncs = (description->flags & O_DSYNC) != 0 || (io->flags & sync_flags) != 0;
+    const long error = written > 0 && syncs ? sys_fsync(&io->file) : 0;
+    return error != 0 ? error : written;
 }
 
 static long seek_file(struct shm_description *description, int64_t offset, int whence)
@@ -517,6 +522,18 @@ long sys_fsync(const long *arg)
         return 0;
     }
     return ask_plainly(S_ISDIR(status.st_mode) ? DISK_SYNC_NAMES : DISK_SYNC, name);
+}
+
+long sys_sync(const long *arg)
+{
+    (void)arg;
+    ask_plainly(DISK_SYNC_ALL, "");
+    return 0;
+}
+
+long sys_syncfs(const long *arg)
+{
+    return fd_is_open(arg[0]) ? ask_plainly(DISK_SYNC_ALL, "") : -EBADF;
 }
 
 static long resize(const char *name, int64_t size)
