@@ -50,11 +50,9 @@ static const struct row {
 #define ROW_COUNT (sizeof(rows) / sizeof(rows[0]))
 
 static const char introduction[] =
-    "# System calls\n\n"
-    "This page lists what each Linux system call does in a program under `model: process`.\n"
-    "`squall explain system-calls --markdown` generates it from the table that the simulator "
-    "uses.\n\n"
-    "| class | meaning |\n|---|---|\n"
+    "This page lists what each Linux system call does in a [program](programs.md) under "
+    "`model: process`.\n\n"
+    "| Class | Meaning |\n|---|---|\n"
     "| simulated | squall implements it as Linux does, except for what the note says. |\n"
     "| passed through | Harmless. The host's kernel runs it. |\n"
     "| ignored | Harmless. It succeeds and has no effect. |\n"
@@ -94,11 +92,11 @@ void models_print_system_calls(FILE *out)
     for (size_t i = 0; i < ROW_COUNT;) {
         const struct row *row = &rows[i];
         if (row->kind == ROW_SECTION) {
-            (void)fprintf(out, "\n## %s\n\n| call | class | note |\n|---|---|---|\n", row->name);
+            (void)fprintf(out, "\n## %s\n\n| Call | Class | Note |\n|---|---|---|\n", row->name);
         } else if (row->kind == ROW_FLAG_SET) {
             (void)fprintf(out,
                           "\n### %s\n\nRefused and unlisted values fail with `%s`.\n\n"
-                          "| value | class | note |\n|---|---|---|\n",
+                          "| Value | Class | Note |\n|---|---|---|\n",
                           row->name, row->error);
         }
         i += row->kind == ROW_ITEM ? print_items(out, row) : 1;

@@ -310,6 +310,15 @@ static bool print_scenarios(struct err *err)
     return has_any || err_set(err, ERR_INPUT, "no example scenarios were found");
 }
 
+/* ------------------------------------------------------------------------------- system calls */
+
+static bool print_system_calls(struct err *err)
+{
+    (void)err;
+    models_print_system_calls(stdout);
+    return true;
+}
+
 /* ------------------------------------------------------------------------------- the pages */
 
 static const struct reference_page pages[] = {
@@ -318,6 +327,7 @@ static const struct reference_page pages[] = {
     {"models", "Models", print_models},
     {"checks", "Checks, metrics, faults and workloads", print_checks},
     {"scenarios", "Example scenarios", print_scenarios},
+    {"system-calls", "System calls", print_system_calls},
 };
 
 const struct reference_page *reference_page_at(uint32_t index)

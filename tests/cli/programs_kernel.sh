@@ -37,9 +37,6 @@ expect 0 -- program 'if (getuid() != 65534 || setuid(0) == 0) return 1'
 expect 1 'was killed by signal 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 1'
 expect 3 'cpu-limit' -- program 'for (;;) continue' --set time.cpuLimit=200ms
 
-squall explain system-calls --markdown >page.md
-holds 'the reference page is current: squall explain system-calls --markdown >docs/reference/system-calls.md' \
-    cmp page.md "$root/docs/reference/system-calls.md"
 cat >numbers.c <<'END'
 #include "models/process/syscall_table.h"
 int main(void)
