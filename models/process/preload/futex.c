@@ -78,6 +78,15 @@ static long futex_wait(const long *arg, uint32_t bits)
     return timeout == NULL ? RESTART_CALL : -EINTR;
 }
 
+static long futex_wake(const long *arg, uint32_t bits)
+{
+    const uint32_t woken = wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], bits);
+    if (woken > 0) {
+        scheduler_preempt();
+    }
+    return woken;
+}
+
 /* FUTEX_REQUEUE and FUTEX_CMP_REQUEUE: wakes some waiters and moves others to a second futex. */
 static long requeue(const long *arg, bool is_compared)
 {
@@ -135,9 +144,9 @@ long sys_futex(const long *arg)
     case FUTEX_WAIT_BITSET:
         return futex_wait(arg, (uint32_t)arg[5]);
     case FUTEX_WAKE:
-        return wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], UINT32_MAX);
+        return futex_wake(arg, UINT32_MAX);
     case FUTEX_WAKE_BITSET:
-        return wake(key_of(arg[0], arg[1]), (uint32_t)arg[2], (uint32_t)arg[5]);
+        return futex_wake(arg, (uint32_t)arg[5]);
     case FUTEX_REQUEUE:
         return requeue(arg, false);
     case FUTEX_CMP_REQUEUE:

@@ -118,6 +118,15 @@ void scheduler_idle(void)
     }
 }
 
+/* Linux often runs a woken thread at once. Without this, a thread that releases and retakes a lock
+ * in a loop starves the waiters, as with Ruby's global lock. Only busy nodes pay for the switch. */
+void scheduler_preempt(void)
+{
+    if (shm->busy_calls > CALLS_IN_A_ROW) {
+        scheduler_yield();
+    }
+}
+
 long sys_yield(const long *arg)
 {
     (void)arg;
