@@ -23,8 +23,9 @@
 #include <unistd.h>
 
 static const char doc[] =
-    "Replays one seed under different surroundings and says whether anything leaks into the run.\v"
-    "Exit status 0: nothing does; 4: something does, and the first event that differs is shown.";
+    "Check that a scenario is deterministic: replay one seed in different host environments.\v"
+    "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
+    "is shown.";
 enum { KEY_SET = 256 };
 
 #define NOWHERE "/dev/null"
@@ -51,14 +52,14 @@ struct variant {
 };
 
 static const struct variant variants[] = {
-    {"as it is", {NULL}, {NULL}},
-    {"address randomisation on, other heap addresses", {"SQUALL_KEEP_ASLR=1"}, {"--heap-slot=9"}},
+    {"baseline", {NULL}, {NULL}},
+    {"address randomization on, other heap addresses", {"SQUALL_KEEP_ASLR=1"}, {"--heap-slot=9"}},
     {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}},
     {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, {"--heap-fill=170"}},
-    {"another time zone, language and home",
+    {"different time zone, locale and HOME",
      {"TZ=Asia/Kathmandu", "LC_ALL=tr_TR.UTF-8", "HOME=/nonexistent"},
      {NULL}},
-    {"processor without FMA and AVX2",
+    {"CPU without FMA and AVX2",
      {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"},
      {NULL}},
 };
@@ -164,7 +165,7 @@ static void show_record(const char *whose, const struct trace_record *record, bo
 /* Prints the command that shows what happens around `time_ns`. */
 static void show_command(const struct arguments *arguments, int64_t time_ns)
 {
-    printf("    look: squall replay %s", arguments->scenario);
+    printf("    inspect: squall replay %s", arguments->scenario);
     for (uint32_t i = 0; i < arguments->set_count; i++) {
         printf(" --set '%s'", arguments->sets[i]);
     }
@@ -196,7 +197,7 @@ static void show_call(const struct arguments *arguments, const struct variant *v
     while (files[0] != NULL && files[1] != NULL && fgets(lines[0], sizeof(lines[0]), files[0]) &&
            fgets(lines[1], sizeof(lines[1]), files[1])) {
         if (strcmp(lines[0], lines[1]) != 0) {
-            printf("    the first call that differs:\n      as it is: %s      here:     %s",
+            printf("    the first call that differs:\n      baseline: %s      variant:  %s",
                    lines[0], lines[1]);
             break;
         }
@@ -229,8 +230,8 @@ static bool compare_files(const struct arguments *arguments, const char *left_pa
         arena_release(&arena);
         if (!is_same) {
             printf("DIFFERS at record %llu:\n", (unsigned long long)parting.number);
-            show_record("as it is ", &parting.left, parting.has_left);
-            show_record("here     ", &parting.right, parting.has_right);
+            show_record("baseline", &parting.left, parting.has_left);
+            show_record("variant ", &parting.right, parting.has_right);
             show_command(arguments,
                          parting.has_left ? parting.left.time_ns : parting.right.time_ns);
         }
@@ -332,7 +333,7 @@ int cmd_doctor(int argc, char **argv)
     struct arguments arguments = {.seed = "1"};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
-        fprintf(stderr, "squall: '%s' holds results; the doctor takes their scenario\n",
+        fprintf(stderr, "squall: '%s' holds results; pass the scenario file instead\n",
                 arguments.scenario);
         return EXIT_USAGE;
     }
@@ -342,7 +343,7 @@ int cmd_doctor(int argc, char **argv)
              temporary != NULL ? temporary : "/tmp");
     if (mkdtemp(folder) == NULL) {
         struct err err = {0};
-        err_set(&err, ERR_SYSTEM, "cannot make a folder in '%s': %s",
+        err_set(&err, ERR_SYSTEM, "cannot create a directory in '%s': %s",
                 temporary != NULL ? temporary : "/tmp", strerror(errno));
         return fail(&err);
     }
@@ -350,7 +351,7 @@ int cmd_doctor(int argc, char **argv)
     int status = examine(&arguments, folder);
     remove_folder(folder);
     if (status == EXIT_HELD) {
-        printf("deterministic: nothing leaked\n");
+        printf("deterministic: all replays are identical\n");
     } else if (status == EXIT_NONDETERMINISM) {
         printf("NONDETERMINISM (exit 4)\n");
     }
