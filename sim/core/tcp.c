@@ -673,6 +673,7 @@ bool tcp_is_open(const struct tcp *tcp)
 
 void tcp_reset(struct tcp *tcp)
 {
+    ASSERT(tcp != NULL);
     /* An owner may reconnect as soon as it is notified, and the new connection must survive. */
     for (struct tcp *each = tcp; each != NULL; each = each->sibling) {
         each->dead = each->connection;

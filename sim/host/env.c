@@ -36,7 +36,7 @@ static sq_time clock_monotonic_op(struct sq_env *env)
     return clock_monotonic(&node->clock, world_now(node->world));
 }
 
-_Static_assert(SQ_EPOCH == TIME_EPOCH_NS, "plug-ins and clocks agree on when a run begins");
+_Static_assert(SQ_EPOCH == TIME_EPOCH_NS, "plugins and clocks use the same epoch");
 
 static sq_time clock_realtime_op(struct sq_env *env)
 {
