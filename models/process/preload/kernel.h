@@ -83,6 +83,8 @@ extern uint64_t syscall_entries;
 void scheduler_enter(uint32_t slot);
 /* Ends a counted call: charges its CPU time, and lets others run if it is their turn. */
 void scheduler_account(bool may_switch);
+/* Sleeps. No signal interrupts it. */
+void scheduler_delay(int64_t ns);
 /* Gives a thread that the caller has just woken a chance to run first. */
 void scheduler_preempt(void);
 /* Takes a sample of a long-running thread. `state` is a hash of its registers. True: the thread

@@ -99,6 +99,12 @@ long scheduler_wait(int64_t until_ns, uint64_t has_seen)
     return 0;
 }
 
+void scheduler_delay(int64_t ns)
+{
+    thread_self()->until_ns = shm->now_ns + ns;
+    block(THREAD_DELAYED);
+}
+
 long scheduler_sleep(int64_t until_ns)
 {
     long result = 0;
@@ -150,8 +156,7 @@ void scheduler_account(bool may_switch)
     }
     shm->calls++;
     if (++shm->busy_calls > BUSY_CALLS && may_switch) {
-        thread->until_ns = shm->now_ns + (int64_t)BUSY_CALLS * CALL_NS;
-        block(THREAD_DELAYED);
+        scheduler_delay((int64_t)BUSY_CALLS * CALL_NS);
     } else if ((shm->calls % CALLS_IN_A_ROW == 0 && may_switch) || thread->is_stopped) {
         scheduler_yield();
     }

@@ -12,6 +12,7 @@
 #include <sys/prctl.h>
 
 #define SHARING        (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD)
+#define FORK_NS        50000 /* as on Linux, runnable threads get to run during a fork */
 #define RSEQ_BYTES     32
 #define RSEQ_SIGNATURE 0x53053053 /* of glibc on x86-64 */
 
@@ -173,6 +174,9 @@ static long create(const struct clone_args *request)
     const long error = check_clone(request);
     if (error != 0) {
         return error;
+    }
+    if (!is_thread) {
+        scheduler_delay(FORK_NS);
     }
     if (shm->unreaped != 0) { /* real threads of an ended process may still wait in free slots */
         scheduler_flush_outbox();
