@@ -89,12 +89,19 @@ static void alternate_stack(void)
     MUST(raise(SIGUSR1) == 0 && handler_frame - (uintptr_t)stack < sizeof(stack));
 }
 
+static _Noreturn void stay(void)
+{
+    for (;;) {
+        pause();
+    }
+}
+
 static void groups(void)
 {
     int status = 0;
     const pid_t child = fork();
-    while (child == 0) {
-        pause();
+    if (child == 0) {
+        stay();
     }
     MUST(setpgid(child, child) == 0 && kill(-child, SIGSTOP) == 0);
     MUST(waitpid(child, &status, WUNTRACED) == child && WIFSTOPPED(status));
@@ -137,8 +144,8 @@ int main(int argc, char **argv)
     groups();
     clocks();
     (void)fputs("as on Linux\n", stderr);
-    while (argc > 1) {
-        pause();
+    if (argc > 1) {
+        stay();
     }
     return 0;
 }

@@ -103,7 +103,7 @@ static int descend(struct walk *walk, struct fs_place *place)
     if (place->inode == NULL && may_create) {
         place->inode = disk_directory_install_directory(fs->tree, fs_disk_place(place));
     }
-    if (!disk_inode_is_directory(place->inode)) {
+    if (place->inode == NULL || !disk_inode_is_directory(place->inode)) {
         return place->inode == NULL ? -ENOENT : -ENOTDIR;
     }
     walk->directory = place->inode;
