@@ -78,11 +78,11 @@ static const char *look_at_segments(int file, const Elf64_Ehdr *header)
         Elf64_Phdr segment;
         if (pread(file, &segment, sizeof(segment),
                   (off_t)(header->e_phoff + i * sizeof(segment))) != sizeof(segment)) {
-            return "is no program that can be read";
+            return "is not a valid ELF executable";
         }
         has_interpreter = has_interpreter || segment.p_type == PT_INTERP;
         if (segment.p_type == PT_NOTE && is_of_go(file, &segment)) {
-            return "is written in Go, whose threads and clocks go past the C library";
+            return "is a Go program; squall does not support those, because they bypass libc";
         }
     }
     return has_interpreter ? NULL
@@ -95,13 +95,13 @@ static const char *look_at_program(int file)
     struct stat status;
     if (pread(file, &header, sizeof(header), 0) != sizeof(header) ||
         memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
-        return "is neither a program nor a script whose first line names one";
+        return "is neither an executable nor a script with a #! line";
     }
     if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64) {
-        return "is for another processor than x86-64";
+        return "is not an x86-64 executable";
     }
     if (fstat(file, &status) == 0 && (status.st_mode & (S_ISUID | S_ISGID)) != 0) {
-        return "runs as another user (setuid), so the system loads no library of squall into it";
+        return "runs as another user (setuid), so squall cannot load its library into it";
     }
     return look_at_segments(file, &header);
 }
@@ -138,8 +138,7 @@ const char *executable_find(const char *name, struct executable *program)
         char *argument = line;
         if (!find_file(wanted, program->path)) {
             snprintf(reason, sizeof(reason),
-                     "command: the program '%s' is not on this machine, or nobody may run it",
-                     wanted);
+                     "command: the program '%s' was not found, or is not executable", wanted);
             return reason;
         }
         add_front(program, program->word_count == 0 ? wanted : program->path);
@@ -161,7 +160,7 @@ const char *executable_find(const char *name, struct executable *program)
         }
         snprintf(wanted, sizeof(wanted), "%s", is_env ? argument : interpreter);
     }
-    return "command: the script is run by a script that is run by a script";
+    return "command: too many levels of script interpreters";
 }
 
 /* -------------------------------------------------------------------------------------- hashes */

@@ -13,9 +13,9 @@ static const struct {
     bool is_counted;    /* counted by process.refused, which is part of the digest */
 } refusals[REFUSAL_COUNT] = {
     [REFUSAL_CONNECT] = {"to connect to", NULL, true},
-    [REFUSAL_LOOKUP] = {"to find the machine", NULL, true},
-    [REFUSAL_RESOLVE] = {"to find the machine", NULL, false},
-    [REFUSAL_PARSE] = {"to find the machine", NULL, true},
+    [REFUSAL_LOOKUP] = {"to look up", NULL, true},
+    [REFUSAL_RESOLVE] = {"to look up", NULL, false},
+    [REFUSAL_PARSE] = {"to look up", NULL, true},
     [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_MAP] = {"to write through memory to the file", "writable shared mapping", true},

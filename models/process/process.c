@@ -28,16 +28,16 @@ static const char protocol_names[] =
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_COMMAND] = {"command", SQ_OPTION_LIST, NULL, NULL,
-                        "the program and its arguments; without a path it is looked for where the "
-                        "system has its programs. A word that begins with './' is a file beside "
-                        "the scenario"},
+                        "the program and its arguments. A name without a path is searched in the "
+                        "system directories, then in PATH. A word that begins with './' is "
+                        "relative to the scenario file"},
     [OPTION_ARGUMENTS] = {"arguments", SQ_OPTION_MAP, "{}", NULL,
-                          "further arguments of single nodes, by their names"},
+                          "additional arguments for individual nodes, by node name"},
     [OPTION_ENVIRONMENT] = {"environment", SQ_OPTION_MAP, "{}", NULL,
-                            "variables of its environment, which is empty but for PATH, HOME, LANG "
-                            "and TZ"},
+                            "environment variables. By default, only PATH, HOME, LANG and TZ are "
+                            "set"},
     [OPTION_FILES] = {"files", SQ_OPTION_MAP, "{}", NULL,
-                      "names and contents of files that are on each disk from the beginning"},
+                      "names and contents of the initial files on each node's disk"},
 #define PROTOCOL_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
 #include "protocol/protocols.def"
 };
@@ -135,7 +135,7 @@ static const char *refuse(const struct sq_value *values)
 {
     static struct executable program;
     return values[OPTION_COMMAND].number == 0
-               ? "command: there is none: write 'command: [redis-server]'"
+               ? "command: no program is given; for example, write 'command: [redis-server]'"
                : executable_find(values[OPTION_COMMAND].text, &program);
 }
 
@@ -149,7 +149,7 @@ const struct sq_model model_process = {
     .size = sizeof(struct sq_model),
     .name = "process",
     .version = "any program",
-    .description = "a program of this machine, unmodified, in virtual time",
+    .description = "an unmodified Linux program, run in virtual time",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = disk_clean,

@@ -264,8 +264,9 @@ static bool repeat_order(struct pool *pool, struct worker *worker, struct err *e
     const struct cell *cell = &pool->options->plan->cells[order.cell];
     if (order.is_repeated) {
         return err_set(err, ERR_SYSTEM,
-                       "cannot run seed 0x%016llx of '%s'%s%s after 2 attempts: %s. Free resources "
-                       "or use fewer --jobs, then rerun the same command to resume",
+                       "cannot run seed 0x%016llx of '%s'%s%s after 2 attempts: %s. Fix the cause, "
+                       "then rerun the same command to resume. If the host is short of memory or "
+                       "processes, use fewer --jobs",
                        (unsigned long long)order.seed, cell->spec.name,
                        cell->label[0] == '\0' ? "" : " with ", cell->label, worker->refusal);
     }

@@ -67,7 +67,7 @@ load: {all: {rate: 1/s}}
 checks: [{always: {invariant: process.runs}}]
 END
 expect 2 "this scenario runs programs on this machine .*Pass --allow-processes" -- squall run ticking.yaml --out ticking
-expect 0 'sound' -- squall check ticking.yaml
+expect 0 'valid' -- squall check ticking.yaml
 expect 0 'same [0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
 expect 2 "still' is linked statically, so squall cannot load its library into it" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./still]'
@@ -76,7 +76,7 @@ __asm__(".section .note.go.buildid,\"a\",@note\n.long 4, 4, 4\n.asciz \"Go\"\n.b
 int main(void) { return 0; }
 END
 cc -o going going.c && cp "ticking$$" somebodys && chmod u+s somebodys
-expect 2 "going' is written in Go, whose threads and clocks go past the C library" -- \
+expect 2 "going' is a Go program; squall does not support those" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./going]'
 expect 2 "somebodys' runs as another user \(setuid\)" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./somebodys]'
@@ -219,7 +219,7 @@ if [ -n "$own" ]; then
 fi
 holds 'nothing leaves the simulation' [ "$(wc -l <heard)" -eq 1 ]
 kill $listener_pid
-expect 2 "the program 'nowhere' is not on this machine" -- \
+expect 2 "the program 'nowhere' was not found" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[nowhere]'
 mkdir own-programs && cp "ticking$$" own-programs/ticks
 expect 0 ' pass' -- env PATH="$PWD/own-programs:$PATH" \
