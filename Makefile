@@ -164,9 +164,12 @@ $(OUT)/mine.so: models/example/echo.c sim/include/squall.h
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(STRICT) -O2 -fPIC -shared -Isim/include -o $@ $<
 
+# The file system of programs is part of the engine.
+$(OUT)/models/process/disk.o: INCLUDE_MODELS += -iquote .
+
 # The library that squall preloads into programs. models/process/preload/kernel.h explains its address.
 $(OUT)/squall-node.so: $(sort $(wildcard models/process/preload/*.c)) $(wildcard models/process/preload/*.[hd]*) \
-    $(wildcard models/process/shm*.[ch]) models/process/syscall_table.h
+    $(wildcard models/process/shm*.[ch]) models/process/syscall_table.h sim/host/fs/fs_call.h
 	@mkdir -p $(@D)
 	$(if $(Q),@echo "  LD $@")
 	$(Q)$(CC) $(STRICT) -g -O2 -D_GNU_SOURCE= -fPIC -fvisibility=hidden -fno-stack-protector -U_FORTIFY_SOURCE \

@@ -3,7 +3,6 @@
  * The table of built-in models, of the rows of models.def. */
 #include "models.h"
 
-#include "process/process.h"
 
 const struct sq_model *const models_builtin[] = {
 #define MODEL(name) &name,
@@ -28,8 +27,3 @@ const struct models_limit models_limits[] = {
     {"content", 64},     {"primary-backup", 64}, {"quorum", 64}, {"raft", 64},
     {"raft-sqlite", 64}, {"raft-dqlite", 64},    {"tree", 64},   {NULL, 0},
 };
-
-void models_clean_up(void)
-{
-    disk_clean();
-}

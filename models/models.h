@@ -26,9 +26,6 @@ struct models_limit {
 };
 extern const struct models_limit models_limits[];
 
-/* Removes what the nodes of killed workers have left on the host. */
-void models_clean_up(void);
-
 /* Prints the reference page of the system calls of model `process`, as Markdown. */
 void models_print_system_calls(FILE *out);
 

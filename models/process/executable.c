@@ -41,12 +41,6 @@ static bool find_file(const char *name, char path[PATH_SIZE])
     return is_found && stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
-const char *temporary_directory(void)
-{
-    const char *directory = getenv("TMPDIR");
-    return directory != NULL && directory[0] != '\0' ? directory : "/tmp";
-}
-
 /* Go's linker writes an ELF note named "Go". An external linker may add other notes to the
  * segment. */
 static bool is_of_go(int file, const Elf64_Phdr *segment)

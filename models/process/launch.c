@@ -216,7 +216,7 @@ static int exec_child(void *argument)
     }
     if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 ||
         prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || getppid() != launch->squall ||
-        chdir(process->folder) != 0) {
+        chdir("/") != 0) {
         _exit(126);
     }
     personality(ADDR_NO_RANDOMIZE);
@@ -264,7 +264,6 @@ static void fill_shm(struct process *process, struct shm *shm)
     if (process->protocol->transport == TRANSPORT_STDIO) {
         shm->has_console = 1;
     }
-    snprintf(shm->folder, sizeof(shm->folder), "%s", process->folder);
     for (uint32_t i = 0; i < env->group_size; i++) {
         const size_t room = sizeof(shm->names) - (size_t)(at - shm->names);
         size_t stem = strlen(env->name);
@@ -335,5 +334,4 @@ void launch_stop(struct process *process)
         munmap(process->shm, sizeof(*process->shm));
         process->shm = NULL;
     }
-    disk_release(process);
 }

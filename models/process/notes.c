@@ -18,7 +18,6 @@ static const struct {
     [REFUSAL_PARSE] = {"to look up", NULL, true},
     [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
-    [REFUSAL_MAP] = {"to write through memory to the file", "writable shared mapping", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "/proc and /sys are hidden", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
@@ -96,7 +95,6 @@ void note_host_error(struct process *process, const char *what, const char *why)
     char text[512];
     (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
     launch_stop(process);
-    disk_clean_own();
     process->env->trace->host_error(process->env, text);
     abort();
 }

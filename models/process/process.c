@@ -64,7 +64,7 @@ static enum sq_status boot(struct sq_env *env)
     process->pauses = program_pauses(env);
     process->protocol = protocol_of(env);
     env->state = process;
-    if (!disk_restore(process) || !launch_start(process)) {
+    if (!disk_begin_node(process) || !launch_start(process)) {
         return SQ_E_IO;
     }
     stream_begin(process);
@@ -152,7 +152,6 @@ const struct sq_model model_process = {
     .description = "an unmodified Linux program, run in virtual time",
     .options = options,
     .option_count = OPTION_COUNT,
-    .prepare = disk_clean,
     .boot = boot,
     .deliver = deliver,
     .request = request,

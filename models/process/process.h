@@ -29,7 +29,7 @@ struct process {
     struct sq_env *env;
     struct shm *shm;
     pid_t pid; /* 0: no process */
-    char folder[SHM_NAME];
+    uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
     struct streams *streams;
     sq_timer timer;
     sq_time timer_at;
@@ -94,8 +94,6 @@ struct executable {
 
 /* Returns NULL if the program can run, else the reason. The text is valid until the next call. */
 const char *executable_find(const char *name, struct executable *program);
-/* TMPDIR, or /tmp. */
-const char *temporary_directory(void);
 /* Hashes the program, its interpreter, their libraries, and the files that the command names. */
 uint64_t executable_hash(const struct sq_value *command);
 
@@ -117,16 +115,9 @@ void stream_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------------- disk.c */
 
-/* Fills the host directory from the simulated disk. At the first boot, writes the option `files`
- * to the disk first. */
-bool disk_restore(struct process *process);
-/* Removes the directories left by squall processes that no longer exist. */
-void disk_clean(void);
-/* Also removes the directories of this process's nodes, before it exits. */
-void disk_clean_own(void);
-/* Removes the host directory of the node. */
-void disk_release(struct process *process);
-/* Starts the disk request of a thread. */
-void disk_record(struct process *process, uint32_t thread);
+/* Mounts the file system. At the first boot, creates the files of the option `files`. */
+bool disk_begin_node(struct process *process);
+/* Handles an outbox record about files. */
+void disk_record(struct process *process, const struct shm_record *record, const void *data);
 
 #endif

@@ -206,7 +206,7 @@ static void describe_exit(struct process *process)
 static void read_record(struct process *process, const struct shm_record *record, const void *data)
 {
     if (record->kind >= SHM_RECORDS_FILE) {
-        disk_record(process, record->socket);
+        disk_record(process, record, data);
         return;
     }
     if (record->kind >= SHM_RECORDS_NET) {

@@ -57,7 +57,6 @@ enum shm_refusal {
     REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
     REFUSAL_PROGRAM,
     REFUSAL_WRITE,   /* write to a file outside the node's directory */
-    REFUSAL_MAP,     /* a writable shared mapping of a file */
     REFUSAL_CHANGE,  /* any other change outside the node's directory */
     REFUSAL_HIDDEN,  /* a file in /proc or /sys */
     REFUSAL_ADDRESS, /* an invalid pointer */
@@ -122,7 +121,6 @@ struct shm {
     uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
     struct shm_assertion assertion;
     int32_t host_errno; /* a host call failed for lack of a resource; 0: none */
-    char folder[SHM_NAME];
     char names[4096]; /* node names, each with its NUL, in address order */
     struct shm_thread thread[SHM_THREADS];
     struct shm_process process[SHM_PROCESSES];

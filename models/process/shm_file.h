@@ -1,44 +1,57 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Files and disk requests in the shared memory (shm.h). */
+ * Calls of the file system (sim/host/fs/) in the shared memory (shm.h). */
 #ifndef SQUALL_MODELS_PROCESS_SHM_FILE_H
 #define SQUALL_MODELS_PROCESS_SHM_FILE_H
 
+#include "../../sim/host/fs/fs_call.h"
 #include "shm_base.h"
 
-#define SHM_CHUNK (1U << 16) /* maximum bytes per disk request */
+#define SHM_CHUNK       (1U << 16) /* bytes of data in a request */
+#define SHM_STAGE_MAX   (1U << 24) /* bytes of a staged write */
+#define SHM_HOST_INODES (1U << 16)
 
 /* Outbox records that disk_record handles. */
 enum shm_file_record {
-    RECORD_DISK = SHM_RECORDS_FILE, /* socket: the thread with a disk request */
+    RECORD_DISK = SHM_RECORDS_FILE, /* socket: the thread with a request */
+    /* A call without a result. word: enum fs_op; socket: file; address: process; port: thread */
+    RECORD_DISK_NOTICE,
+    /* Data of the thread's next write, which exceeds SHM_CHUNK. socket: the thread; word: the size
+     * of the write; address: the position of this part in it */
+    RECORD_DISK_STAGE,
 };
 
-enum shm_disk_request {
-    DISK_NONE,
-    DISK_OPEN,  /* word: flags of open(2) */
-    DISK_WRITE, /* at `offset` */
-    DISK_READ,  /* at `offset` */
-    DISK_SYNC,
-    DISK_RESIZE, /* to `offset` */
-    DISK_REMOVE,
-    DISK_RENAME, /* to `other` */
-    DISK_SYNC_NAMES,
-    DISK_SYNC_ALL,
-};
-
-/* The disk request of one thread. */
+/* The request of one thread. squall replaces the pointers in `call` with these buffers. */
 struct shm_disk {
-    uint32_t request; /* enum shm_disk_request */
-    int32_t result;   /* a byte count, 0 or -errno */
-    uint64_t offset;
-    uint32_t word;
-    uint32_t size;
-    char name[SHM_NAME];
-    char other[SHM_NAME];
-    uint8_t data[SHM_CHUNK];
+    struct fs_call call;
+    int64_t result;
+    char path[FS_PATH_SIZE];
+    char other_path[FS_PATH_SIZE];
+    char rest[FS_PATH_SIZE];
+    _Alignas(8) uint8_t data[SHM_CHUNK];
+};
+
+/* The working directory and umask of a process. */
+struct shm_directory {
+    uint32_t file;       /* a description of the file system */
+    uint32_t is_on_host; /* the host's kernel has the working directory, and `file` is FS_ROOT */
+    uint32_t umask;
+};
+
+/* The inode number that programs see for a file of the host. */
+struct shm_host_inode {
+    uint64_t device;
+    uint64_t inode;
+    uint64_t number; /* 0: the entry is free */
 };
 
 struct shm_files {
+    uint32_t has_record_locks; /* each of these three stays set until the node boots again */
+    uint32_t has_lock_waiters;
+    uint32_t has_shared_mappings;
+    uint32_t host_inodes;
+    struct shm_directory directory[SHM_PROCESSES];
+    struct shm_host_inode host_inode[SHM_HOST_INODES]; /* a hash table */
     struct shm_disk disk[SHM_THREADS];
 };
 

@@ -22,7 +22,6 @@
 #include "sim/worker/pool.h"
 
 #include "analysis/result_flat.h"
-#include "models/models.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
@@ -462,17 +461,6 @@ static bool turn(struct pool *pool, struct err *err)
     return true;
 }
 
-/* A worker that was killed has not removed the directories of its programs. */
-static void clean_up(const struct plan *plan)
-{
-    for (uint32_t i = 0; i < plan->cell_count; i++) {
-        if (catalog_runs_programs(&plan->cells[i].spec)) {
-            models_clean_up();
-            return;
-        }
-    }
-}
-
 bool pool_run(const struct pool_options *options, struct err *err)
 {
     ASSERT(options->jobs >= 1);
@@ -509,7 +497,6 @@ bool pool_run(const struct pool_options *options, struct err *err)
         text_release(&worker->input);
         vec_release(&worker->seen);
     }
-    clean_up(options->plan);
     vec_release(&pool->again);
     reorder_buffer_release(&pool->held);
     result_release(&pool->result);

@@ -163,7 +163,7 @@ int main(int count, char **words)
     MUST(wait(&state) > 0 && WTERMSIG(state) == SIGABRT);
     MUST(pthread_create(&thread, NULL, mark, NULL) == 0);
     while (!is_marked) continue; /* as threads do that have a processor each */
-    MUST(strcmp(strcat(getcwd(path, 99), "/file"), "/proc/self/fd/4095/file") == 0); /* the same in each run */
+    MUST(strcmp(strcat(getcwd(path, 99), "/file"), "/squall-node/file") == 0); /* the same in each run */
     int file = open(path, O_RDWR | O_CREAT, 0600);
     MUST(pwritev2(file, &(struct iovec){"file", 4}, 1, 3, 0) == 4 && preadv(file, &(struct iovec){text, 9}, 1, 3) == 4);
     MUST(strcmp(text, "file") == 0 && chmod("file", 0640) == 0 && stat("file", &status) == 0 && status.st_mode % 512 == 0640);

@@ -126,7 +126,7 @@ expect 3 'n1, n2: host .primary. is unknown, 4 times in 2 of 2 runs' -- squall g
 # 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
 expect 0 'refused-call: socket \(IPv6\)' 'n1: not simulated, 1 time' -- node 'net.socket(net.AF_INET6)'
-expect 0 'refused-call: symlink' -- node "os.symlink('a', 'b')"
+expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
 expect 0 "refused-call: mkdir \(outside the node's directory\)" "first for .$work/new" -- node "os.mkdir('$work/new')"
 
 cat >opening.c <<'END'
@@ -241,21 +241,8 @@ program_of()
     done
 }
 
-mkdir temporary a-longer-name-of-a-temporary-directory
-where="print(os.path.realpath(os.getcwd()), flush=True)"
-expect 5 "n1: cannot write its directory in '$work/absent'" -- with_tmpdir "$work/absent" "$where" --out host
-has_no_runs 'a missing TMPDIR'
-expect 0 -- with_tmpdir temporary "assert '/temporary/squall.' in os.path.realpath(os.getcwd())"
-with_tmpdir temporary "$where" --out short >short.txt
-with_tmpdir a-longer-name-of-a-temporary-directory "$where" --out long >long.txt
-holds 'TMPDIR changes no digest' [ "$(digest_of short.txt)" = "$(digest_of long.txt)" ]
-mkdir small
-if mount -t tmpfs -o size=64k none small 2>/dev/null; then
-    expect 5 'No space left on device' -- with_tmpdir small "open('f', 'wb', 0).write(bytes(200000))" --out host
-    mount -o remount,ro small
-    expect 5 'Read-only file system' -- with_tmpdir small pass --out host
-    has_no_runs 'a full or read-only TMPDIR'
-fi
+mkdir temporary
+expect 0 -- with_tmpdir "$work/absent" "assert os.path.realpath(os.getcwd()) == '/squall-node'"
 # A sanitizer reserves more address space than any limit allows.
 if ! grep -q __asan_init "$squall_path"; then
     expect 5 'n1: the host failed a system call of the program: Cannot allocate memory' -- \
@@ -281,10 +268,10 @@ TMPDIR=temporary squall run node.yaml --allow-processes -j1 --out host --set tim
     --set "system.options.command=[python3, -S, ./node.py, \"$busy\"]" >/dev/null 2>&1 &
 campaign=$!
 program_of $campaign >/dev/null
-holds 'the node has a directory in TMPDIR' [ -n "$(ls temporary)" ]
+holds 'the node has no directory on the host' [ -z "$(ls temporary)" ]
 kill -INT $campaign
 wait $campaign
-holds 'an interrupted campaign removes it' [ -z "$(ls temporary)" ]
+holds 'an interrupted campaign leaves no file' [ -z "$(ls temporary)" ]
 
 # ---------------------------------------------------------------------------------------------- the option `files`
 echo precious >mine.txt

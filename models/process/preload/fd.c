@@ -3,7 +3,6 @@
  * Descriptor tables and the references to open file descriptions, with close(2), dup(2), fcntl(2)
  * and ioctl(2). */
 #include "fd.h"
-#include "file.h"
 
 #include <fcntl.h>
 #include <linux/close_range.h>
@@ -300,15 +299,14 @@ void fd_exit(uint32_t process)
 
 long sys_close(const long *arg)
 {
-    return (int)arg[0] == HOME_FILE ? -EBADF : fd_close(arg[0]);
+    return fd_close(arg[0]);
 }
 
 long sys_close_range(const long *arg)
 {
     const uint32_t first = (uint32_t)arg[0];
-    const uint32_t last = (uint32_t)arg[1] < HOME_FILE ? (uint32_t)arg[1] : HOME_FILE - 1;
-    if (first > (uint32_t)arg[1] ||
-        ((uint32_t)arg[2] & ~(CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC)) != 0) {
+    const uint32_t last = (uint32_t)arg[1];
+    if (first > last || ((uint32_t)arg[2] & ~(CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC)) != 0) {
         return -EINVAL;
     }
     const bool only_marks = (arg[2] & CLOSE_RANGE_CLOEXEC) != 0;
@@ -321,7 +319,7 @@ long sys_close_range(const long *arg)
             clear(process_self(), descriptor);
         }
     }
-    return first > last ? 0 : REAL(SYS_close_range, first, last, arg[2] & CLOSE_RANGE_CLOEXEC);
+    return REAL(SYS_close_range, first, last, arg[2] & CLOSE_RANGE_CLOEXEC);
 }
 
 long sys_dup(const long *arg)

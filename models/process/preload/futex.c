@@ -2,6 +2,7 @@
  *
  * futex(2) on top of the scheduler. The mutexes, condition variables, semaphores and joins of libc
  * are futexes, so they need no interposed symbols. */
+#include "file.h"
 #include "kernel.h"
 
 #include <linux/futex.h>
@@ -9,11 +10,15 @@
 
 #define ROBUST_MAX 2048 /* the kernel's limit for a robust list */
 
-/* The key of a private futex includes the process, because addresses repeat after a fork. */
+/* The key of a private futex includes the process, because addresses repeat after a fork. Processes
+ * may map a file at different addresses. */
 static uint64_t key_of(long address, long operation)
 {
-    const uint64_t process = (operation & FUTEX_PRIVATE_FLAG) != 0 ? process_self() + 1 : 0;
-    return (uint64_t)address | process << 48;
+    if ((operation & FUTEX_PRIVATE_FLAG) != 0) {
+        return (uint64_t)address | (uint64_t)(process_self() + 1) << 48;
+    }
+    const uint64_t key = file_mapping_key((uintptr_t)address);
+    return key != 0 ? key : (uint64_t)address;
 }
 
 /* Wakes up to `count` waiters, longest waiting first. */

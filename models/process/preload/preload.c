@@ -43,7 +43,7 @@ static int report_library(struct dl_phdr_info *object, size_t size, void *contex
 {
     (void)size, (void)context;
     if (object->dlpi_name[0] == '/' && strstr(object->dlpi_name, "/squall-node.so") == NULL) {
-        file_report_input(AT_FDCWD, object->dlpi_name, false);
+        host_report_input(object->dlpi_name, false);
     }
     return 0;
 }

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Memory mappings of files. squall holds a mapped file of the node in a memfd
+ * (sim/host/fs/fs_map.c), and the program maps that. The host's kernel therefore follows munmap(2),
+ * mremap(2) and fork(2), and /proc/self/maps tells which file an address belongs to. */
+#include "file.h"
+
+#include <fcntl.h>
+
+#define KEY_BIT     (UINT64_C(1) << 62)
+#define OFFSET_BITS 34  /* a file has at most 16 GiB */
+#define LINE_SIZE   160 /* enough for the line of a memfd */
+
+static long map_node_file(const struct shm_description *description, const long *arg)
+{
+    const struct fs_call call = {.op = FS_MAP,
+                                 .file = description->object,
+                                 .flags = (uint32_t)arg[3],
+                                 .mode = (uint32_t)arg[2],
+                                 .offset = arg[5],
+                                 .size = arg[1]};
+    const bool stores = fs_map_may_store(&call) && (description->flags & O_ACCMODE) == O_RDWR;
+    const long memory = file_call(&call);
+    char link[64];
+    if (memory < 0) {
+        return memory;
+    }
+    char *end = path_append_number(stpcpy(link, "/proc/"), (uint64_t)REAL(SYS_getppid));
+    path_append_number(stpcpy(end, "/fd/"), (uint64_t)memory);
+    const long file = REAL(SYS_openat, AT_FDCWD, ARG(link), stores ? O_RDWR : O_RDONLY);
+    if (file < 0) {
+        shm->host_errno = (int32_t)-file;
+        return -ENOMEM;
+    }
+    const long address = REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], file, arg[5]);
+    REAL(SYS_close, file);
+    shm->files.has_shared_mappings |= stores;
+    return host_checked(address);
+}
+
+long sys_mmap(const long *arg)
+{
+    const struct shm_description *description =
+        (arg[3] & MAP_ANONYMOUS) == 0 ? fd_get(arg[4]) : NULL;
+    if (description == NULL) {
+        syscall_uncounted();
+        return host_checked(REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]));
+    }
+    if (description->kind == FD_ZERO) {
+        return host_checked(REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3] | MAP_ANONYMOUS, -1, 0));
+    }
+    return description->kind == FD_DISK ? map_node_file(description, arg) : -ENODEV;
+}
+
+/* ------------------------------------------------------------------------------ /proc/self/maps */
+
+/* A shared mapping of a file of the node. */
+struct mapping {
+    uint64_t start;
+    uint64_t end;
+    uint64_t offset;
+    uint64_t inode;
+};
+
+static const char *read_number(const char *at, uint64_t base, uint64_t *number)
+{
+    for (*number = 0; (*at >= '0' && *at <= '9') || (base == 16 && *at >= 'a' && *at <= 'f');
+         at++) {
+        *number = *number * base + (uint64_t)(*at <= '9' ? *at - '0' : *at - 'a' + 10);
+    }
+    return at;
+}
+
+/* A line reads "START-END rw-s OFFSET DEVICE INODE NAME". */
+static bool parse_line(const char *line, struct mapping *mapping)
+{
+    static const char prefix[] = " /memfd:" FS_WINDOW_NAME;
+    const char *name = strstr(line, prefix);
+    if (name == NULL) {
+        return false;
+    }
+    const char *at = read_number(read_number(line, 16, &mapping->start) + 1, 16, &mapping->end);
+    read_number(at + strlen(" rw-s "), 16, &mapping->offset);
+    read_number(name + strlen(prefix), 10, &mapping->inode);
+    return at[strlen(" rw-")] == 's';
+}
+
+/* Finds the first mapping that ends after the address. */
+static bool find_mapping(uint64_t address, struct mapping *mapping)
+{
+    char line[LINE_SIZE] = "";
+    size_t length = 0;
+    bool is_found = false;
+    const char *data = file_data();
+    const long file = REAL(SYS_openat, AT_FDCWD, ARG("/proc/self/maps"), O_RDONLY);
+    long size = file;
+    while (size >= 0 && !is_found && (size = REAL(SYS_read, file, ARG(data), SHM_CHUNK)) > 0) {
+        for (long i = 0; i < size && !is_found; i++) {
+            if (data[i] == '\n') {
+                line[length] = '\0';
+                length = 0;
+                is_found = parse_line(line, mapping) && mapping->end > address;
+            } else if (length + 1 < sizeof(line)) {
+                line[length++] = data[i];
+            }
+        }
+    }
+    REAL(SYS_close, file);
+    if (size < 0) {
+        shm->host_errno = (int32_t)-size;
+    }
+    return is_found;
+}
+
+uint64_t file_mapping_key(uintptr_t address)
+{
+    struct mapping mapping;
+    if (shm->files.has_shared_mappings == 0 || !find_mapping(address, &mapping) ||
+        mapping.start > address) {
+        return 0;
+    }
+    return KEY_BIT | mapping.inode << OFFSET_BITS | (mapping.offset + address - mapping.start);
+}
+
+/* The host's kernel checks the arguments. As in Linux, MS_ASYNC has no effect. */
+long sys_msync(const long *arg)
+{
+    const uint64_t end = (uint64_t)arg[0] + (uint64_t)arg[1];
+    struct mapping mapping;
+    long error = REAL(SYS_msync, arg[0], arg[1], arg[2]);
+    for (uint64_t at = (uint64_t)arg[0]; error == 0 && (arg[2] & MS_SYNC) != 0 && at < end &&
+                                         find_mapping(at, &mapping) && mapping.start < end;
+         at = mapping.end) {
+        at = at > mapping.start ? at : mapping.start;
+        error = file_call(
+            &(struct fs_call){.op = FS_MAP_SYNC,
+                              .inode = mapping.inode,
+                              .offset = (int64_t)(mapping.offset + at - mapping.start),
+                              .size = (int64_t)((end < mapping.end ? end : mapping.end) - at)});
+    }
+    return error;
+}

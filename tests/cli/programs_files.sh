@@ -1,0 +1,88 @@
+#!/bin/sh
+# The file system of programs: single calls, files of the host, and databases through a power loss.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+cat >files.yaml <<'END'
+squall: 2
+name: files
+time: {warmup: 0s, limit: 2s}
+system: {model: process, nodes: 1, options: {protocol: none, command: [./files]}}
+checks: [{always: process.runs}]
+seeds: 1
+END
+
+# run_program COMMAND [OPTION...]
+run_program()
+{
+    command=$1
+    shift
+    squall run files.yaml -j1 --restart --allow-processes --set "system.options.command=[$command]" "$@"
+}
+
+power_loss()
+{
+    run_program "$@" --seeds 1..4 \
+        --set 'faults=[{name: power, kind: NodeChaos, action: power-loss, at: 1s, duration: 500ms}]'
+}
+
+run_natively()
+(
+    mkdir native && cd native && ../files
+)
+
+# The probe exits after its checks, so the report quotes its last line.
+expect 0 -- "${CC:-cc}" -D_GNU_SOURCE -pthread -o files "$root/tests/process/files.c"
+expect 0 'all checks passed' -- run_natively
+expect 1 'all checks passed' '!line [0-9]+: errno' '!refused' -- run_program ./files --seeds 1..3 --recheck 100%
+
+# ---------------------------------------------------------------------------------------------- files of the host
+mkdir inputs
+cat >host.py <<'END'
+import os, sys, time
+directory = sys.argv[1]
+names = ['%0200d' % i for i in range(400)]
+if sys.argv[2:]:
+    sys.exit(any(os.mknod(directory + '/' + name) for name in names))
+assert os.listdir(directory) == names
+first, second = (os.stat(directory + '/' + name) for name in names[:2])
+assert (first.st_mtime, first.st_ctime, first.st_uid) == (946684800, 946684800, 0)
+assert first.st_ino + 1 == second.st_ino
+assert not os.access(directory, os.W_OK)
+assert open('/proc/self/fd/4095/conf/a').read() == 'x' == open('/squall-node/conf/a').read()
+time.sleep(100)
+END
+python3 host.py inputs create
+expect 0 -- run_program "python3, -S, ./host.py, \"$work/inputs\"" --set 'system.options.files={conf/a: x}'
+expect 1 "cannot create 'a/b' on the disk: Not a directory" -- \
+    run_program ./files --set 'system.options.files={a: x, a/b: y}'
+
+# ---------------------------------------------------------------------------------------------- databases
+cat >wal.py <<'END'
+import os, sqlite3, sys, time
+record = os.open('record', os.O_RDWR | os.O_CREAT | os.O_DSYNC)
+recorded = int(os.read(record, 8) or 0)
+database = sqlite3.connect('data.db', isolation_level=None)
+assert database.execute('PRAGMA journal_mode=WAL').fetchone() == ('wal',)
+database.execute('CREATE TABLE IF NOT EXISTS log (entry)')
+database.execute('PRAGMA synchronous=' + sys.argv[1])
+os.sync()
+assert database.execute('PRAGMA integrity_check').fetchone() == ('ok',)
+assert database.execute('SELECT count(*) FROM log').fetchone()[0] >= recorded, 'lost a commit'
+while True:
+    os.pwrite(record, b'%8d' % database.execute('INSERT INTO log VALUES (zeroblob(3000))').lastrowid, 0)
+    time.sleep(0.02)
+END
+expect 0 -- power_loss 'python3, -S, ./wal.py, FULL' --recheck 100%
+expect 1 'lost a commit' -- power_loss 'python3, -S, ./wal.py, NORMAL' --set disk.default.filesystem=posix
+
+if "${CC:-cc}" -o lmdb_log "$root/tests/process/lmdb_log.c" -llmdb 2>/dev/null; then
+    writemap=0x80000
+    nosync=0x10000
+    expect 0 -- power_loss './lmdb_log, "0"' --recheck 100%
+    expect 0 -- power_loss "./lmdb_log, \"$writemap\"" --recheck 100%
+    expect 1 'lost: ' -- power_loss "./lmdb_log, \"$nosync\"" --set disk.default.filesystem=posix
+else
+    echo 'not run: LMDB (liblmdb-dev is not installed)'
+fi
+finish
