@@ -312,6 +312,34 @@ static const struct yaml_node *inherit_link(struct arena *arena, const struct ya
     return yaml_overlay(arena, base, link, NULL);
 }
 
+static bool uses_maelstrom(const struct yaml_node *group)
+{
+    const struct yaml_node *model = yaml_find(group, "model");
+    const struct yaml_node *protocol = yaml_find(yaml_find(group, "options"), "protocol");
+    return model != NULL && model->kind == YAML_SCALAR && strcmp(model->text, "process") == 0 &&
+           protocol != NULL && protocol->kind == YAML_SCALAR &&
+           strcmp(protocol->text, "maelstrom") == 0;
+}
+
+/* Maelstrom's network retransmits nothing. A scenario that sets `tcpRetries` asks for TCP. */
+static const struct yaml_node *expand_transport(struct arena *arena, const struct yaml_node *root)
+{
+    const struct yaml_node *system = yaml_find(root, "system");
+    const struct yaml_node *groups = yaml_find(system, "groups");
+    bool is_maelstrom = uses_maelstrom(system) || uses_maelstrom(groups);
+    for (uint32_t i = 0; groups != NULL && groups->kind == YAML_SEQUENCE && i < groups->count;
+         i++) {
+        is_maelstrom = is_maelstrom || uses_maelstrom(groups->items[i]);
+    }
+    const struct yaml_node *network = is_maelstrom ? mapping_at(arena, root, "network") : NULL;
+    const struct yaml_node *link = network != NULL ? mapping_at(arena, network, "default") : NULL;
+    if (link == NULL || yaml_find(link, "tcpRetries") != NULL) {
+        return root;
+    }
+    link = with_default(arena, link, "transport", "datagram");
+    return with(arena, root, "network", with(arena, network, "default", link));
+}
+
 static const struct yaml_node *expand_network(struct arena *arena, const struct yaml_node *root)
 {
     const struct yaml_node *network = yaml_find(root, "network");
@@ -545,6 +573,7 @@ const struct yaml_node *expand_tree(const struct yaml_node *tree, enum expand_mo
             presets != NULL && presets->kind == YAML_SCALAR && strcmp(presets->text, "1") == 0,
     };
     tree = expand_system(&how, tree);
+    tree = expand_transport(arena, tree);
     tree = mode == EXPAND_INHERITED ? expand_network(arena, tree) : tree;
     tree = mode == EXPAND_INHERITED ? expand_disk(arena, tree) : tree;
     tree = expand_loads(&how, tree);

@@ -8,7 +8,8 @@
  *   - a client inherits from the preset of its retries; a budget without `type` is the one that its
  *     keys belong to;
  *   - defaults that depend on other keys: nodes of a system without groups, proportions and the
- *     duration of a load, its executor, and the unit of a bare rate. */
+ *     duration of a load, its executor, the unit of a bare rate, and the transport of Maelstrom
+ *     nodes. */
 #ifndef SQUALL_INPUT_EXPAND_H
 #define SQUALL_INPUT_EXPAND_H
 

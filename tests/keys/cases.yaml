@@ -133,6 +133,7 @@ contexts:
   - {keys: "network.default.distribution", switch: {network.default.jitter: 200us}}
   - {keys: "network.links[].distribution", switch: {"network.links[].jitter": 200us}}
   - {keys: "network.default.{transport,tcpRetries}", with: {network.default.loss: 40%}}
+  - {keys: "network.*transport", kinds: programs, with: {network.default.transport: tcp}}
   - {keys: "network.links[].{transport,tcpRetries}", with: {"network.links[].loss": 70%}}
   - keys: "network.*tcpRetries"
     with:
@@ -662,6 +663,7 @@ contexts:
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
   - {keys: model.process.files, values: [{log: more}]}
+  - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
   - {keys: model.process.tell, values: [[PING]]}
   - {keys: model.process.services, values: [store]}
 

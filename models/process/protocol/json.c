@@ -6,6 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DIGITS    "0123456789"
+#define DEPTH_MAX 64 /* deeper values keep their text in the canonical form */
+
 static const char *skip_space(const char *at)
 {
     return at + strspn(at, " \t\r\n");
@@ -75,22 +78,39 @@ const char *json_next(const char *item)
     return *at == ',' ? skip_space(at + 1) : NULL;
 }
 
+bool json_integer(const char *value, uint64_t *integer)
+{
+    const char *at = value == NULL ? "" : value + (*value == '-' ? 1 : 0);
+    const size_t whole = strspn(at, DIGITS);
+    const size_t length = at[whole] == '.' ? whole + 1 + strspn(at + whole + 1, DIGITS) : whole;
+    const bool has_exponent = at[length] == 'e' || at[length] == 'E';
+    const long exponent = has_exponent ? strtol(at + length + 1, NULL, 10) : 0;
+    if (whole == 0 || exponent < -1000 || exponent > 1000) {
+        return false;
+    }
+    uint64_t sum = 0;
+    long left = (long)whole + exponent; /* digits before the decimal point */
+    for (size_t i = 0; i < length || left > 0; i++) {
+        if (i < length && at[i] == '.') {
+            continue;
+        }
+        const uint64_t digit = i < length ? (uint64_t)(at[i] - '0') : 0;
+        if (left > 0 ? sum > (UINT64_MAX - digit) / 10 : digit != 0) {
+            return false;
+        }
+        sum = left-- > 0 ? sum * 10 + digit : sum;
+    }
+    *integer = *value == '-' ? -sum : sum;
+    return *value != '-' || sum <= UINT64_C(1) << 63;
+}
+
 uint64_t json_number(const char *value)
 {
+    uint64_t integer = 0;
     if (value == NULL || *value == 'n') {
         return 0;
     }
-    if (*value == '-') {
-        return (uint64_t)strtoll(value, NULL, 10);
-    }
-    if (*value >= '0' && *value <= '9') {
-        return strtoull(value, NULL, 10);
-    }
-    uint64_t hash = 0xcbf29ce484222325;
-    for (const char *end = skip_value(value); value < end; value++) {
-        hash = (hash ^ (unsigned char)*value) * 0x100000001b3;
-    }
-    return hash | 1;
+    return json_integer(value, &integer) ? integer : json_hash(value);
 }
 
 size_t json_length(const char *value)
@@ -112,4 +132,165 @@ bool json_is(const char *value, const char *text)
     const size_t length = strlen(text);
     return value != NULL && *value == '"' && strncmp(value + 1, text, length) == 0 &&
            value[length + 1] == '"';
+}
+
+/* ------------------------------------------------------------------------------ canonical form */
+
+/* Each put_ function returns the end of its output. Valid JSON never grows. */
+
+static void *allocate(size_t size)
+{
+    void *memory = calloc(1, size + 1);
+    if (memory == NULL) {
+        abort();
+    }
+    return memory;
+}
+
+/* The code unit of the escape \uXXXX, or -1. */
+static long code_unit(const char *at)
+{
+    char digits[5] = "";
+    if (at[0] != '\\' || at[1] != 'u' || strspn(at + 2, DIGITS "abcdefABCDEF") < 4) {
+        return -1;
+    }
+    memcpy(digits, at + 2, 4);
+    return strtol(digits, NULL, 16);
+}
+
+static char *put_character(char *out, uint32_t code)
+{
+    static const char escaped[] = "\"\\\b\f\n\r\t";
+    const char *escape = code > 0 && code < 0x80 ? strchr(escaped, (int)code) : NULL;
+    if (escape != NULL) {
+        *out++ = '\\';
+        *out++ = "\"\\bfnrt"[escape - escaped];
+    } else if (code < 0x20 || (code >= 0xd800 && code < 0xe000)) {
+        *out++ = '\\';
+        *out++ = 'u';
+        for (int shift = 12; shift >= 0; shift -= 4) {
+            *out++ = "0123456789abcdef"[code >> shift & 15];
+        }
+    } else { /* UTF-8 */
+        static const uint8_t lead[] = {0, 0xc0, 0xe0, 0xf0};
+        int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+        *out++ = (char)(lead[more] | code >> 6 * more);
+        while (more-- > 0) {
+            *out++ = (char)(0x80 | (code >> 6 * more & 0x3f));
+        }
+    }
+    return out;
+}
+
+static char *put_string(char *out, const char *at)
+{
+    for (const char *end = skip_text(at); at < end;) {
+        const long unit = code_unit(at);
+        const long low = unit >= 0xd800 && unit < 0xdc00 ? code_unit(at + 6) : -1;
+        if (low >= 0xdc00 && low < 0xe000) {
+            out = put_character(out, (uint32_t)(0x10000 + ((unit - 0xd800) << 10) + low - 0xdc00));
+            at += 12;
+        } else if (unit >= 0) {
+            out = put_character(out, (uint32_t)unit);
+            at += 6;
+        } else if (at[0] == '\\' && at + 1 < end) {
+            if (at[1] != '/') {
+                *out++ = '\\';
+            }
+            *out++ = at[1];
+            at += 2;
+        } else {
+            *out++ = *at++;
+        }
+    }
+    return out;
+}
+
+/* 2.50 becomes 2.5. As in Maelstrom, 2.0 differs from 2. */
+static char *put_scalar(char *out, const char *at)
+{
+    size_t length = json_length(at);
+    if (strspn(at, "-." DIGITS) == length && memchr(at, '.', length) != NULL) {
+        while (at[length - 1] == '0' && at[length - 2] != '.') {
+            length--;
+        }
+    }
+    memcpy(out, at, length);
+    return out + length;
+}
+
+/* Sorts `count` members that each end with a NUL, and ends each with a comma instead. */
+static void sort_members(char *text, size_t size, size_t count)
+{
+    char *copy = memcpy(allocate(size), text, size);
+    const char **members = allocate(count * sizeof(*members));
+    for (size_t i = 0, at = 0; i < count; i++, at += strlen(copy + at) + 1) {
+        size_t place = i;
+        for (; place > 0 && strcmp(members[place - 1], copy + at) > 0; place--) {
+            members[place] = members[place - 1];
+        }
+        members[place] = copy + at;
+    }
+    for (size_t i = 0; i < count; i++) {
+        text = stpcpy(text, members[i]);
+        *text++ = ',';
+    }
+    free(members);
+    free(copy);
+}
+
+static char *put_value(char *out, const char *value, uint32_t depth)
+{
+    if (*value == '"') {
+        return put_string(out, value);
+    }
+    if ((*value != '{' && *value != '[') || depth == DEPTH_MAX) {
+        return put_scalar(out, value);
+    }
+    const bool is_object = *value == '{';
+    const char *at = skip_space(value + 1);
+    size_t count = 0;
+    *out++ = *value;
+    char *first = out;
+    for (; at != NULL && *at != '\0' && *at != '}' && *at != ']'; at = json_next(at), count++) {
+        if (is_object) {
+            const char *colon = *at == '"' ? skip_space(skip_text(at)) : "";
+            if (*colon != ':') {
+                break;
+            }
+            out = put_string(out, at);
+            *out++ = ':';
+            at = skip_space(colon + 1);
+        }
+        out = put_value(out, at, depth + 1);
+        *out++ = is_object ? '\0' : ',';
+    }
+    if (is_object) {
+        sort_members(first, (size_t)(out - first), count);
+    }
+    out -= count > 0 ? 1 : 0;
+    *out++ = is_object ? '}' : ']';
+    return out;
+}
+
+char *json_canonical(const char *value)
+{
+    const size_t length = json_length(value);
+    char *copy = memcpy(allocate(length), value, length);
+    /* Invalid JSON may gain closing brackets. */
+    char *text = allocate(2 * length + DEPTH_MAX);
+    *put_value(text, copy, 0) = '\0';
+    free(copy);
+    return text;
+}
+
+uint64_t json_hash(const char *value)
+{
+    char *text = json_canonical(value);
+    uint64_t hash = 0xcbf29ce484222325;
+    for (const char *at = text; *at != '\0'; at++) {
+        hash = (hash ^ (unsigned char)*at) * 0x100000001b3;
+    }
+    free(text);
+    return hash | 1;
 }

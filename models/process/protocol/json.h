@@ -15,8 +15,15 @@ const char *json_find(const char *object, const char *key);
 /* The first and the next element of an array, or NULL. */
 const char *json_first(const char *list);
 const char *json_next(const char *item);
-/* The value of a number, or a hash of any other value. The hash of a string is never 0. */
+/* True if the value is an integer of 64 bits, signed or unsigned. 7.0 and 7e0 count as 7. */
+bool json_integer(const char *value, uint64_t *integer);
+/* The value of such an integer, 0 for null, and json_hash of any other value. */
 uint64_t json_number(const char *value);
+/* Writes the form that equal values share: no whitespace, sorted members, and only the necessary
+ * escapes and zeros. Returns a string that the caller frees. */
+char *json_canonical(const char *value);
+/* An odd hash of the canonical form. */
+uint64_t json_hash(const char *value);
 /* The length of a value in bytes, without trailing whitespace. */
 size_t json_length(const char *value);
 /* True if the value is this string. */

@@ -18,14 +18,15 @@
 
 #define LINE_MAX_SIZE (1U << 24)
 #define BODY_SIZE     65536
-#define WORDS_MAX     65536
 #define SHOWN_MAX     180 /* bytes of a request or reply in a message */
 #define ECHO_TEXT     "Please echo %" PRIu64
 
 #define INIT_ID     1 /* ids of the messages that precede all requests */
 #define TOPOLOGY_ID 2
 
-enum workload { LIN_KV, TXN, BROADCAST, G_SET, G_COUNTER, UNIQUE_IDS, KAFKA, ECHO };
+#define ERROR_CODE_MAX 30 /* the last code that Maelstrom defines */
+
+enum topology { TOPOLOGY_GRID, TOPOLOGY_TOTAL };
 
 /* An in-flight request. */
 struct asked {
@@ -34,6 +35,7 @@ struct asked {
     struct sq_reply_to reply_to;
     uint32_t steps; /* 0: a plain read or update */
     bool is_read;
+    struct log_read log_read; /* kafka */
     struct sq_step step[SQ_STEPS_MAX];
 };
 
@@ -42,13 +44,32 @@ static enum workload workload_of(const struct process *process)
     return (enum workload)process->env->options[OPTION_WORKLOAD].number;
 }
 
+static uint32_t step_count(const struct asked *asked)
+{
+    return asked->steps == 0 ? 1 : asked->steps;
+}
+
+static bool is_poll(const struct process *process, const struct asked *asked)
+{
+    const uint32_t kind = asked->step[0].kind;
+    return workload_of(process) == KAFKA && (kind == SQ_STEP_READ || kind == SQ_STEP_LIST);
+}
+
+static void free_asked(struct sq_env *env, struct asked *asked)
+{
+    if (asked->log_read.records.items != NULL) {
+        env->mem->free(env, asked->log_read.records.items);
+    }
+    env->mem->free(env, asked);
+}
+
 /* --------------------------------------------------------------------------------------- lines */
 
 static void write_line(struct process *process, const char *line, size_t size)
 {
     const struct shm_socket *socket = &process->shm->net.socket[CONSOLE];
     if (size + 1 > SHM_RING - shm_unread(socket)) {
-        process->env->trace->log(process->env, "lost, as the node does not read: %.*s",
+        process->env->trace->log(process->env, "message dropped because stdin is full: %.*s",
                                  (int)(size < 100 ? size : 100), line);
         return;
     }
@@ -74,13 +95,29 @@ static void write_message(struct process *process, uint64_t id, const char *body
     write_line(process, line, (size_t)length);
 }
 
-/* Appends the names of all nodes except `without`, separated by commas. */
-static int add_names(const struct shm *shm, char *text, size_t room, const char *without)
+/* Maelstrom's grid is the smallest square that holds all nodes, filled row by row. */
+static bool are_neighbors(const struct process *process, uint32_t one, uint32_t other)
 {
-    const char *name = shm->names;
+    const uint32_t low = one < other ? one : other;
+    const uint32_t high = one < other ? other : one;
+    uint32_t side = 1;
+    if (process->env->options[OPTION_TOPOLOGY].number == TOPOLOGY_TOTAL) {
+        return one != other;
+    }
+    while (side * side < process->shm->nodes) {
+        side++;
+    }
+    return high - low == side || (high - low == 1 && high % side != 0);
+}
+
+/* Appends the names of the neighbors of a node, or of all nodes for SQ_NODE_NONE. */
+static int add_names(const struct process *process, char *text, size_t room, sq_node node)
+{
+    const char *name = process->shm->names;
     int length = 0;
-    for (uint32_t i = 0; i < shm->nodes; i++, name += strlen(name) + 1) {
-        if (strcmp(name, without) != 0 && (size_t)length + strlen(name) + 4 < room) {
+    for (uint32_t i = 0; i < process->shm->nodes; i++, name += strlen(name) + 1) {
+        if ((node == SQ_NODE_NONE || are_neighbors(process, node, i)) &&
+            (size_t)length + strlen(name) + 4 < room) {
             length += snprintf(text + length, room - (size_t)length, "%s\"%s\"",
                                length > 0 ? "," : "", name);
         }
@@ -107,12 +144,11 @@ void maelstrom_greet(struct process *process)
     const struct sq_env *env = process->env;
     int at = snprintf(body, sizeof(body), "\"type\":\"init\",\"node_id\":\"%s\",\"node_ids\":[",
                       env->name);
-    at += add_names(process->shm, body + at, sizeof(body) - (size_t)at, "");
+    at += add_names(process, body + at, sizeof(body) - (size_t)at, SQ_NODE_NONE);
     snprintf(body + at, sizeof(body) - (size_t)at, "]");
     write_message(process, INIT_ID, body);
 }
 
-/* The topology is a full mesh. */
 static void tell_topology(struct process *process)
 {
     static char body[BODY_SIZE];
@@ -121,7 +157,7 @@ static void tell_topology(struct process *process)
     int at = snprintf(body, sizeof(body), "\"type\":\"topology\",\"topology\":{");
     for (uint32_t i = 0; i < shm->nodes && (size_t)at + 256 < sizeof(body); i++) {
         at += snprintf(body + at, sizeof(body) - (size_t)at, "%s\"%s\":[", i > 0 ? "," : "", name);
-        at += add_names(shm, body + at, sizeof(body) - (size_t)at - 4, name);
+        at += add_names(process, body + at, sizeof(body) - (size_t)at - 4, i);
         at += snprintf(body + at, sizeof(body) - (size_t)at, "]");
         name += strlen(name) + 1;
     }
@@ -134,11 +170,14 @@ static void tell_topology(struct process *process)
 static int write_transaction(const struct asked *asked, char *body, size_t room)
 {
     int at = snprintf(body, room, "\"type\":\"txn\",\"txn\":[");
-    for (uint32_t i = 0; i < asked->steps && (size_t)at + 256 < room; i++) {
+    for (uint32_t i = 0; i < step_count(asked) && (size_t)at + 256 < room; i++) {
         const struct sq_step *step = &asked->step[i];
         const bool is_write = step->kind == SQ_STEP_WRITE || step->kind == SQ_STEP_APPEND;
         const char *word = step->kind == SQ_STEP_WRITE ? "w" : is_write ? "append" : "r";
         char value[24] = "null";
+        if (!is_write && step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST) {
+            return 0;
+        }
         if (is_write) {
             snprintf(value, sizeof(value), "%" PRIu64, step->value);
         }
@@ -205,7 +244,11 @@ static int write_request(const struct process *process, const struct asked *aske
     if (workload_of(process) == TXN) {
         return write_transaction(asked, body, BODY_SIZE - 2);
     }
-    return asked->steps <= 1 ? write_step(workload_of(process), &asked->step[0], body) : 0;
+    struct sq_step step = asked->step[0];
+    if (is_poll(process, asked)) {
+        step.value = asked->log_read.next_offset;
+    }
+    return asked->steps <= 1 ? write_step(workload_of(process), &step, body) : 0;
 }
 
 /* A payload that is unique in the run. */
@@ -230,9 +273,22 @@ static void read_steps(const struct sq_request *request, const struct sq_kv_requ
     }
 }
 
-static void maelstrom_request(struct process *process, const struct sq_request *request)
+/* Sends the request's message and awaits the reply. False: the workload has no such request. */
+static bool send_request(struct process *process, struct asked *asked)
 {
     static char body[BODY_SIZE];
+    struct maelstrom *maelstrom = maelstrom_of(process);
+    if (write_request(process, asked, body) == 0) {
+        return false;
+    }
+    asked->next = maelstrom->first;
+    maelstrom->first = asked;
+    write_message(process, asked->id, body);
+    return true;
+}
+
+static void maelstrom_request(struct process *process, const struct sq_request *request)
+{
     struct sq_env *env = process->env;
     struct maelstrom *maelstrom = maelstrom_of(process);
     struct sq_kv_request plain = {.kind = 0};
@@ -240,20 +296,19 @@ static void maelstrom_request(struct process *process, const struct sq_request *
     enum sq_status status = SQ_E_NOT_SUPPORTED;
     if (steps > 0 || sq_kv_decode(request->data, request->size, &plain)) {
         struct asked *asked = env->mem->alloc(env, sizeof(*asked));
-        *asked = (struct asked){.next = maelstrom->first,
-                                .id = ++maelstrom->ids,
-                                .reply_to = request->reply_to,
-                                .steps = steps};
+        *asked =
+            (struct asked){.id = ++maelstrom->ids, .reply_to = request->reply_to, .steps = steps};
         read_steps(request, &plain, asked);
         if (workload_of(process) == ECHO) {
             asked->step[0].value = payload_of(env, asked->id);
         }
-        if (maelstrom->is_ready && write_request(process, asked, body) > 0) {
-            maelstrom->first = asked;
-            write_message(process, asked->id, body);
+        if (is_poll(process, asked)) {
+            asked->log_read = maelstrom_log_begin(process, &asked->step[0]);
+        }
+        if (maelstrom->is_ready && send_request(process, asked)) {
             return;
         }
-        env->mem->free(env, asked);
+        free_asked(env, asked);
         status = maelstrom->is_ready ? SQ_E_NOT_SUPPORTED : SQ_E_UNAVAILABLE;
     }
     env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
@@ -296,21 +351,16 @@ static void add_value(struct results *results, const char *value)
     }
 }
 
-/* Adds the records of one key from {"7":[[offset, value], ...]}, or the offset of a new record. */
-static void add_records(struct results *results, const char *body, const struct sq_step *step)
+/* Adds the polled records at the positions that the step asked for. */
+static void add_records(struct results *results, const struct log_read *read,
+                        const struct sq_step *step)
 {
-    char key[24];
     const size_t at = results->count;
-    if (step->kind == SQ_STEP_APPEND) {
-        add_value(results, json_find(body, "offset"));
-        return;
-    }
-    snprintf(key, sizeof(key), "%" PRIu64, step->key);
+    const uint64_t first = step->value - read->first_position;
     add(results, 0);
-    for (const char *item = json_first(json_find(json_find(body, "msgs"), key)); item != NULL;
-         item = json_next(item)) {
-        const char *offset = json_first(item);
-        add(results, json_number(offset == NULL ? NULL : json_next(offset)));
+    for (uint64_t i = first;
+         i < read->records.count && (step->other == 0 || i < first + step->other); i++) {
+        add(results, read->records.items[i].value);
     }
     results->words[at] = results->count - at - 1;
 }
@@ -318,7 +368,7 @@ static void add_records(struct results *results, const char *body, const struct 
 static void add_transaction(struct results *results, const char *body, const struct asked *asked)
 {
     const char *item = json_first(json_find(body, "txn"));
-    for (uint32_t i = 0; i < asked->steps; i++) {
+    for (uint32_t i = 0; i < step_count(asked); i++) {
         const struct sq_step *step = &asked->step[i];
         const char *value = item;
         for (uint32_t k = 0; k < 3 && value != NULL; k++) {
@@ -352,7 +402,7 @@ static void add_echo(struct process *process, struct results *results, const cha
     char wanted[64];
     char text[256];
     snprintf(wanted, sizeof(wanted), ECHO_TEXT, asked->step[0].value);
-    snprintf(text, sizeof(text), "%s was sent \"%s\", and has answered %.*s", env->name, wanted,
+    snprintf(text, sizeof(text), "%s was sent \"%s\" but echoed %.*s", env->name, wanted,
              shown(echo), echo);
     env->trace->always(process->env, json_is(echo, wanted), "process.echoes", text);
     add(results, 1);
@@ -366,8 +416,11 @@ static void add_results(struct process *process, struct results *results, const 
     const enum workload workload = workload_of(process);
     if (workload == TXN) {
         add_transaction(results, body, asked);
+    } else if (is_poll(process, asked)) {
+        add_records(results, &asked->log_read, step);
     } else if (workload == KAFKA) {
-        add_records(results, body, step);
+        const char *offset = json_find(body, "offset");
+        add_value(results, maelstrom_log_sent(process, step, json_number(offset)) ? offset : NULL);
     } else if (step->kind == SQ_STEP_LIST) {
         add_list(results, json_find(body, workload == BROADCAST ? "messages" : "value"), step);
     } else if (step->kind == SQ_STEP_READ) {
@@ -384,7 +437,7 @@ static void add_results(struct process *process, struct results *results, const 
 static enum sq_status status_of(uint64_t code)
 {
 #define ROW(status, number, name, definite)                                                        \
-    if ((int64_t)code == (number) && (status) != SQ_OK) {                                          \
+    if (code <= ERROR_CODE_MAX && (int64_t)code == (number)) {                                     \
         return status;                                                                             \
     }
     SQ_STATUS_MAP(ROW)
@@ -426,7 +479,12 @@ static bool check_reply(struct process *process, const struct asked *asked, cons
     request[0] = '{';
     const int length = 1 + write_request(process, asked, request + 1);
     memcpy(request + length, "}", 2);
-    const char *mismatch = maelstrom_reply_mismatch(request, body);
+    bool reads_lists = false;
+    for (uint32_t i = 0; i < asked->steps; i++) {
+        reads_lists = reads_lists || asked->step[i].kind == SQ_STEP_LIST;
+    }
+    const char *mismatch =
+        maelstrom_reply_mismatch(workload_of(process), reads_lists, request, body);
     if (mismatch != NULL) {
         const size_t size = json_length(body);
         snprintf(text, sizeof(text),
@@ -438,17 +496,24 @@ static bool check_reply(struct process *process, const struct asked *asked, cons
     return mismatch == NULL;
 }
 
-static void answer(struct process *process, const struct asked *asked, const char *body)
+/* Handles the reply to a request, and frees the request unless it needs another poll. */
+static void answer(struct process *process, struct asked *asked, const char *body)
 {
     static struct results results;
     struct sq_env *env = process->env;
     const bool is_error = json_is(json_find(body, "type"), "error");
-    const bool is_read = asked->step[0].kind == SQ_STEP_READ && asked->steps <= 1;
+    const bool is_read = workload_of(process) == LIN_KV && asked->step[0].kind == SQ_STEP_READ;
     enum sq_status status = is_error                            ? status_of_error(asked, body)
                             : check_reply(process, asked, body) ? SQ_OK
                                                                 : SQ_E_CRASH; /* outcome unknown */
     if (is_error) {
         note_error(env, status, body);
+    }
+    if (status == SQ_OK && is_poll(process, asked) &&
+        maelstrom_log_polled(process, &asked->step[0], &asked->log_read, body)) {
+        asked->id = ++maelstrom_of(process)->ids;
+        send_request(process, asked);
+        return;
     }
     results.count = 1;
     if (status == SQ_E_KEY_NOT_FOUND && is_read) {
@@ -464,6 +529,7 @@ static void answer(struct process *process, const struct asked *asked, const cha
     }
     env->call->reply(env, asked->reply_to, status, SQ_NODE_NONE, results.words,
                      status == SQ_OK ? results.count * sizeof(uint64_t) : 0);
+    free_asked(env, asked);
 }
 
 /* Handles the reply to `init` or `topology`. */
@@ -471,9 +537,17 @@ static void hear_beginning(struct process *process, uint64_t id, const char *bod
 {
     const char *found = json_find(body, "text");
     const char *why = found != NULL ? found : "null";
-    if (json_is(json_find(body, "type"), "error")) {
-        snprintf(process->end, sizeof(process->end), "has answered '%s' with an error: %.*s",
-                 id == INIT_ID ? "init" : "topology", shown(why), why);
+    const char *request = id == INIT_ID ? "init" : "topology";
+    const char *type = json_find(body, "type");
+    if (json_is(type, "error")) {
+        snprintf(process->end, sizeof(process->end), "replied to '%s' with an error: %.*s", request,
+                 shown(why), why);
+    } else if (!json_is(type, id == INIT_ID ? "init_ok" : "topology_ok")) {
+        char text[256];
+        snprintf(text, sizeof(text),
+                 "the reply of %s does not match the request: its type is not %s_ok. Reply: %.*s",
+                 process->env->name, request, shown(body), body);
+        process->env->trace->always(process->env, false, "process.replies", text);
     } else if (id == INIT_ID && workload_of(process) == BROADCAST) {
         tell_topology(process);
     } else {
@@ -494,7 +568,6 @@ static void hear_answer(struct process *process, const char *body)
         if (asked->id == id) {
             *at = asked->next;
             answer(process, asked, body);
-            process->env->mem->free(process->env, asked);
             return;
         }
     }
@@ -519,11 +592,11 @@ static void note_undelivered(struct sq_env *env, const char *to, const char *lin
     char text[256];
     if (to != NULL && to[0] == '"' && json_length(to) >= 2) {
         snprintf(name, sizeof(name), "%.*s", (int)json_length(to) - 2, to + 1);
-        snprintf(text, sizeof(text), "the destination `%s` of a message is no node or service",
-                 name);
+        snprintf(text, sizeof(text), "a message was sent to `%s`, which is not a node or service%s",
+                 name, strcmp(name, "n0") == 0 ? " (node names start at n1)" : "");
         env->trace->note(env, SQ_NOTE_REFUSED_LOOKUP, name, text);
     } else {
-        snprintf(text, sizeof(text), "a line on stdout is no message (first: `%.100s`)", line);
+        snprintf(text, sizeof(text), "a line on stdout is not a message (first: `%.100s`)", line);
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, "write (stdout)", text);
     }
 }
@@ -542,7 +615,7 @@ static void hear_line(struct process *process, const char *line, size_t size)
     if (to != NULL && to[0] == '"' && to[1] == 'c') {
         hear_client(process, line, size);
     } else if (!maelstrom_services_request(process, line)) {
-        env->trace->log(env, "refused, as there is nobody of that name: %.200s", line);
+        env->trace->log(env, "message dropped because its destination is unknown: %.200s", line);
         env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
         note_undelivered(env, to, line);
     }

@@ -6,8 +6,8 @@
  * and retries if the cause has gone.
  *
  * Stores hold integers, but nodes store any JSON. An integer n is encoded as 2n + 2, and any
- * other value as the odd hash of its text. A table maps hashes back to texts. A hash has the
- * same text in every run, so the table carries no information between runs. */
+ * other value as the odd hash of its canonical text. A table maps hashes back to texts. A hash has
+ * the same text in every run, so the table carries no information between runs. */
 #include "json.h"
 #include "maelstrom.h"
 
@@ -53,24 +53,19 @@ static uint32_t place_of(uint64_t hash)
 /* Encodes a value for the store; 0: the table of texts is full. */
 static uint64_t encode(const char *value)
 {
-    const uint64_t number = json_number(value);
-    if (value != NULL && *value >= '0' && *value <= '9' && number < NUMBER_MAX) {
+    uint64_t number = 0;
+    value = value != NULL ? value : "null";
+    if (strspn(value, "0123456789") == json_length(value) && json_integer(value, &number) &&
+        number < NUMBER_MAX) {
         return 2 * number + 2;
     }
-    const uint32_t place = place_of(number | 1);
-    if (value == NULL || (texts[place].hash != 0 && texts[place].hash != (number | 1))) {
-        return 0;
-    }
+    const uint64_t hash = json_hash(value);
+    const uint32_t place = place_of(hash);
     if (texts[place].hash == 0) {
-        const size_t length = json_length(value);
-        texts[place].text = calloc(1, length + 1);
-        if (texts[place].text == NULL) {
-            return 0;
-        }
-        memcpy(texts[place].text, value, length);
-        texts[place].hash = number | 1;
+        texts[place].text = json_canonical(value);
+        texts[place].hash = hash;
     }
-    return number | 1;
+    return texts[place].hash == hash ? hash : 0;
 }
 
 static int decode(uint64_t word, char *text, size_t room)

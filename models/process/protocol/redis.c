@@ -3,7 +3,10 @@
  * RESP, the protocol of Redis. A request becomes one or more commands on a client connection,
  * and responses arrive in order. Key 7 is `k7`, and its list is `l7`. Steps that must be atomic
  * run as one Lua script. With the option `wait`, WAIT follows each write. If too few replicas
- * acknowledge in time, the outcome is unknown: the write is applied, but may be lost. */
+ * acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
+ *
+ * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
+ * precedes each read in the same write to the socket, and a replica's response is discarded. */
 #include "protocol.h"
 
 #include <inttypes.h>
@@ -14,10 +17,14 @@
 #define NS_PER_MS 1000000
 #define VALUE_MAX (1U << 20)
 #define ITEMS_MAX 65536
+#define BULK_MAX  (INT64_C(1) << 31) /* of a bulk string or an array */
+#define SHOWN_MAX 80                 /* bytes of a response in a message */
 
 enum expected {
     EXPECT_VALUE, /* a bulk string or nil */
     EXPECT_DONE,
+    EXPECT_STEP_DONE,
+    EXPECT_ROLE,
     EXPECT_COPIES, /* the replica count from WAIT */
     EXPECT_STEPS,  /* the script's results, in the format of squall.h */
     EXPECT_PLACE,  /* the length of a list */
@@ -27,16 +34,37 @@ enum expected {
     EXPECT_WORDS, /* the response to a `tell`, which is only logged */
 };
 
+/* The command and its valid response, for the check and the message of process.replies. */
+static const struct {
+    const char *command;
+    char kind;
+    const char *response;
+} expectations[EXPECT_WORDS] = {
+    [EXPECT_VALUE] = {"GET", '$', "a number in a bulk string, or nil"},
+    [EXPECT_DONE] = {"SET", '+', "+OK"},
+    [EXPECT_STEP_DONE] = {"SET", '+', "+OK"},
+    [EXPECT_ROLE] = {"ROLE", '*', "an array that starts with the role"},
+    [EXPECT_COPIES] = {"WAIT", ':', "an integer from 0"},
+    [EXPECT_STEPS] = {"EVAL", '*', "an array with the results of each step"},
+    [EXPECT_PLACE] = {"RPUSH", ':', "an integer from 1"},
+    [EXPECT_SUM] = {"INCRBY", ':', "an integer"},
+    [EXPECT_ITEMS] = {"LRANGE", '*', "an array of numbers"},
+    [EXPECT_ITEM] = {"GET or LPOP", '$', "a number in a bulk string, or nil"},
+};
+
 /* A command that awaits its response. */
 struct awaited {
     struct pending pending;
     enum expected expected;
-    bool is_followed;    /* a WAIT follows, and decides the outcome */
+    bool is_followed;    /* the next command, a WAIT or a read, completes the request */
+    uint32_t steps;      /* EXPECT_STEPS */
     const char *command; /* EXPECT_WORDS: the command from the option `tell` */
 };
 
-/* The state of a connection: the outcome of the last write, until its WAIT returns. */
-struct last_write {
+/* The state of a connection: what a command leaves for the next one of its request. */
+struct connection_state {
+    enum sq_status role; /* not SQ_OK: the status of the read after ROLE */
+    bool is_for_tell;
     enum sq_status status;
     char *result;
     size_t result_size;
@@ -45,7 +73,6 @@ struct last_write {
 /* Runs the steps of a request (squall.h). ARGV holds the kind, key, value and `other` of each.
  * The first pass checks all preconditions, and the second applies the steps. */
 static const char script[] =
-    "#!lua\n" /* marks it as a write, so replicas reject it */
     "local n=#ARGV/4 local v={} local out={} "
     "local function get(k) if v[k]==nil then "
     "v[k]=string.match(redis.call('GET','k'..k) or '','^%-?%d+') or false end return v[k] end "
@@ -116,29 +143,22 @@ static size_t write_value(const struct sq_kv_request *request, char *text, size_
     return length;
 }
 
-/* True if replicas serve reads too. */
-static bool reads_any(const struct process *process)
-{
-    return process->env->options[OPTION_READS].number == 1;
-}
-
 static bool is_write(uint32_t kind)
 {
     return kind != SQ_STEP_READ && kind != SQ_STEP_LIST;
 }
 
 /* Encodes one step as a plain Redis command. Returns 0 if it needs the script. */
-static int write_step(const struct sq_step *step, bool reads_any, char *text,
-                      enum expected *expected)
+static int write_step(const struct sq_step *step, char *text, enum expected *expected)
 {
     const uint64_t key = step->key;
     const int64_t last = step->other == 0 ? -1 : (int64_t)(step->value + step->other - 1);
     switch (step->kind) {
     case SQ_STEP_READ:
         *expected = EXPECT_ITEM;
-        return snprintf(text, TEXT_SIZE, "%s k%" PRIu64 "\r\n", reads_any ? "GET" : "GETEX", key);
+        return snprintf(text, TEXT_SIZE, "GET k%" PRIu64 "\r\n", key);
     case SQ_STEP_WRITE:
-        *expected = EXPECT_DONE;
+        *expected = EXPECT_STEP_DONE;
         return snprintf(text, TEXT_SIZE, "SET k%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
     case SQ_STEP_ADD:
         *expected = EXPECT_SUM;
@@ -150,10 +170,8 @@ static int write_step(const struct sq_step *step, bool reads_any, char *text,
         return snprintf(text, TEXT_SIZE, "RPUSH l%" PRIu64 " %" PRIu64 "\r\n", key, step->value);
     case SQ_STEP_LIST:
         *expected = EXPECT_ITEMS;
-        return !reads_any
-                   ? 0
-                   : snprintf(text, TEXT_SIZE, "LRANGE l%" PRIu64 " %" PRIu64 " %" PRId64 "\r\n",
-                              key, step->value, last);
+        return snprintf(text, TEXT_SIZE, "LRANGE l%" PRIu64 " %" PRIu64 " %" PRId64 "\r\n", key,
+                        step->value, last);
     case SQ_STEP_TAKE:
         *expected = EXPECT_ITEM;
         return snprintf(text, TEXT_SIZE, "LPOP l%" PRIu64 "\r\n", key);
@@ -170,10 +188,21 @@ static int add_word(char *text, int at, uint64_t word, bool is_signed)
     return at + snprintf(text + at, 64, "$%d\r\n%s\r\n", length, digits);
 }
 
+static bool changes(const void *data, uint32_t kind, uint32_t steps)
+{
+    bool has_write = kind == SQ_KV_UPDATE;
+    for (uint32_t i = 0; i < steps; i++) {
+        has_write = has_write || is_write(sq_steps_at(data, i).kind);
+    }
+    return has_write;
+}
+
 static int write_script(const void *data, uint32_t count, char *text, size_t room)
 {
-    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s\r\n$1\r\n0\r\n", 3 + 4 * count,
-                      sizeof(script) - 1, script);
+    /* Without the flag, Redis rejects the script wherever it rejects writes. */
+    const char *head = changes(data, SQ_KV_STEPS, count) ? "#!lua\n" : "#!lua flags=no-writes\n";
+    int at = snprintf(text, room, "*%u\r\n$4\r\nEVAL\r\n$%zu\r\n%s%s\r\n$1\r\n0\r\n", 3 + 4 * count,
+                      strlen(head) + sizeof(script) - 1, head, script);
     for (uint32_t i = 0; i < count; i++) {
         const struct sq_step step = sq_steps_at(data, i);
         at = add_word(text, at, step.kind, false);
@@ -184,21 +213,37 @@ static int write_script(const void *data, uint32_t count, char *text, size_t roo
     return at;
 }
 
+/* Sends a read, after ROLE if only a primary may serve it. */
+static bool put_read(const struct writing *writing, const char *data, size_t size)
+{
+    static const char role[] = "*1\r\n$4\r\nROLE\r\n";
+    const bool reads_any = writing->process->env->options[OPTION_READS].number == 1;
+    if (!reads_any) {
+        if (sizeof(role) + size > connection_room(writing->process, writing->connection)) {
+            return false;
+        }
+        put(writing, role, sizeof(role) - 1);
+        expect(writing, EXPECT_ROLE, true);
+    }
+    return put(writing, data, size);
+}
+
 static bool send_steps(const struct writing *writing, const struct sq_request *request,
                        uint32_t count, bool waits)
 {
     static char text[sizeof(script) + SQ_STEPS_MAX * 128UL + 256];
     const struct sq_step first = sq_steps_at(request->data, 0);
     enum expected expected = EXPECT_STEPS;
-    int length = count == 1 ? write_step(&first, reads_any(writing->process), text, &expected) : 0;
+    int length = count == 1 ? write_step(&first, text, &expected) : 0;
     if (length == 0) {
         expected = EXPECT_STEPS;
         length = write_script(request->data, count, text, sizeof(text));
     }
-    if (!put(writing, text, (size_t)length)) {
+    if (changes(request->data, SQ_KV_STEPS, count) ? !put(writing, text, (size_t)length)
+                                                   : !put_read(writing, text, (size_t)length)) {
         return false;
     }
-    expect(writing, expected, waits);
+    expect(writing, expected, waits)->steps = count;
     return true;
 }
 
@@ -207,9 +252,8 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
     static char value[VALUE_MAX + 32];
     char text[128];
     if (asked->kind == SQ_KV_READ) {
-        const int length = snprintf(text, sizeof(text), "%s k%" PRIu64 "\r\n",
-                                    reads_any(writing->process) ? "GET" : "GETEX", asked->key);
-        if (put(writing, text, (size_t)length)) {
+        const int length = snprintf(text, sizeof(text), "GET k%" PRIu64 "\r\n", asked->key);
+        if (put_read(writing, text, (size_t)length)) {
             expect(writing, EXPECT_VALUE, false);
             return true;
         }
@@ -229,15 +273,6 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
     put(writing, value, size + 2);
     expect(writing, EXPECT_DONE, waits);
     return true;
-}
-
-static bool changes(const void *data, uint32_t kind, uint32_t steps)
-{
-    bool has_write = kind == SQ_KV_UPDATE;
-    for (uint32_t i = 0; i < steps; i++) {
-        has_write = has_write || is_write(sq_steps_at(data, i).kind);
-    }
-    return has_write;
 }
 
 static void send_wait(const struct writing *writing)
@@ -303,48 +338,174 @@ static void redis_tell(struct process *process, int64_t which)
 
 /* A RESP value: its first line and, for a bulk string, the data. */
 struct answer {
-    char kind;        /* + - : $ * */
+    char kind;        /* + - : $ *, or 0 if the bytes are not RESP */
     const char *text; /* the line or the bulk string */
     size_t size;
-    int64_t number; /* for the kinds : $ * */
+    int64_t number;        /* for the kinds : $ * */
+    const char *raw;       /* the whole response */
+    size_t raw_size;       /* 0: it is incomplete */
+    bool has_only_numbers; /* in an array */
 };
 
-/* Parses the value at `data`. Returns its size in bytes; 0: it is incomplete. */
-static size_t read_answer(const char *data, size_t size, struct answer *answer)
+/* Parses the value at `data`, without the elements of an array. Bytes that are not RESP have no
+ * known end, so they extend to the end of the data. */
+static struct answer read_answer(const char *data, size_t size)
 {
+    const struct answer incomplete = {.raw_size = 0};
+    const struct answer invalid = {.text = data, .size = size, .raw = data, .raw_size = size};
+    if (size > 0 && (data[0] == '\0' || strchr("+-:$*", data[0]) == NULL)) {
+        return invalid;
+    }
     const char *end = memchr(data, '\n', size);
-    if (end == NULL || end == data) {
-        return 0;
+    if (end == NULL) {
+        return incomplete;
+    }
+    if (end[-1] != '\r') {
+        return invalid;
     }
     const size_t line = (size_t)(end - data) + 1;
-    *answer = (struct answer){.kind = data[0],
-                              .text = data + 1,
-                              .size = line - 2 - (end[-1] == '\r' ? 1 : 0),
-                              .number = strtoll(data + 1, NULL, 10)};
-    if (answer->kind != '$' || answer->number < 0) {
-        return line;
+    struct answer answer = {
+        .kind = data[0], .text = data + 1, .size = line - 3, .raw = data, .raw_size = line};
+    if (answer.kind == '+' || answer.kind == '-') {
+        return answer;
     }
-    answer->text = data + line;
-    answer->size = (size_t)answer->number;
-    return line + answer->size + 2 <= size ? line + answer->size + 2 : 0;
+    char *rest = NULL;
+    answer.number = strtoll(answer.text, &rest, 10);
+    if (answer.size == 0 || rest != end - 1 ||
+        (answer.kind != ':' && (answer.number < -1 || answer.number > BULK_MAX))) {
+        return invalid;
+    }
+    if (answer.kind != '$' || answer.number < 0) {
+        return answer;
+    }
+    answer.text = data + line;
+    answer.size = (size_t)answer.number;
+    answer.raw_size = line + answer.size + 2;
+    if (answer.raw_size > size) {
+        return incomplete;
+    }
+    return memcmp(answer.text + answer.size, "\r\n", 2) == 0 ? answer : invalid;
 }
 
-/* Also parses the elements of an array, and stores their numbers in `words`. */
-static size_t read_all(const char *data, size_t size, struct answer *answer, uint64_t *words)
+/* True for a bulk string as write_value or INCRBY leave it. */
+static bool is_number(const struct answer *answer)
 {
-    size_t used = read_answer(data, size, answer);
-    for (int64_t i = 0; used > 0 && answer->kind == '*' && i < answer->number; i++) {
-        struct answer item = {.kind = 0};
-        const size_t more = read_answer(data + used, size - used, &item);
-        if (more == 0) {
-            return 0;
-        }
-        if (i < ITEMS_MAX) {
-            words[i] = item.kind == ':' ? (uint64_t)item.number : strtoull(item.text, NULL, 10);
-        }
-        used += more;
+    if (answer->kind != '$' || answer->number <= 0) {
+        return false;
     }
-    return used;
+    const size_t sign = answer->text[0] == '-' ? 1 : 0;
+    const size_t length = sign + strspn(answer->text + sign, "0123456789");
+    return length > sign && (length == answer->size || answer->text[length] == ' ');
+}
+
+/* Also parses the elements of an array, nested ones too, and stores their numbers in `words`. */
+static struct answer read_all(const char *data, size_t size, uint64_t *words)
+{
+    struct answer answer = read_answer(data, size);
+    int64_t count = answer.kind == '*' ? answer.number : 0;
+    answer.has_only_numbers = count >= 0;
+    for (int64_t i = 0; i < count; i++) {
+        const struct answer item = read_answer(data + answer.raw_size, size - answer.raw_size);
+        if (item.raw_size == 0) {
+            return item;
+        }
+        answer.raw_size += item.raw_size;
+        if (item.kind == 0) {
+            answer.kind = 0;
+            break;
+        }
+        count += item.kind == '*' && item.number > 0 ? item.number : 0;
+        answer.has_only_numbers = answer.has_only_numbers && is_number(&item);
+        if (i < ITEMS_MAX) {
+            words[i] = strtoull(item.text, NULL, 10);
+        }
+    }
+    return answer;
+}
+
+static bool is_text(const struct answer *answer, const char *text)
+{
+    return answer->size == strlen(text) && memcmp(answer->text, text, answer->size) == 0;
+}
+
+/* The first element of an array. */
+static struct answer first_of(const struct answer *array)
+{
+    const size_t line = array->size + 3;
+    return read_answer(array->raw + line, array->raw_size - line);
+}
+
+static bool has_all_steps(const struct answer *answer, const uint64_t *words, uint32_t steps)
+{
+    const uint64_t count = (uint64_t)answer->number;
+    uint64_t at = 0;
+    for (uint32_t i = 0; i < steps; i++) {
+        if (at >= count || words[at] >= count - at) {
+            return false;
+        }
+        at += 1 + words[at];
+    }
+    return at == count;
+}
+
+/* True if the command can have this response, which is not an error. */
+static bool fits(const struct awaited *awaited, const struct answer *answer, const uint64_t *words)
+{
+    if (answer->kind != expectations[awaited->expected].kind) {
+        return false;
+    }
+    switch (awaited->expected) {
+    case EXPECT_VALUE:
+    case EXPECT_ITEM:
+        return answer->number < 0 || is_number(answer);
+    case EXPECT_DONE:
+    case EXPECT_STEP_DONE:
+        return is_text(answer, "OK");
+    case EXPECT_ROLE:
+        return first_of(answer).kind == '$';
+    case EXPECT_COPIES:
+        return answer->number >= 0;
+    case EXPECT_PLACE:
+        return answer->number >= 1;
+    case EXPECT_STEPS:
+        return answer->has_only_numbers &&
+               (answer->number > ITEMS_MAX || has_all_steps(answer, words, awaited->steps));
+    case EXPECT_ITEMS:
+        return answer->has_only_numbers;
+    case EXPECT_SUM:
+    case EXPECT_WORDS:
+        break;
+    }
+    return true;
+}
+
+/* Violates process.replies. `awaited` is NULL if no command awaits a response. */
+static void report_mismatch(struct sq_env *env, const struct awaited *awaited,
+                            const struct answer *answer)
+{
+    char shown[4 * SHOWN_MAX + 1] = "";
+    char text[512];
+    for (size_t i = 0, at = 0; i < answer->raw_size && i < SHOWN_MAX; i++) {
+        const unsigned char byte = (unsigned char)answer->raw[i];
+        if (byte == '\r' || byte == '\n') {
+            at += (size_t)snprintf(shown + at, 5, "\\%c", byte == '\r' ? 'r' : 'n');
+        } else {
+            at +=
+                (size_t)snprintf(shown + at, 5, byte < ' ' || byte > '~' ? "\\x%02x" : "%c", byte);
+        }
+    }
+    const char *more = answer->raw_size > SHOWN_MAX ? "..." : "";
+    if (awaited == NULL) {
+        snprintf(text, sizeof(text), "%s sent a reply without a request: %s%s", env->name, shown,
+                 more);
+    } else {
+        snprintf(text, sizeof(text),
+                 "the reply of %s does not match the request: %s must return %s. Reply%s: %s%s",
+                 env->name, expectations[awaited->expected].command,
+                 expectations[awaited->expected].response, answer->kind == 0 ? " (not RESP)" : "",
+                 shown, more);
+    }
+    env->trace->always(env, false, "process.replies", text);
 }
 
 /* Maps the error code of a response to a status. */
@@ -405,7 +566,8 @@ static void set_role(struct process *process, const struct awaited *awaited, enu
     struct sq_env *env = process->env;
     if (status == SQ_E_NOT_LEADER) {
         env->trace->role(env, SQ_ROLE_FOLLOWER);
-    } else if (status == SQ_OK && awaited->expected == EXPECT_DONE) {
+    } else if (status == SQ_OK &&
+               (awaited->expected == EXPECT_DONE || awaited->expected == EXPECT_STEP_DONE)) {
         env->trace->role(env, SQ_ROLE_LEADER);
     }
 }
@@ -429,46 +591,77 @@ static void note_error(struct process *process, const struct answer *answered, c
                      text);
 }
 
-static struct last_write *last_write_of(struct sq_env *env, struct connection *connection)
+static struct connection_state *connection_state_of(struct sq_env *env,
+                                                    struct connection *connection)
 {
     if (connection->state == NULL) {
-        connection->state = env->mem->alloc(env, sizeof(struct last_write));
-        memset(connection->state, 0, sizeof(struct last_write));
+        connection->state = env->mem->alloc(env, sizeof(struct connection_state));
+        memset(connection->state, 0, sizeof(struct connection_state));
     }
     return connection->state;
 }
 
-static void on_answer(struct process *process, struct connection *connection,
-                      const struct answer *answered, const uint64_t *words)
+/* Checks the invariant process.replies, and returns the status that the response alone implies. */
+static enum sq_status check_answer(struct process *process, const struct awaited *awaited,
+                                   const struct answer *answered, const uint64_t *words)
+{
+    struct sq_env *env = process->env;
+    if (answered->kind == '-') {
+        return status_of(answered);
+    }
+    if (!fits(awaited, answered, words)) {
+        report_mismatch(env, awaited, answered);
+        return SQ_E_CRASH; /* outcome unknown */
+    }
+    env->trace->always(env, true, "process.replies", NULL);
+    if (awaited->expected == EXPECT_ROLE) {
+        const struct answer role = first_of(answered);
+        return is_text(&role, "master") ? SQ_OK : SQ_E_NOT_LEADER;
+    }
+    if (answered->kind == '*' && answered->number > ITEMS_MAX) {
+        env->trace->note(env, SQ_NOTE_SERVER_ERROR, "too-long",
+                         "a reply has more than 65536 elements, the most that squall can check");
+        return SQ_E_CRASH;
+    }
+    return SQ_OK;
+}
+
+static void on_answer(struct process *process, struct connection_state *last,
+                      const struct awaited *awaited, const struct answer *answered,
+                      const uint64_t *words)
 {
     static uint64_t out[ITEMS_MAX + 2];
     struct sq_env *env = process->env;
-    struct awaited *awaited = (struct awaited *)connection_pop(connection);
-    struct last_write *last = last_write_of(env, connection);
-    const bool is_error = answered->kind == '-';
-    enum sq_status status = is_error ? status_of(answered) : SQ_OK;
+    last->is_for_tell = awaited->expected == EXPECT_WORDS;
+    enum sq_status status =
+        last->is_for_tell ? SQ_OK : check_answer(process, awaited, answered, words);
     struct sq_buffer result = {out, sizeof(struct sq_kv_reply)};
-    if (status == SQ_E_ABORT || awaited->expected == EXPECT_WORDS) {
-        env->trace->log(env, "answers %.*s", (int)(answered->size < 200 ? answered->size : 200),
+    if (status == SQ_E_ABORT || last->is_for_tell) {
+        env->trace->log(env, "replied %.*s", (int)(answered->size < 200 ? answered->size : 200),
                         answered->text);
+        if (answered->kind == '-') {
+            note_error(process, answered, awaited->command);
+        }
     }
-    if (is_error && (status == SQ_E_ABORT || awaited->expected == EXPECT_WORDS)) {
-        note_error(process, answered, awaited->command);
-    }
-    if (awaited->expected == EXPECT_WORDS) {
-        env->mem->free(env, awaited);
+    if (last->is_for_tell) {
         return;
     }
+    if (awaited->expected == EXPECT_ROLE) {
+        last->role = status == SQ_E_ABORT ? SQ_OK : status; /* a server without ROLE still reads */
+        return;
+    }
+    status = last->role != SQ_OK ? last->role : status;
+    last->role = SQ_OK;
     if (awaited->expected == EXPECT_COPIES) { /* for the preceding write */
-        status = last->status != SQ_OK                                             ? last->status
-                 : is_error || answered->number < env->options[OPTION_WAIT].number ? SQ_E_TIMEOUT
-                                                                                   : SQ_OK;
+        const bool is_copied =
+            status == SQ_OK && answered->number >= env->options[OPTION_WAIT].number;
+        status = last->status == SQ_OK && !is_copied ? SQ_E_TIMEOUT : last->status;
         result = (struct sq_buffer){last->result, last->result_size};
-    } else if (is_error) {
+    } else if (status != SQ_OK) {
         result.size = 0;
     } else if (awaited->expected == EXPECT_VALUE) {
         out[0] = answered->number < 0 ? 0 : strtoull(answered->text, NULL, 10);
-    } else if (awaited->expected == EXPECT_DONE && answered->kind == '+') {
+    } else if (awaited->expected == EXPECT_DONE) {
         out[0] = 0;
     } else {
         result.size = write_results(awaited, answered, words, out);
@@ -482,24 +675,36 @@ static void on_answer(struct process *process, struct connection *connection,
     } else {
         answer(process, awaited, status, &result);
     }
-    env->mem->free(env, awaited);
 }
 
 static size_t redis_receive(struct process *process, struct connection *connection,
                             const char *data, size_t size)
 {
     static uint64_t words[ITEMS_MAX];
-    struct answer answered = {.kind = 0};
+    struct sq_env *env = process->env;
+    struct connection_state *last = connection_state_of(env, connection);
     size_t used = 0;
-    while (connection->first != NULL) {
-        const size_t more = read_all(data + used, size - used, &answered, words);
-        if (more == 0) {
-            break;
+    for (;;) {
+        const struct answer answered = read_all(data + used, size - used, words);
+        if (answered.raw_size == 0) {
+            return used;
         }
-        on_answer(process, connection, &answered, words);
-        used += more;
+        used += answered.raw_size;
+        if (connection->first != NULL) {
+            struct awaited *awaited = (struct awaited *)connection_pop(connection);
+            on_answer(process, last, awaited, &answered, words);
+            env->mem->free(env, awaited);
+        } else if (answered.kind == '-') { /* a server may send one before it disconnects */
+            note_error(process, &answered, NULL);
+        } else if (!last->is_for_tell) { /* a command such as MONITOR has many responses */
+            report_mismatch(env, NULL, &answered);
+        }
     }
-    return used;
+}
+
+static void redis_closed(struct process *process, struct connection *connection)
+{
+    connection_state_of(process->env, connection)->role = SQ_OK;
 }
 
 const struct protocol_ops protocol_redis = {
@@ -507,5 +712,6 @@ const struct protocol_ops protocol_redis = {
     .transport = TRANSPORT_TCP,
     .request = redis_request,
     .receive = redis_receive,
+    .closed = redis_closed,
     .signal = redis_tell,
 };
