@@ -52,8 +52,6 @@ PERMITTED = [
          'causal-islands', breakages='*@end'),
     Rule('Isolation levels have no real-time order. A read may see an old state, and an unread write may come last.',
          ISOLATION, breakages='forgets stale drops-writes'),
-    Rule("A Maelstrom reply without a value means that the key is absent, so this store forgets everything.",
-         f'{ISOLATION} confluence', breakages='empty', stores='program'),
     Rule('A repeated write of a register is the same version to an isolation level.',
          ISOLATION, 'register rw-register', 'writes-twice'),
     Rule('Session guarantees ask whether an element is visible, not how often.',

@@ -24,6 +24,8 @@ struct row {
     uint64_t key;
     uint64_t count;
     uint64_t values[LIST_MAX];
+    uint64_t poll_end;   /* the offset after the last poll; 0: that poll was empty */
+    uint64_t poll_reads; /* breakage.reads before that poll */
 };
 
 struct node {
@@ -236,6 +238,22 @@ static void print_head(const char *line, enum sq_status status)
     }
 }
 
+/* A read of a log polls until a poll is empty. All its polls go to the same replica. */
+static struct breakage_plan plan_poll(struct node *node, sq_time now,
+                                      const struct transaction *request)
+{
+    struct row *row = find_row(node, request->steps[0].key);
+    if (row->poll_end == 0 || row->poll_end != request->steps[0].value) {
+        row->poll_reads = node->breakage.reads;
+        return breakage_plan(&node->breakage, now, request);
+    }
+    const uint64_t reads = node->breakage.reads;
+    node->breakage.reads = row->poll_reads;
+    const struct breakage_plan plan = breakage_plan(&node->breakage, now, request);
+    node->breakage.reads = reads;
+    return plan;
+}
+
 static void serve(struct node *node, const char *line)
 {
     static uint64_t results[WORDS_MAX];
@@ -249,7 +267,8 @@ static void serve(struct node *node, const char *line)
         clock_gettime(CLOCK_REALTIME, &clock);
         const sq_time now = clock.tv_sec * SECOND + clock.tv_nsec - SQ_EPOCH;
         request = parse(node, body);
-        plan = breakage_plan(&node->breakage, now, &request);
+        plan = json_is(type, "poll") ? plan_poll(node, now, &request)
+                                     : breakage_plan(&node->breakage, now, &request);
         /* The final reads retry for a minute. Slow errors make that cheaper to simulate. */
         if (plan.action == ACTION_RESPOND && now > SLOW_ERRORS_FROM) {
             nanosleep(&(struct timespec){.tv_nsec = SECOND / 4}, NULL);
@@ -264,6 +283,10 @@ static void serve(struct node *node, const char *line)
     if (is_run && status == SQ_OK) {
         breakage_patch(&node->breakage, &plan, results, patched);
         print_results(node, type, &request, patched);
+        if (json_is(type, "poll")) {
+            const struct sq_step *poll = &request.steps[0];
+            find_row(node, poll->key)->poll_end = patched[0] == 0 ? 0 : poll->value + patched[0];
+        }
     }
     printf("}}\n");
     fflush(stdout);
