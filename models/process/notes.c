@@ -13,14 +13,14 @@ static const struct {
     bool is_counted;    /* counted by process.refused, which is part of the digest */
 } refusals[REFUSAL_COUNT] = {
     [REFUSAL_CONNECT] = {"to connect to", NULL, true},
-    [REFUSAL_LOOKUP] = {"to find the machine", NULL, true},
-    [REFUSAL_RESOLVE] = {"to find the machine", NULL, false},
-    [REFUSAL_PARSE] = {"to find the machine", NULL, true},
+    [REFUSAL_LOOKUP] = {"to look up", NULL, true},
+    [REFUSAL_RESOLVE] = {"to look up", NULL, false},
+    [REFUSAL_PARSE] = {"to look up", NULL, true},
     [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
-    [REFUSAL_MAP] = {"to write through memory to the file", "writable shared mapping", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "/proc and /sys are hidden", false},
+    [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
 };
 
@@ -28,12 +28,13 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
 {
     struct sq_env *env = process->env;
     const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
-    const char *call = run_syscall_name(record->socket);
+    char name[SYSCALL_NAME_SIZE];
+    const char *call = syscall_name(record->socket, name);
     char argument[SHM_NAME];
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
-    if (reason == REFUSAL_UNSUPPORTED) {
+    if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS) {
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
                        has_detail ? ")" : "");
@@ -94,7 +95,6 @@ void note_host_error(struct process *process, const char *what, const char *why)
     char text[512];
     (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
     launch_stop(process);
-    disk_clean_own();
     process->env->trace->host_error(process->env, text);
     abort();
 }
@@ -116,9 +116,7 @@ void shm_assert_failed(const char *condition, const char *file, uint32_t line)
         (void)fprintf(stderr, "%s:%u: assertion `%s` failed\n", file, line, condition);
         abort();
     }
-    if (process->shm == NULL || process->shm->is_untracked == 0) {
-        (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
-        (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
-        note_assertion(process, &failed);
-    }
+    (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
+    (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
+    note_assertion(process, &failed);
 }

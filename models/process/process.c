@@ -14,6 +14,7 @@
  * time and its accesses to shared memory. */
 #include "process.h"
 #include "protocol/protocol.h"
+#include "../../sim/host/program.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -27,16 +28,16 @@ static const char protocol_names[] =
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_COMMAND] = {"command", SQ_OPTION_LIST, NULL, NULL,
-                        "the program and its arguments; without a path it is looked for where the "
-                        "system has its programs. A word that begins with './' is a file beside "
-                        "the scenario"},
+                        "the program and its arguments. A name without a path is searched in the "
+                        "system directories, then in PATH. A word that begins with './' is "
+                        "relative to the scenario file"},
     [OPTION_ARGUMENTS] = {"arguments", SQ_OPTION_MAP, "{}", NULL,
-                          "further arguments of single nodes, by their names"},
+                          "additional arguments for individual nodes, by node name"},
     [OPTION_ENVIRONMENT] = {"environment", SQ_OPTION_MAP, "{}", NULL,
-                            "variables of its environment, which is empty but for PATH, HOME, LANG "
-                            "and TZ"},
+                            "environment variables. By default, only PATH, HOME, LANG and TZ are "
+                            "set"},
     [OPTION_FILES] = {"files", SQ_OPTION_MAP, "{}", NULL,
-                      "names and contents of files that are on each disk from the beginning"},
+                      "names and contents of the initial files on each node's disk"},
 #define PROTOCOL_OPTION(id, ...) [OPTION_##id] = {__VA_ARGS__},
 #include "protocol/protocols.def"
 };
@@ -47,12 +48,12 @@ static const struct sq_signal signals[] = {
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_INVARIANT, "process.runs", "no program ends by itself, or stops to answer squall"},
+    {SQ_NAME_INVARIANT, "process.runs", "no program exits or crashes"},
 #define PROTOCOL_NAME(...) {__VA_ARGS__},
 #include "protocol/protocols.def"
-    {SQ_NAME_COUNTER, "process.calls", "calls of the system that squall has answered"},
+    {SQ_NAME_COUNTER, "process.calls", "system calls that squall simulated"},
     {SQ_NAME_COUNTER, "process.refused",
-     "calls that would have left the simulation, and were refused"},
+     "system calls that were refused because they would leave the simulation"},
 };
 
 static enum sq_status boot(struct sq_env *env)
@@ -60,11 +61,13 @@ static enum sq_status boot(struct sq_env *env)
     struct process *process = env->mem->alloc(env, sizeof(*process));
     memset(process, 0, sizeof(*process));
     process->env = env;
+    process->pauses = program_pauses(env);
     process->protocol = protocol_of(env);
     env->state = process;
-    if (!disk_restore(process) || !launch_start(process)) {
+    if (!disk_begin_node(process) || !launch_start(process)) {
         return SQ_E_IO;
     }
+    stream_begin(process);
     if (process->protocol->start != NULL) {
         process->protocol->start(process);
     }
@@ -82,18 +85,17 @@ static void end(struct sq_env *env)
 static void deliver(struct sq_env *env, sq_node from, const void *data, size_t size)
 {
     struct process *process = process_of(env);
+    (void)from;
     if (process->protocol->deliver != NULL) {
         process->protocol->deliver(process, data, size);
-    } else {
-        stream_deliver(process, from, data, size);
     }
     run_until_idle(process);
 }
 
+/* With this callback, a protocol's next message to the peer opens a new connection. */
 static void broken(struct sq_env *env, sq_node peer, enum sq_status how)
 {
-    stream_broken(process_of(env), peer, how);
-    run_until_idle(process_of(env));
+    (void)env, (void)peer, (void)how;
 }
 
 static void request(struct sq_env *env, const struct sq_request *request)
@@ -111,6 +113,10 @@ static void timer(struct sq_env *env, uint64_t tag)
 {
     struct process *process = process_of(env);
     if (tag == TIMER_PROGRAM) {
+        /* This may be an older timer, which was already queued when it was cancelled. */
+        if (process->timer != 0) {
+            env->clock->cancel(env, process->timer);
+        }
         process->timer = 0;
         run_until_idle(process);
     } else if (process->protocol->timer != NULL) {
@@ -129,7 +135,7 @@ static const char *refuse(const struct sq_value *values)
 {
     static struct executable program;
     return values[OPTION_COMMAND].number == 0
-               ? "command: there is none: write 'command: [redis-server]'"
+               ? "command: no program is given; for example, write 'command: [redis-server]'"
                : executable_find(values[OPTION_COMMAND].text, &program);
 }
 
@@ -143,10 +149,9 @@ const struct sq_model model_process = {
     .size = sizeof(struct sq_model),
     .name = "process",
     .version = "any program",
-    .description = "a program of this machine, unmodified, in virtual time",
+    .description = "an unmodified Linux program, run in virtual time",
     .options = options,
     .option_count = OPTION_COUNT,
-    .prepare = disk_clean,
     .boot = boot,
     .deliver = deliver,
     .request = request,

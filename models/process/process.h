@@ -6,7 +6,7 @@
 #ifndef SQUALL_MODELS_PROCESS_PROCESS_H
 #define SQUALL_MODELS_PROCESS_PROCESS_H
 
-#include "shm.h"
+#include "shm_socket.h"
 #include "squall.h"
 
 #include <sys/types.h>
@@ -25,31 +25,12 @@ enum process_option {
     OPTION_COUNT,
 };
 
-enum stream_kind {
-    STREAM_NONE,
-    STREAM_NODE,   /* to another node or to this one */
-    STREAM_CLIENT, /* to a simulated client */
-    STREAM_CONSOLE,
-};
-
-/* The peer of one of the program's sockets. */
-struct stream {
-    enum stream_kind kind;
-    sq_node peer;
-    uint64_t id;      /* id of this end, unique across all boots of the node */
-    uint64_t peer_id; /* 0: not known yet */
-    uint32_t sent;    /* messages sent by this end; `heard` counts those received */
-    uint32_t heard;
-    struct connection *client;
-};
-
 struct process {
     struct sq_env *env;
     struct shm *shm;
     pid_t pid; /* 0: no process */
-    char folder[SHM_NAME];
-    struct stream streams[SHM_SOCKETS];
-    uint64_t streams_made;
+    uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
+    struct streams *streams;
     sq_timer timer;
     sq_time timer_at;
     const struct protocol_ops *protocol;
@@ -59,6 +40,11 @@ struct process {
     size_t line_length;
     char last_line[256]; /* the last nonempty line */
     bool is_running;
+    bool awaits_input; /* it was paused, and its queued input is being delivered */
+    uint32_t pauses;   /* program_pauses() when it last ran */
+    uint32_t turns;
+    int64_t cpu_ns;                   /* real CPU time that was charged to the run */
+    int64_t reaped_cpu_ns;            /* of processes that no longer exist */
     char script_directory[PATH_SIZE]; /* of a Python script until first listed; else "" */
     char end[96];                     /* how the program ended; "": it is running */
 };
@@ -79,8 +65,11 @@ bool launch_start(struct process *process);
 void run_until_idle(struct process *process);
 void launch_stop(struct process *process);
 
-/* The name of an intercepted system call. */
-const char *run_syscall_name(uint32_t number);
+/* ---------------------------------------------------------------------------------- syscalls.c */
+
+#define SYSCALL_NAME_SIZE 32
+/* The name of a system call. For a number without a row, it is written to `buffer`. */
+const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE]);
 
 /* ------------------------------------------------------------------------------------- notes.c */
 
@@ -105,8 +94,6 @@ struct executable {
 
 /* Returns NULL if the program can run, else the reason. The text is valid until the next call. */
 const char *executable_find(const char *name, struct executable *program);
-/* TMPDIR, or /tmp. */
-const char *temporary_directory(void);
 /* Hashes the program, its interpreter, their libraries, and the files that the command names. */
 uint64_t executable_hash(const struct sq_value *command);
 
@@ -117,27 +104,20 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash);
 
 /* ------------------------------------------------------------------------------------ stream.c */
 
+/* Starts the network stack of the node. */
+void stream_begin(struct process *process);
 /* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
 uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
                      struct connection *client);
 /* Handles an outbox record about a socket. */
 void stream_record(struct process *process, const struct shm_record *record, const void *data);
-void stream_deliver(struct process *process, sq_node from, const void *data, size_t size);
-void stream_broken(struct process *process, sq_node peer, enum sq_status how);
 void stream_describe(const void *data, size_t size, char *text, size_t room);
 
 /* -------------------------------------------------------------------------------------- disk.c */
 
-/* Fills the host directory from the simulated disk. At the first boot, writes the option `files`
- * to the disk first. */
-bool disk_restore(struct process *process);
-/* Removes the directories left by squall processes that no longer exist. */
-void disk_clean(void);
-/* Also removes the directories of this process's nodes, before it exits. */
-void disk_clean_own(void);
-/* Removes the host directory of the node. */
-void disk_release(struct process *process);
-/* Starts the disk request of a thread. */
-void disk_record(struct process *process, uint32_t thread);
+/* Mounts the file system. At the first boot, creates the files of the option `files`. */
+bool disk_begin_node(struct process *process);
+/* Handles an outbox record about files. */
+void disk_record(struct process *process, const struct shm_record *record, const void *data);
 
 #endif

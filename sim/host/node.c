@@ -15,6 +15,7 @@
 #include "sim/client/connection.h"
 #include "sim/core/net.h"
 #include "sim/fault/fault.h"
+#include "sim/host/fs/fs.h"
 #include "sim/host/plugin/plugin.h"
 #include "sim/spec/model.h"
 #include "sim/host/usage.h"
@@ -299,7 +300,9 @@ static void handle(struct node *node, struct item *item)
     node->running->priority = item->priority;
     switch (item->kind) {
     case ITEM_MESSAGE:
-        if (model->deliver != NULL) {
+        if (packet->slot == NET_SLOT_KERNEL) {
+            node->kernel.ops->wake(&node->env, NULL);
+        } else if (model->deliver != NULL) {
             model->deliver(&node->env, packet->from, packet->data, packet->size);
         }
         break;
@@ -539,11 +542,19 @@ static void refuse(struct node *node, struct packet *packet, enum sq_status stat
     packet_unref(node->world->net, packet);
 }
 
+static bool is_for_kernel(const struct packet *packet)
+{
+    return packet->kind == PACKET_MESSAGE && packet->slot == NET_SLOT_KERNEL;
+}
+
 enum net_port node_port(const struct node *node, const struct packet *packet)
 {
     const bool is_awaited = packet->kind >= PACKET_REPLY && node->state == NODE_BOOTING;
     if (node->host->is_off || node->host->is_suspended) {
         return NET_PORT_OFF;
+    }
+    if (is_for_kernel(packet) && node->kernel.ops == NULL) {
+        return NET_PORT_CLOSED;
     }
     return node->state == NODE_UP || is_awaited ? NET_PORT_OPEN : NET_PORT_CLOSED;
 }
@@ -562,6 +573,12 @@ void node_receive(struct node *node, struct packet *packet)
         return;
     }
     if (packet->channel != 0 && acceptor_receive(node, packet)) {
+        packet_unref(node->world->net, packet);
+        return;
+    }
+    /* The network stack keeps the data, so a full inbox loses nothing. */
+    if (is_for_kernel(packet) &&
+        (!kernel_receive(node, packet) || node->inbox_count >= node->group->host.queue_limit)) {
         packet_unref(node->world->net, packet);
         return;
     }
@@ -605,6 +622,7 @@ void node_init(struct node *node, struct world *world, sq_node index)
 
 void node_release(struct node *node)
 {
+    fs_unmount(&node->env);
     if (node->has_heap) {
         heap_release(&node->heap);
     }
@@ -624,6 +642,7 @@ void node_reset(struct node *node, const struct spec_group *group, uint32_t grou
                   world->heap_fill);
         node->has_heap = true;
     }
+    fs_unmount(&node->env);
     heap_drop(&node->heap);
     vec_clear(&node->tasks);
     map_clear(&node->acceptor.open);
@@ -711,6 +730,7 @@ void node_renew_chance(struct node *node, uint64_t chance)
 void node_crash(struct node *node, enum sq_life how)
 {
     ASSERT(!node->is_running);
+    kernel_stop(node, how != SQ_LIFE_POWER);
     if (node->state == NODE_DOWN) {
         return;
     }
@@ -746,6 +766,7 @@ void node_crash(struct node *node, enum sq_life how)
     }
     node->role = SQ_ROLE_NONE;
     net_hang_up(node->world->net, node->index, how != SQ_LIFE_POWER);
+    fs_unmount(&node->env);
     disk_crash(node->disk);
     spec_end(node->model, &node->env);
     heap_drop(&node->heap);
@@ -759,6 +780,7 @@ void node_pause(struct node *node)
 {
     if (node->state != NODE_DOWN && !node->is_paused) {
         node->is_paused = true;
+        node->pauses++;
         cpu_stop(&node->host->cpu, node->index);
         world_life(node->world, &node->env, SQ_LIFE_PAUSE);
     }

@@ -14,6 +14,7 @@
 #include "sim/host/clock.h"
 #include "sim/host/cpu.h"
 #include "sim/host/heap.h"
+#include "sim/host/kernel.h"
 #include "sim/host/plugin/statics.h"
 #include "sim/host/supervisor.h"
 
@@ -107,6 +108,7 @@ struct node {
     uint32_t life; /* changes at every crash and boot; events of another life are stale */
     enum node_state state;
     bool is_paused;
+    uint32_t pauses;
     bool is_running; /* one of its fibers runs now, or node_run is looping */
     bool is_doomed;  /* crash as soon as the running fiber yields */
     bool main_busy;
@@ -143,9 +145,11 @@ struct node {
         *last_words; /* what its code did just before it aborts, "freed a block twice"; or NULL */
     struct supervisor supervisor;
     struct node_slot *slots;
+    struct fs *fs;       /* its open files, locks and mappings (fs/fs.h); NULL: not mounted */
     uint64_t dropped;    /* items that did not fit */
     struct text unended; /* what it has printed of a line */
     struct acceptor acceptor;
+    struct kernel kernel;
 };
 
 #define NODE_WARM_BYTES (offsetof(struct node, heap.free) + 24 * sizeof(void *))
@@ -227,6 +231,16 @@ struct task *task_find(struct node *node, sq_fiber fiber);
 sq_fiber task_id(const struct task *task);
 void node_post(struct node *node, struct item item);
 struct stub *node_stub(struct node *node, uint32_t group);
+
+/* Something that takes no time happens on the running fiber. In a loop that never lets go of it the
+ * run is over, and the fiber does not come back. */
+static inline void env_step(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    if (!world_step(node->world, &node->env)) {
+        task_block(node->running);
+    }
+}
 
 /* env.c: fills node->env with the tables. */
 void env_init(struct node *node);

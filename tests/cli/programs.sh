@@ -67,7 +67,7 @@ load: {all: {rate: 1/s}}
 checks: [{always: {invariant: process.runs}}]
 END
 expect 2 "this scenario runs programs on this machine .*Pass --allow-processes" -- squall run ticking.yaml --out ticking
-expect 0 'sound' -- squall check ticking.yaml
+expect 0 'valid' -- squall check ticking.yaml
 expect 0 'same [0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
 expect 2 "still' is linked statically, so squall cannot load its library into it" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./still]'
@@ -76,7 +76,7 @@ __asm__(".section .note.go.buildid,\"a\",@note\n.long 4, 4, 4\n.asciz \"Go\"\n.b
 int main(void) { return 0; }
 END
 cc -o going going.c && cp "ticking$$" somebodys && chmod u+s somebodys
-expect 2 "going' is written in Go, whose threads and clocks go past the C library" -- \
+expect 2 "going' is a Go program; squall does not support those" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./going]'
 expect 2 "somebodys' runs as another user \(setuid\)" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./somebodys]'
@@ -143,7 +143,7 @@ int main(int count, char **words)
     usleep(250000);
     MUST(read(timer, &times, 8) == 8 && times == 2);
     MUST(epoll_wait(epoll, &event, 1, 40) == 0 && epoll_wait(epoll, &event, 1, 20) == 1);
-    MUST(epoll_wait(epoll, &event, 1, 20) == 0 && epoll_wait(epoll, &event, 1, 100) == 1);
+    MUST(epoll_wait(epoll, &event, 1, 120) == 0); /* Linux has no further edge until the timer is read */
     MUST(read(timer, &times, 8) == 8 && times == 2 && read(timer, &times, 8) == 8 && times == 1);
     sigaddset(&set, SIGUSR1);
     sigaddset(&set, SIGTERM);
@@ -163,7 +163,7 @@ int main(int count, char **words)
     MUST(wait(&state) > 0 && WTERMSIG(state) == SIGABRT);
     MUST(pthread_create(&thread, NULL, mark, NULL) == 0);
     while (!is_marked) continue; /* as threads do that have a processor each */
-    MUST(strcmp(strcat(getcwd(path, 99), "/file"), "/proc/self/fd/4095/file") == 0); /* the same in each run */
+    MUST(strcmp(strcat(getcwd(path, 99), "/file"), "/squall-node/file") == 0); /* the same in each run */
     int file = open(path, O_RDWR | O_CREAT, 0600);
     MUST(pwritev2(file, &(struct iovec){"file", 4}, 1, 3, 0) == 4 && preadv(file, &(struct iovec){text, 9}, 1, 3) == 4);
     MUST(strcmp(text, "file") == 0 && chmod("file", 0640) == 0 && stat("file", &status) == 0 && status.st_mode % 512 == 0640);
@@ -219,12 +219,12 @@ if [ -n "$own" ]; then
 fi
 holds 'nothing leaves the simulation' [ "$(wc -l <heard)" -eq 1 ]
 kill $listener_pid
-expect 2 "the program 'nowhere' is not on this machine" -- \
+expect 2 "the program 'nowhere' was not found" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[nowhere]'
 mkdir own-programs && cp "ticking$$" own-programs/ticks
 expect 0 ' pass' -- env PATH="$PWD/own-programs:$PATH" \
     squall replay ticking.yaml --seed 1 --allow-processes --set 'system.options.command=[ticks]'
-expect 1 'process.runs at 1.* n[12] ended with status 3; the last line that it printed: [0-3]+/.*ticking[0-9]+ on 0 is tired' -- \
+expect 1 'process.runs at 1.* n[12] exited with status 3; its last output: [0-3]+/.*ticking[0-9]+ on 0 is tired' -- \
     taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" squall replay ticking.yaml --seed 1 --allow-processes --set "system.options.command=[./ticking$$, end]"
 # Whoever kills squall kills its programs.
 squall replay ticking.yaml --seed 1 --allow-processes --set time.limit=100000s >/dev/null 2>&1 &
