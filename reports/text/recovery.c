@@ -169,8 +169,8 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!print_verdicts(results, outcome, out, err)) {
         return false;
     }
-    fputs("    Means cover the time after the trigger. Goodput is relative to a control run "
-          "without it.\n",
+    fputs("    Means cover the time after the trigger. Goodput is relative to a run without the "
+          "trigger.\n",
           out);
     print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);
