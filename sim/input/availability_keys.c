@@ -8,8 +8,8 @@
         .name = "mttf", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
         .object = &mean_law_object, .max = CENTURY,                                                \
         .description = "Mean time to failure (MTTF) of " owner                                     \
-                       ". A duration is the mean of an exponential distribution, and a mapping "   \
-                       "is any distribution",                                                      \
+                       ". A plain duration gives the mean of an exponential distribution. For "    \
+                       "another distribution, write a mapping of its parameters",                  \
         .example = (usual)                                                                         \
     }
 #define MTTR_KEY(owner, usual)                                                                     \
@@ -17,8 +17,8 @@
         .name = "mttr", .form = SCHEMA_EITHER, .type = SCHEMA_DURATION,                            \
         .object = &mean_law_object, .max = CENTURY,                                                \
         .description = "Mean time to repair (MTTR) of " owner                                      \
-                       ". A duration is the mean of an exponential distribution, and a mapping "   \
-                       "is any distribution",                                                      \
+                       ". A plain duration gives the mean of an exponential distribution. For "    \
+                       "another distribution, write a mapping of its parameters",                  \
         .example = (usual)                                                                         \
     }
 
@@ -76,7 +76,7 @@ static const struct schema_key placement_keys[] = {
      .min = 1,
      .max = 10000000,
      .description =
-         "Number of failures sampled per seed. The placement is resampled after every 100",
+         "Number of failures sampled per seed. A new placement is drawn after every 100 failures",
      .example = "20000"},
 };
 static const struct schema_object placement_object = OBJECT("placement", placement_keys);
@@ -245,38 +245,43 @@ static const struct schema_key episode_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "Time from the end of the warm-up, when the machines that are already down "
-                    "fail, to the earliest transition",
+     .description = "Time that the system gets to settle before the measured failure or repair. "
+                    "This time starts at the end of the warm-up, when squall stops the machines "
+                    "that begin as down",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .max = DAY,
-     .description = "Period after 'settle' in which the transition occurs, at a random time",
+     .description = "Period after 'settle' in which the measured failure or repair occurs, at a "
+                    "random time",
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Time for which clients are observed after the transition. A system that has "
-                    "not recovered by then fails the check metastable-candidate",
+     .description = "Time for which clients are observed after the measured failure or repair. "
+                    "A system that has not recovered by then fails the check "
+                    "metastable-candidate",
      .example = "20s"},
     {.name = "pilot",
      .type = SCHEMA_COUNT,
      .initial = "4",
      .min = 2,
      .max = 1000,
-     .description = "Number of pilot episodes per class of transition. They are the same for all "
-                    "seeds, and decide how the other episodes are allocated",
+     .description = "Number of pilot episodes (short trial runs) per class of failure or "
+                    "repair. The pilot episodes are the same for all seeds, and decide how many "
+                    "further episodes each class gets",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "40",
      .min = 2,
      .max = 10000,
-     .description = "Number of episodes per seed. Each class gets two, and the rest go where they "
-                    "narrow the confidence interval most",
+     .description = "Number of episodes (short runs around one failure or repair) per seed. "
+                    "Each class of failure or repair gets two episodes, and the rest go to the "
+                    "classes where they narrow the confidence interval most",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -333,14 +338,15 @@ static const struct schema_key detector_keys[] = {
     {.name = "gauge",
      .type = SCHEMA_TEXT,
      .description =
-         "Gauge in which a model reports how many nodes it considers up. Use it instead of 'load'",
+         "Gauge in which a model reports how many nodes it considers up. Use 'gauge' instead of "
+         "'load'",
      .example = "balancer.available"},
     {.name = "atLeast",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = INT64_MAX,
-     .description = "The detector reports down while the gauge is below this value, and up before "
-                    "its first value",
+     .description = "The detector reports down while the gauge is below this value, and reports "
+                    "up until the gauge has its first value",
      .example = "3"},
 };
 static const struct schema_object detector_object = OBJECT("detector", detector_keys);
@@ -363,8 +369,8 @@ static const struct schema_key availability_keys[] = {
      .min = 1,
      .max = CENTURY,
      .description =
-         "For user-uptime: a user who sends no request for this long counts as inactive. Default: "
-         "the 99th percentile of the time between two operations of one user",
+         "For the metric 'user-uptime', a user who sends no request for this long counts as "
+         "inactive. Default: the 99th percentile of the time between two operations of one user",
      .example = "30s"},
     {.name = "detector",
      .form = SCHEMA_OBJECT,
@@ -405,8 +411,9 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_LIST,
      .object = &machine_object,
      .description =
-         "MTTF and MTTR of each machine, if they differ. Use it instead of 'mttf' and 'mttr'. The "
-         "machines may share only zones and groups (estimators exact and decompose)",
+         "MTTF and MTTR of each machine, if they differ. Use 'each' instead of 'mttf' and "
+         "'mttr'. The machines must be independent, apart from shared zones and groups "
+         "(estimators exact and decompose)",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -419,8 +426,8 @@ static const struct schema_key availability_keys[] = {
     {.name = "zones",
      .form = SCHEMA_OBJECT,
      .object = &fleet_zones_object,
-     .description = "Zones that fail and are repaired. The replicas are spread over them evenly, "
-                    "for any number of nodes. They replace 'system.zones'",
+     .description = "Zones that fail and are repaired. The replicas are spread over them "
+                    "evenly, for any number of nodes. These zones replace 'system.zones'",
      .example = "{count: 3, mttf: 1y, mttr: 2h}"},
     {.name = "groups",
      .form = SCHEMA_ONE_OR_MANY,
@@ -437,8 +444,9 @@ static const struct schema_key availability_keys[] = {
      .example = "1%"},
     {.name = "correlation",
      .type = SCHEMA_PERCENT,
-     .description = "Correlation between two machines, in a beta-binomial distribution of the "
-                    "number that are down. It is a static model (estimator exact only)",
+     .description = "Correlation between the states (up or down) of any two machines. The "
+                    "number of machines that are down then has a beta-binomial distribution. "
+                    "This model is static (estimator exact only)",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
@@ -463,21 +471,22 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &precision_object,
-     .description = "Stop running seeds of a configuration when its estimate is this precise. At "
-                    "least 30 outages must have been observed, none with over 5% of the total "
-                    "weight. Default: run all seeds",
+     .description = "Stop running seeds of a configuration when its estimate is this precise. "
+                    "At least 30 outages must have been observed, and no single outage may "
+                    "contribute over 5% of the estimate. Default: run all seeds",
      .example = "{halfWidth: 10%, confidence: 95%}"},
     {.name = "episodes",
      .form = SCHEMA_OBJECT,
      .object = &episode_object,
-     .description = "Timing and number of the runs of the real code around each transition "
-                    "(estimator decompose)",
+     .description = "Timing and number of the runs of the real code around each machine failure "
+                    "or repair (estimator 'decompose')",
      .example = "{settle: 5s, window: 20s, count: 40}"},
     {.name = "validate",
      .form = SCHEMA_OBJECT,
      .object = &validate_object,
-     .description = "Also run the real code for a long time with accelerated failures, and compare "
-                    "the downtime that clients observe with the decomposition at the same rates",
+     .description = "Also run the real code for a long time with accelerated failures, and "
+                    "compare the downtime that clients observe with the estimate of 'estimator: "
+                    "decompose' at the same failure rates",
      .example = "{mttf: 10m, mttr: 60s, duration: 1h}"},
 };
 const struct schema_object availability_object = OBJECT("availability", availability_keys);

@@ -46,14 +46,16 @@ static const struct schema_key time_keys[] = {
      .initial = "1m",
      .min = 1000000,
      .max = DAY,
-     .description = "Limit on the real CPU time of a run. A run that exceeds it is 'unknown'",
+     .description = "Limit on the real CPU time of a run. A run that exceeds the limit has the "
+                    "result 'unknown'",
      .example = "20s"},
     {.name = "eventLimit",
      .type = SCHEMA_COUNT,
      .initial = "50000000",
      .min = 1,
      .max = 1000000000000,
-     .description = "Limit on the number of events in a run. A run that exceeds it is 'unknown'",
+     .description = "Limit on the number of events in a run. A run that exceeds the limit has "
+                    "the result 'unknown'",
      .example = "50000000"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -77,9 +79,9 @@ static const struct schema_key root_keys[] = {
      .example = "2"},
     {.name = "extends",
      .type = SCHEMA_TEXT,
-     .description = "Base scenario to inherit from, relative to this file. It supplies the keys "
-                    "that this file omits. Lists are replaced, not merged. Files named by "
-                    "'samples' and 'replay' are also read",
+     .description = "Base scenario to inherit from, relative to this file. The base supplies "
+                    "the keys that this file omits. A list in this file replaces the base's "
+                    "list. Files that the base names in 'samples' and 'replay' are also read",
      .example = "base.yaml"},
     {.name = "name",
      .is_usual = true,
@@ -90,7 +92,8 @@ static const struct schema_key root_keys[] = {
     {.name = "formerName",
      .type = SCHEMA_NAME,
      .description = "name of the scenario before it was renamed. A symbolic link with this name "
-                    "runs the scenario under it, and --baseline finds results stored under it",
+                    "runs the scenario under the former name, and --baseline finds results "
+                    "stored under the former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
@@ -125,10 +128,11 @@ static const struct schema_key root_keys[] = {
      .object = &region_object,
      .description =
          "Named locations of nodes and clients. Latency between two regions comes from "
-         "'network.links', as in {between: [virginia, ireland], latency: 34ms}. Otherwise it is "
-         "twice the travel time of light in fiber along the great circle. A configured latency "
-         "must not be faster than light. If no region has coordinates or links, all are at one "
-         "site, like racks: {rack-1: {}, rack-2: {}}. Results are broken down by client region",
+         "'network.links', as in {between: [virginia, ireland], latency: 34ms}. Without such a "
+         "link, the latency is twice the travel time of light in fiber along the great circle. "
+         "A configured latency must not be faster than light. If no region has coordinates or "
+         "links, all regions are at one site and can stand for racks: {rack-1: {}, rack-2: {}}. "
+         "Results are broken down by client region",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
@@ -172,8 +176,8 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .object = &swarm_object,
      .initial = "false",
-     .description = "Swarm testing: each seed enables random faults. 'squall replay' shows the "
-                    "faults that a seed enabled",
+     .description = "Swarm testing: each seed enables a random subset of the faults. 'squall "
+                    "replay' shows the faults that a seed enabled",
      .example = "{faults: [kill, partition, loss], quorum: true}"},
     {.name = "checks",
      .is_usual = true,
@@ -187,7 +191,7 @@ static const struct schema_key root_keys[] = {
      .choices = "pass",
      .object = &expect_object,
      .initial = "pass",
-     .description = "Expected result of the campaign",
+     .description = "Expected result of the campaign (all runs of the scenario)",
      .example = "{violated: [no-lost-acked-write]}"},
     {.name = "knownDefects",
      .form = SCHEMA_LIST,
@@ -197,9 +201,10 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .has_pairs = true,
-     .description = "Unmet requests to tolerate. They do not make the campaign unknown, but the "
-                    "summary still lists them. An entry is KIND or 'KIND: SUBJECT', and a subject "
-                    "may contain '*'. The kinds follow, with their subjects in parentheses"
+     .description = "Requests that squall may leave unmet. An accepted request does not make the "
+                    "result 'unknown', but the summary still lists the request. An entry is KIND "
+                    "or 'KIND: SUBJECT', and a subject may contain '*'. The kinds follow, with "
+                    "their subjects in parentheses"
 #define UNMET(kind, word, description) ".\n      " word ": " description
 #include "sim/spec/unmet.def"
      ,
@@ -207,9 +212,10 @@ static const struct schema_key root_keys[] = {
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
-     .description = "Recovery test for metastable failures. It runs four variants of every seed to "
-                    "determine whether the system recovers without mitigation. A system that does "
-                    "not recover violates the check metastable, permanent, degraded or unstable",
+     .description = "Recovery test for metastable failures. The test runs four variants of "
+                    "every seed to determine whether the system recovers without mitigation. A "
+                    "system that does not recover violates the check metastable, permanent, "
+                    "degraded or unstable",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
@@ -221,22 +227,20 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "Pass/fail limits on metrics, as in k6. 'squall list metrics' describes each metric and "
-         "its syntax. Examples:\n"
-         "      failures: percentage of failed operations, like http_req_failed. "
-         "failures{status:timeout} counts one error ('squall list errors').\n"
-         "      violations: percentage of seeds that violate a check.\n"
-         "      @ 95%: test the bound of the 95% confidence interval.\n"
-         "      {cell:TEXT}: apply only to cells whose label contains TEXT.\n"
-         "      {cell:TEXT,than:TEXT}: test the first cell minus the second on the same seeds, for "
+         "Pass/fail limits on metrics, as in k6. 'squall list metrics' describes each metric "
+         "and its syntax. Examples:\n      failures: percentage of failed operations, like "
+         "http_req_failed. failures{status:timeout} counts one error ('squall list "
+         "errors').\n      violations: percentage of seeds that violate a check.\n      @ 95%: "
+         "test the bound of the 95% confidence interval.\n      {cell:TEXT}: apply only to "
+         "configurations whose label contains TEXT.\n      {cell:TEXT,than:TEXT}: test the "
+         "difference between two configurations ('cell' minus 'than') on the same seeds, for "
          "availability, unavailability and downtime "
-         "(\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\").\n"
-         "      {region:ireland}: count only the clients in that region.\n"
-         "      gauge{name:x}, counter{name:x}: values that a model reports, with the optional "
-         "tags node:, from: and until:.\n"
-         "      unavailability{service:x}, downtime{service:x}: availability estimates, with the "
-         "optional tags machines:, cell:, method: and against:exact.\n"
-         "      loss{service:x}: probability of data loss of a placement",
+         "(\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
+         "95%\").\n      {region:ireland}: count only the clients in that region.\n      "
+         "gauge{name:x}, counter{name:x}: values that a model reports, with the optional tags "
+         "node:, from: and until:.\n      unavailability{service:x}, downtime{service:x}: "
+         "availability estimates, with the optional tags machines:, cell:, method: and "
+         "against:exact.\n      loss{service:x}: probability of data loss of a placement",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
@@ -257,14 +261,15 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Parameter sweep: key paths, each with values to try. Every combination is one "
-         "configuration (cell). Cell labels show the end of the path, or of WORDS in 'WORDS=PATH'",
+         "configuration (cell). A configuration's label shows the last part of each path. Write "
+         "'WORDS=PATH' to take the label from WORDS instead",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Named groups of sweep paths that vary together. Their first values form one "
-                    "configuration, their second values the next, and so on. A key of 'labels' in "
-                    "the group names the cells",
+     .description = "Named groups of sweep paths that vary together. Their first values form "
+                    "one configuration, their second values the next, and so on. If a group "
+                    "includes a key of 'labels', the values of that key name the configurations",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

@@ -29,49 +29,56 @@ static const struct schema_key always_keys[] = {
     {.name = "sql",
      .type = SCHEMA_TEXT,
      .description =
-         "SQL query to run on each node's SQLite database. It can be SELECT, WITH, VALUES or a "
-         "read-only PRAGMA (integrity_check, foreign_key_check). It sees committed data, as a new "
-         "process would if the node were killed at that moment. It does not affect the run",
+         "SQL query to run on each node's SQLite database. The query can be SELECT, WITH, "
+         "VALUES or a read-only PRAGMA (integrity_check, foreign_key_check). The query sees "
+         "committed data, as a new process would if the node were killed at that moment. The "
+         "query does not affect the run",
      .example = "SELECT key FROM kv WHERE value < 0"},
     {.name = "returns",
      .type = SCHEMA_CHOICE,
      .choices = "nothing",
-     .description = "Require that the query returns no rows (sql). This is the default",
+     .description = "Require that the query returns no rows (for a check with an 'sql' query). "
+                    "This is the default",
      .example = "nothing"},
     {.name = "equals",
      .type = SCHEMA_TEXT,
-     .description = "Required value of the first column (sql). The query must return rows, and "
-                    "each must have this number or text",
+     .description = "Required value in the first column of the result of the 'sql' query. The "
+                    "query must return rows, and each must have this number or text",
      .example = "0"},
     {.name = "atMost",
      .type = SCHEMA_TEXT,
      .description =
-         "Maximum value of the first column (sql). The query must return at least one row",
+         "Maximum value in the first column of the result of the 'sql' query. The query must "
+         "return at least one row",
      .example = "100"},
     {.name = "atLeast",
      .type = SCHEMA_TEXT,
      .description =
-         "Minimum value of the first column (sql). The query must return at least one row",
+         "Minimum value in the first column of the result of the 'sql' query. The query must "
+         "return at least one row",
      .example = "1"},
     {.name = "database",
      .type = SCHEMA_TEXT,
-     .description = "Database file name, for nodes with several databases (sql)",
+     .description = "Database file name, for nodes with several databases (for a check with an "
+                    "'sql' query)",
      .example = "store.db"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "Nodes whose databases are queried (sql). Default: all nodes",
+     .description = "Nodes whose databases are queried (for a check with an 'sql' query). "
+                    "Default: all nodes",
      .example = "{group: store}"},
     {.name = "every",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = 365 * DAY,
-     .description = "Interval between queries (sql). The query also runs at the end of the run. A "
-                    "node that does not have the table yet is skipped",
+     .description = "Interval between queries (for a check with an 'sql' query). The query also "
+                    "runs at the end of the run. A node that does not have the table yet is "
+                    "skipped",
      .example = "500ms"},
     {.name = "afterRestart",
      .type = SCHEMA_BOOLEAN,
-     .description = "Also query a node after each restart (sql)",
+     .description = "Also query a node after each restart (for a check with an 'sql' query)",
      .example = "true"},
     {.name = "plugin",
      .type = SCHEMA_TEXT,

@@ -28,7 +28,8 @@ static const struct schema_key sometimes_keys[] = {
     {.name = "probe",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Coverage probe that at least one seed must reach",
+     .description = "Coverage probe (a named event in the model) that at least one run must "
+                    "reach",
      .example = "raft.leader-changed"},
 };
 static const struct schema_object sometimes_object = OBJECT("sometimes", sometimes_keys);
@@ -37,14 +38,14 @@ static const struct schema_key eventually_keys[] = {
     {.name = "predicate",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Recovery condition, which must hold until the end. It compares the success "
-                    "rate with that before the first fault",
+     .description = "Recovery condition, which must hold until the end. The condition compares "
+                    "the current success rate with the success rate before the first fault",
      .example = "goodput >= 0.9 * baseline"},
     {.name = "after",
      .type = SCHEMA_CHOICE,
      .choices = "last-fault",
      .initial = "last-fault",
-     .description = "Event from which the time limit counts",
+     .description = "Event from which the time limit 'within' is measured",
      .example = "last-fault"},
     {.name = "within",
      .type = SCHEMA_DURATION,
@@ -56,14 +57,14 @@ static const struct schema_key eventually_keys[] = {
     {.name = "for",
      .type = SCHEMA_DURATION,
      .max = DAY,
-     .description = "Time for which the condition must hold. It must fit in 'within'. Default: one "
-                    "availability window",
+     .description = "Time for which the condition must hold. This time must not exceed "
+                    "'within'. Default: the value of 'availability.window'",
      .example = "5s"},
     {.name = "minBaseline",
      .type = SCHEMA_PERCENT,
      .initial = "90%",
-     .description = "Minimum success rate before the first fault. Below it the system was already "
-                    "unhealthy, and the result of the check is unknown",
+     .description = "Minimum success rate before the first fault. Below this rate the system "
+                    "was already unhealthy, and the result of the check is unknown",
      .example = "90%"},
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -78,19 +79,20 @@ static const struct schema_key check_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_TEXT,
      .object = &always_object,
-     .description = "Invariant that must hold at all times. A plain name selects that check, as in "
-                    "'always: bank'",
+     .description = "Invariant that must hold at all times. The value can be just the name of a "
+                    "built-in check: 'always: bank' enables the check 'bank'",
      .example = "{invariant: raft.election-safety}"},
     {.name = "sometimes",
      .form = SCHEMA_OBJECT,
      .object = &sometimes_object,
-     .description = "Coverage check. At least one seed of the campaign must reach the probe",
+     .description = "Coverage check. At least one run must reach the given coverage probe, a "
+                    "named event in the model",
      .example = "{probe: raft.leader-changed}"},
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
      .object = &eventually_object,
-     .description = "Liveness check. The condition must hold again after the last fault, and then "
-                    "until the end",
+     .description = "Liveness check. The condition must hold again after the last fault, and "
+                    "keep holding until the end of the run",
      .example = "{predicate: goodput >= 0.9 * baseline, within: 10s}"},
 };
 const struct schema_object check_object = OBJECT("check", check_keys);
@@ -103,23 +105,26 @@ const struct schema_object check_object = OBJECT("check", check_keys);
 
 static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
-                  "Configurations that must recover without mitigation. Each text matches part of "
-                  "a cell label. 'all' matches every configuration that is not named here",
+                  "Configurations that must recover without mitigation. Each entry selects the "
+                  "configurations whose label contains that text. 'all' matches every "
+                  "configuration that is not named here",
                   "[maxAttempts=1]"),
     VERDICT_CELLS("metastable", "Configurations that must recover only with mitigation",
                   "[rate=280/s maxAttempts=2]"),
-    VERDICT_CELLS("unstable", "Configurations that are overloaded without the trigger", "all"),
+    VERDICT_CELLS("unstable", "Configurations that are overloaded even without the "
+                              "triggering fault or load", "all"),
     VERDICT_CELLS("permanent", "Configurations that do not recover even with mitigation",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
-                  "Configurations that recover only in part. Their goodput stays between 50% and "
-                  "100% of the control run's",
+                  "Configurations that recover only in part. Their goodput stays between 50% "
+                  "and 100% of the goodput of the control run, which has no trigger",
                   "[replicas=3]"),
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Percentage of seeds that must have an expected verdict. It applies to each "
-                    "configuration. A configuration can be listed under several verdicts",
+     .description = "Percentage of seeds that must have an expected verdict. Each configuration "
+                    "must reach this percentage separately. A configuration can be listed under "
+                    "several verdicts",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -139,8 +144,9 @@ static const struct schema_key expect_keys[] = {
     {.name = "cells",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Configurations in which the failure is expected. Each text matches part of a "
-                    "cell label. The other configurations must pass",
+     .description = "Configurations in which the failure is expected. Each entry selects the "
+                    "configurations whose label contains that text. The other configurations "
+                    "must pass",
      .example = "[maxAttempts=unlimited]"},
     {.name = "verdicts",
      .form = SCHEMA_OBJECT,
@@ -152,14 +158,16 @@ static const struct schema_key expect_keys[] = {
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Explanations shown next to the verdicts. Each sentence maps to parts of the "
-                    "cell labels that it applies to. The longest match wins. A configuration "
-                    "without a match shows the explanation of its retry preset",
+     .description = "Explanations shown next to the verdicts. Each key is an explanation, and "
+                    "its value lists parts of the labels of the configurations that it "
+                    "explains. The longest match wins. A configuration without a match shows "
+                    "the explanation of its retry preset",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
      .description =
-         "Text that the model's version must contain. The scenario is skipped for other versions",
+         "Text that the version string of the tested model or library must contain. The "
+         "scenario is skipped for other versions",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -173,12 +181,13 @@ static const struct schema_key known_keys[] = {
     {.name = "library",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Text that the model's version must contain",
+     .description = "Text that the version string of the tested model or library must contain",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Description of the bug, and where it is reported",
+     .description = "Description of the known bug, with a reference to its bug report if there "
+                    "is one",
      .example = "a snapshot forgets the vote"},
 };
 const struct schema_object known_object = OBJECT("knownDefect", known_keys);
@@ -199,15 +208,17 @@ static const struct schema_key probe_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "30%",
      .description =
-         "Percentage of the load that is kept (shed). Choose a value below the hidden capacity",
+         "Percentage of the load that the mitigation 'shed' keeps. Choose a load low enough for "
+         "the system to serve it even while retries multiply the work",
      .example = "30%"},
     {.name = "for",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "Duration of the mitigation. An inconclusive one is rerun 4 and then 16 times "
-                    "as long. A restart has no duration",
+     .description = "Duration of the mitigation. If the result is inconclusive, squall repeats "
+                    "the run with a mitigation 4 and then 16 times as long. A restart has no "
+                    "duration",
      .example = "30s"},
 };
 static const struct schema_object probe_object = OBJECT_SHORT("probe", probe_keys, "kind");
@@ -236,8 +247,9 @@ static const struct schema_key metastability_keys[] = {
     {.name = "trigger",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Faults and loads that form the trigger. The control run omits them. Default: "
-                    "all faults, and all loads that start and end within the run",
+     .description = "Faults and loads that form the trigger, the temporary disturbance to "
+                    "recover from. A control run without them serves as the comparison. "
+                    "Default: all faults, and all loads that start and end within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",
      .form = SCHEMA_EITHER,
@@ -253,7 +265,8 @@ static const struct schema_key metastability_keys[] = {
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
      .description =
-         "Goodput condition for recovery. It counts the operations that succeed within one timeout",
+         "Goodput condition for recovery. Goodput here counts only the operations that succeed "
+         "within one timeout",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,
@@ -272,15 +285,16 @@ static const struct schema_key metastability_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "Time limit for recovery after the trigger or mitigation. A run that misses it "
-                    "continues for twice as long before it counts as not recovered",
+     .description = "Time limit for recovery after the trigger or mitigation. A run that misses "
+                    "the limit continues for twice as long before it counts as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,
      .object = &gate_object,
-     .description = "Sequential test of the non-recovery rate (Wald's SPRT). Configurations that "
-                    "must be stable are evaluated by that rate instead of run by run. The test "
-                    "adds seeds until it accepts or rejects, up to 'seeds'",
+     .description = "Sequential test of the non-recovery rate (Wald's SPRT). Configurations "
+                    "that must be stable are evaluated by their percentage of runs that do not "
+                    "recover, instead of run by run. The test adds seeds until it accepts or "
+                    "rejects, up to 'seeds'",
      .example = "{accept: 1%, reject: 10%, error: 1%}"},
 };
 const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);

@@ -28,7 +28,8 @@ static const struct schema_key queue_keys[] = {
      .initial = "none",
      .min = 1,
      .max = DAY,
-     .description = "Maximum time in the queue. The operation then fails with 'overloaded'",
+     .description = "Maximum time that an operation waits in the client's queue. An operation "
+                    "that waits longer fails with 'overloaded'",
      .example = "200ms"},
 };
 static const struct schema_object queue_object = OBJECT("clientQueue", queue_keys);
@@ -42,7 +43,7 @@ static const struct schema_key hedging_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description = "Enable hedged requests. The client sends a request again before the first "
-                    "attempt has a response. Cannot be combined with retries",
+                    "attempt has a response. Hedging cannot be combined with retries",
      .example = "true"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -62,9 +63,10 @@ static const struct schema_key hedging_keys[] = {
      .word = "none",
      .initial = "none",
      .description =
-         "Latency percentile to use instead of hedgingDelay. It is measured over the client's last "
-         "1000 attempts (The Tail at Scale: 95%; Finagle's backup requests). hedgingDelay applies "
-         "until there are enough samples for one to exceed the percentile (20 for 95%)",
+         "Latency percentile after which a hedged request is sent. The percentile replaces "
+         "'hedgingDelay' and is measured over the client's last 1000 attempts (The Tail at "
+         "Scale: 95%; Finagle's backup requests). hedgingDelay applies until there are enough "
+         "samples for one to exceed the percentile (20 for 95%)",
      .example = "95%"},
     {.name = "nonFatal",
      .form = SCHEMA_LIST,
@@ -83,8 +85,9 @@ static const struct schema_key breaker_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Enable the circuit breaker, modelled on resilience4j. After too many failures "
-                    "it opens, and attempts fail immediately with 'temporarily-unavailable'",
+     .description = "Enable the circuit breaker, modelled on resilience4j. After too many "
+                    "failures the breaker opens, and attempts fail immediately with "
+                    "'temporarily-unavailable'",
      .example = "true"},
     {.name = "scope",
      .type = SCHEMA_CHOICE,
@@ -96,10 +99,10 @@ static const struct schema_key breaker_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "retried|final",
      .initial = "retried",
-     .description = "Handling of a blocked attempt. Values:\n"
-                    "      retried: it is retried after a backoff, like 'temporarily-unavailable' "
-                    "(resilience4j).\n"
-                    "      final: the operation fails (.NET)",
+     .description = "Handling of an attempt that the open circuit breaker blocks. "
+                    "Values:\n      retried: the attempt is retried after a backoff, like "
+                    "'temporarily-unavailable' (resilience4j).\n      final: the operation "
+                    "fails (.NET)",
      .example = "final"},
     {.name = "slidingWindowType",
      .type = SCHEMA_CHOICE,
@@ -169,9 +172,10 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
-                    "as in HTTP/1.1, and further attempts wait for a free one. The connections of "
-                    "'connection' carry any number of attempts",
+     .description = "Size of the connection pool. Each connection carries one in-flight "
+                    "attempt, as in HTTP/1.1, and further attempts wait for a free one. In "
+                    "contrast, the connections that 'client.connection' simulates carry any "
+                    "number of attempts",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -220,7 +224,8 @@ static const struct schema_key pacing_keys[] = {
      .initial = "2",
      .min = 1000,
      .max = 1000000,
-     .description = "Attempts allowed per accepted request (throttling). The SRE book uses K = 2",
+     .description = "Attempts allowed per accepted request (limiter type 'throttling'). The SRE "
+                    "book uses K = 2",
      .example = "1.1"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -228,33 +233,37 @@ static const struct schema_key pacing_keys[] = {
      .min = NS_PER_S,
      .max = DAY,
      .description =
-         "Window for counting requests and accepts (throttling). The SRE book uses 2 minutes",
+         "Window for counting requests and accepts (limiter type 'throttling'). The SRE book "
+         "uses 2 minutes",
      .example = "2m"},
     {.name = "beta",
      .type = SCHEMA_DECIMAL,
      .initial = "0.7",
      .min = 0,
      .max = 999,
-     .description = "Factor applied to the rate after an 'overloaded' response (adaptive)",
+     .description = "Factor that multiplies the send rate after an 'overloaded' response "
+                    "(limiter type 'adaptive')",
      .example = "0.7"},
     {.name = "scaleConstant",
      .type = SCHEMA_DECIMAL,
      .initial = "0.4",
      .min = 1,
      .max = 100000,
-     .description = "CUBIC scale constant (adaptive). It sets how fast the rate recovers",
+     .description = "CUBIC scale constant (limiter type 'adaptive'). The constant sets how fast "
+                    "the send rate recovers after throttling",
      .example = "0.4"},
     {.name = "smoothing",
      .type = SCHEMA_DECIMAL,
      .initial = "0.8",
      .min = 1,
      .max = 1000,
-     .description = "Weight of the last half second in the measured rate (adaptive)",
+     .description = "Weight of the last half second in the measured rate (limiter type "
+                    "'adaptive')",
      .example = "0.8"},
     {.name = "minRate",
      .type = SCHEMA_RATE,
      .initial = "0.5/s",
-     .description = "Minimum send rate (adaptive)",
+     .description = "Minimum send rate (limiter type 'adaptive')",
      .example = "0.5/s"},
 };
 static const struct schema_object pacing_object = OBJECT("rateLimiter", pacing_keys);
@@ -264,14 +273,16 @@ static const struct schema_key outlier_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description = "Enable outlier detection. The client temporarily ejects a node that keeps "
-                    "failing. Applies to the routes random, round-robin and least-requests",
+                    "failing. This key applies when 'route' is random, round-robin or "
+                    "least-requests",
      .example = "true"},
     {.name = "consecutiveErrors",
      .type = SCHEMA_COUNT,
      .initial = "5",
      .min = 1,
      .max = 1000000,
-     .description = "Consecutive failed attempts that eject a node (Envoy: consecutive_5xx, 5)",
+     .description = "Number of consecutive failed attempts after which the client ejects a node "
+                    "(Envoy: consecutive_5xx, 5)",
      .example = "5"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
@@ -287,8 +298,8 @@ static const struct schema_key outlier_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "Base duration of an ejection. It is multiplied by the node's ejection count "
-                    "(Envoy, gRPC A50: base_ejection_time, 30s)",
+     .description = "Base duration of an ejection. An ejection lasts this duration times the "
+                    "node's ejection count (Envoy, gRPC A50: base_ejection_time, 30s)",
      .example = "30s"},
     {.name = "maxEjectionTime",
      .type = SCHEMA_DURATION,
@@ -307,8 +318,9 @@ static const struct schema_key outlier_keys[] = {
     {.name = "panicThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "Minimum percentage of healthy nodes. Below it, or with no healthy node, the "
-                    "client uses all nodes (Envoy: healthy_panic_threshold, 50%)",
+     .description = "Minimum percentage of healthy nodes. Below this percentage, or with no "
+                    "healthy node, the client also uses ejected nodes (Envoy: "
+                    "healthy_panic_threshold, 50%)",
      .example = "0%"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
@@ -340,14 +352,16 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 static const struct schema_key client_keys[] = {
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description = "Group to call, for the client of a group. A load has its own 'target' key",
+     .description = "Group of nodes to call, when the caller is another group. A load has its "
+                    "own 'target' key",
      .example = "store"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 1000000,
-     .description = "Initial number of client identities. More are created when all are busy",
+     .description = "Initial number of client identities. squall creates more identities when "
+                    "all existing ones have an operation in progress",
      .example = "200"},
     {.name = "callers",
      .type = SCHEMA_COUNT,
@@ -358,7 +372,8 @@ static const struct schema_key client_keys[] = {
      .description =
          "Number of independent client instances in a load. Each has its own connection, retry "
          "budget, circuit breaker, rate limiter and limits, like an SDK client, channel or "
-         "sidecar. Operations use them in turn. The value 'count' uses the key 'count'",
+         "sidecar. Operations use the instances in turn. With 'callers: count', the number of "
+         "instances is the value of the key 'count'",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,
@@ -366,8 +381,8 @@ static const struct schema_key client_keys[] = {
      .initial = "5s",
      .min = 1,
      .max = DAY,
-     .description = "Deadline of an operation, including all retries. It counts from the "
-                    "operation's scheduled start",
+     .description = "Deadline of an operation, including all retries. The deadline is measured "
+                    "from the operation's scheduled start",
      .example = "2s"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
@@ -376,16 +391,17 @@ static const struct schema_key client_keys[] = {
      .min = 1,
      .max = DAY,
      .description =
-         "Timeout of one attempt. With none, the attempt waits until the deadline, as in gRPC",
+         "Timeout of one attempt. With 'none', the attempt waits until the deadline, as in gRPC",
      .example = "300ms"},
     {.name = "priority",
      .type = SCHEMA_CHOICE,
      .choices = "inherited|critical-plus|critical|sheddable-plus|sheddable",
      .initial = "inherited",
      .description =
-         "Request priority for load shedding. Servers use it (option shedFrom of the model server) "
-         "and pass it on to downstream calls. 'inherited' takes the priority of the upstream "
-         "request, or critical for a load. See criticality in Google's SRE book, chapter 21",
+         "Request priority for load shedding. Servers shed by priority (option 'shedFrom' of "
+         "the model 'server') and pass the priority on to downstream calls. 'inherited' takes "
+         "the priority of the upstream request, or is 'critical' for a request that a load "
+         "generates. See criticality in Google's SRE book, chapter 21",
      .example = "sheddable"},
     {.name = "route",
      .type = SCHEMA_CHOICE,
@@ -409,8 +425,8 @@ static const struct schema_key client_keys[] = {
      .initial = "2",
      .min = 2,
      .max = 10,
-     .description = "Number of nodes that least-requests samples per attempt (gRPC A48, Envoy: "
-                    "choice_count, 2)",
+     .description = "Number of nodes that 'route: least-requests' samples per attempt (gRPC "
+                    "A48, Envoy: choice_count, 2)",
      .example = "3"},
     {.name = "outlierDetection",
      .form = SCHEMA_OBJECT,
@@ -426,9 +442,10 @@ static const struct schema_key client_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "accept|ignore",
      .initial = "ignore",
-     .description = "Handling of a response that arrives after its attempt timed out. Values:\n"
-                    "      accept: it completes the operation, if that is still in progress.\n"
-                    "      ignore: it is discarded, as if the connection had been closed",
+     .description = "Handling of a response that arrives after its attempt timed out. "
+                    "Values:\n      accept: the response completes the operation, if the "
+                    "operation is still in progress.\n      ignore: the response is discarded, "
+                    "as if the connection had been closed",
      .example = "accept"},
     {.name = "retry",
      .form = SCHEMA_OBJECT,
@@ -454,9 +471,10 @@ static const struct schema_key client_keys[] = {
      .choices = "failed|unsent",
      .initial = "unsent",
      .description =
-         "Accounting of open-loop operations dropped by a full queue. They send nothing. Values:\n"
-         "      failed: they count as failed operations.\n"
-         "      unsent: they are counted separately, not as operations (k6: dropped_iterations)",
+         "How to count open-loop operations that a full client queue drops. A dropped operation "
+         "sends no request. Values:\n      failed: dropped operations count as failed "
+         "operations.\n      unsent: dropped operations have their own count, outside the total "
+         "of operations (k6: dropped_iterations)",
      .example = "failed"},
 };
 const struct schema_object client_object = OBJECT("client", client_keys);

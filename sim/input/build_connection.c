@@ -19,24 +19,26 @@ static const struct schema_key connection_keys[] = {
      .min = 1,
      .max = SPEC_ROUND_TRIPS_MAX,
      .description =
-         "Handshake round trips before the first request. Use 1 for TCP (RFC 9293), 2 with TLS 1.3 "
-         "(RFC 8446) and 3 with TLS 1.2 (RFC 5246). The last one costs the node cpu.perConnection",
+         "Handshake round trips before the first request. Use 1 for TCP (RFC 9293), 2 with TLS "
+         "1.3 (RFC 8446) and 3 with TLS 1.2 (RFC 5246). The last round trip costs the node the "
+         "CPU time 'cpu.perConnection'",
      .example = "2"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Timeout of a connection attempt. It is extended if the next attempt is due "
-                    "later (gRPC, connection-backoff.md: MIN_CONNECT_TIMEOUT, 20s)",
+     .description = "Timeout of a connection attempt. The timeout is extended until the next "
+                    "connection attempt, if that attempt is due later (gRPC, "
+                    "connection-backoff.md: MIN_CONNECT_TIMEOUT, 20s)",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .min = 1,
      .max = HOUR,
-     .description = "Initial reconnect backoff. It counts from the start of the failed attempt "
-                    "(gRPC: INITIAL_BACKOFF, 1s)",
+     .description = "Initial reconnect backoff. The backoff is measured from the start of the "
+                    "failed attempt (gRPC: INITIAL_BACKOFF, 1s)",
      .example = "100ms"},
     {.name = "backoffMultiplier",
      .type = SCHEMA_DECIMAL,
@@ -61,9 +63,9 @@ static const struct schema_key connection_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Make attempts wait for a connection (gRPC, wait-for-ready.md). With false, they fail "
-         "with 'temporarily-unavailable' when connecting fails, and fail immediately until the "
-         "next connection attempt. retryOn: [connection-refused] also matches these failures",
+         "Make attempts wait for a connection (gRPC, wait-for-ready.md). With false, attempts "
+         "fail with 'temporarily-unavailable' when connecting fails, and fail immediately until "
+         "the next connection attempt. retryOn: [connection-refused] also matches these failures",
      .example = "true"},
 };
 const struct schema_object connection_object = OBJECT("connection", connection_keys);

@@ -73,9 +73,9 @@
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
-         .description = "File system profile. It determines which data survives a power loss "     \
-                        "after a failed fsync, a rename, a file creation, or 30s without fsync. "  \
-                        "See 'squall explain filesystem'",                                         \
+         .description = "File system profile. The profile determines which data survives a "       \
+                        "power loss that follows a failed fsync, a rename, a file creation, or "   \
+                        "30s without fsync. See 'squall explain filesystem'",                      \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -91,9 +91,9 @@
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "clean|dirty",                                                                 \
          .initial = "clean",                                                                       \
-         .description = "State of the pages after a failed fsync. Values:\n"                       \
-                        "      clean: marked clean, so their data is lost (Linux).\n"              \
-                        "      dirty: left dirty for the next fsync (FreeBSD)",                    \
+         .description = "State of the unwritten pages in the page cache after a failed fsync. "    \
+                        "Values:\n      clean: marked clean, so their data is lost "               \
+                        "(Linux).\n      dirty: left dirty for the next fsync (FreeBSD)",          \
          .example = "dirty"},                                                                      \
     {                                                                                              \
         .name = "sector", .type = SCHEMA_SIZE, .initial = "512B", .min = 512, .max = 4096,         \
@@ -108,7 +108,7 @@ static const struct schema_key rule_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Hosts that the rule applies to, as node=, zone= or group=",
+     .description = "Hosts that the rule applies to, as node=NAME, zone=NAME or group=NAME",
      .example = "node=n3"},
     DEVICE_KEYS,
 };

@@ -45,12 +45,14 @@ static const struct schema_key event_keys[] = {
     {.name = "probe",
      .type = SCHEMA_TEXT,
      .description =
-         "Coverage probe of the model to wait for. 'squall explain model.NAME' lists the probes",
+         "Coverage probe (a named event in the model) that triggers the fault. 'squall explain "
+         "model.NAME' lists the probes",
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,
-     .description = "Wait for the start of an fsync on a matching file. The pattern supports * and "
-                    "?. An IOChaos fault without 'after' affects this very call",
+     .description = "Wait for the start of an fsync on a matching file. The pattern supports * "
+                    "and ?. An IOChaos fault without 'after' affects the fsync call that "
+                    "triggered it",
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,
@@ -62,8 +64,8 @@ static const struct schema_key event_keys[] = {
      .initial = "1",
      .min = 1,
      .max = INT64_MAX - 1,
-     .description = "Occurrence of the event that triggers the fault. Events are counted across "
-                    "all nodes, or per node with 'mode: each'",
+     .description = "Number of times that the event must occur before the fault is injected. "
+                    "Events are counted across all nodes, or per node with 'mode: each'",
      .example = "3"},
     {.name = "after",
      .type = SCHEMA_DURATION,
@@ -75,7 +77,8 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Repeat the fault. After an injection ends, the count restarts and the fault waits again",
+         "Repeat the fault. After an injection ends, the event count restarts from zero and the "
+         "fault waits for the event again",
      .example = "true"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,

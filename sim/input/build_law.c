@@ -32,13 +32,14 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_CHOICE,
      .example = "lognormal",
      .choices = "constant|uniform|exponential|lognormal|pareto|empirical|weibull|gamma",
-     .description = "Type of distribution. If omitted, it is inferred: p99 means lognormal, min "
-                    "and max mean uniform, mean means exponential, and points means empirical"},
+     .description = "Type of distribution. If omitted, the type follows from the other keys: "
+                    "'p99' selects lognormal, 'min' with 'max' selects uniform, 'mean' selects "
+                    "exponential, and 'points' selects empirical"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Fixed duration (constant)"},
+     .description = "Duration that a constant distribution always returns"},
     {.name = "latency",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -48,27 +49,28 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Median (lognormal)"},
+     .description = "Median of a lognormal distribution"},
     {.name = "mean",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "30s",
-     .description = "Mean (exponential, weibull, gamma, lognormal with p99)"},
+     .description = "Mean of the distribution (exponential, weibull, gamma, or lognormal with "
+                    "'p99')"},
     {.name = "min",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "1ms",
-     .description = "Minimum (uniform, pareto)"},
+     .description = "Minimum of a uniform or pareto distribution"},
     {.name = "max",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "10ms",
-     .description = "Maximum (uniform), or cap on the tail (pareto)"},
+     .description = "Maximum of a uniform distribution, or cap on the tail of a pareto one"},
     {.name = "p99",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "6ms",
-     .description = "99th percentile (lognormal)"},
+     .description = "99th percentile of a lognormal distribution"},
     {.name = "shape",
      .type = SCHEMA_DECIMAL,
      .min = 100,
@@ -90,8 +92,8 @@ static const struct schema_key law_keys[] = {
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "Treat the values as round-trip times, as ping reports. Each direction takes "
-                    "half. Valid only for the latency of a link"},
+     .description = "Treat the values as round-trip times, as ping reports. Each direction "
+                    "takes half. This key is valid only for the latency of a link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");

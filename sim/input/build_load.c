@@ -25,7 +25,8 @@ static const struct schema_key stage_keys[] = {
      .type = SCHEMA_RATE,
      .is_required = true,
      .description =
-         "Rate at the end of the stage (ramping-vus: number of virtual users). The ramp is linear",
+         "Arrival rate at the end of the stage. For the executor 'ramping-vus', the target is a "
+         "number of virtual users. The ramp is linear",
      .example = "2000/s"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
@@ -42,8 +43,9 @@ static const char workload_words[] =
 #include "sim/spec/workload.def"
     ;
 static const char workload_meanings[] =
-    "Workload type. Default: register. Every other type needs a model that supports its steps. An "
-    "operation whose precondition fails counts as a successful response and is not retried"
+    "Workload type. Default: register. Every other type needs a model that supports the "
+    "operations of that type. An operation whose precondition fails counts as a successful "
+    "response and is not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
     ".\n      " word " (check " check "): " description
 #include "sim/spec/workload.def"
@@ -66,7 +68,7 @@ static const struct schema_key workload_keys[] = {
      .initial = "1000",
      .min = 1,
      .max = 16777216,
-     .description = "Number of keys. Types other than register default to fewer keys",
+     .description = "Number of keys. Workload types other than 'register' default to fewer keys",
      .example = "10000"},
     {.name = "requestDistribution",
      .type = SCHEMA_CHOICE,
@@ -100,19 +102,21 @@ static const struct schema_key workload_keys[] = {
      .example = "5%"},
     {.name = "insertProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of inserts (type register). An insert updates a new key after the "
-                    "last existing one",
+     .description = "Percentage of inserts (workload type 'register'). An insert updates a new "
+                    "key after the last existing one",
      .example = "5%"},
     {.name = "scanProportion",
      .type = SCHEMA_PERCENT,
      .description =
-         "Percentage of scans (type register). A scan reads up to 'maxScanLength' consecutive keys",
+         "Percentage of scans (workload type 'register'). A scan reads up to 'maxScanLength' "
+         "consecutive keys",
      .example = "95%"},
     {.name = "readModifyWriteProportion",
      .type = SCHEMA_PERCENT,
      .description =
-         "Percentage of read-modify-writes (type register). A successful read is followed "
-         "immediately by an update of the same key, which counts as a separate operation",
+         "Percentage of read-modify-writes (workload type 'register'). A successful read is "
+         "followed immediately by an update of the same key, which counts as a separate "
+         "operation",
      .example = "50%"},
     {.name = "maxScanLength",
      .type = SCHEMA_COUNT,
@@ -140,8 +144,9 @@ static const struct schema_key workload_keys[] = {
      .min = 1,
      .max = 1000000000,
      .word = "unlimited",
-     .description = "Number of writes after which a new key replaces a key. Equivalent to Elle's "
-                    "max-writes-per-key. Not available for the types register and bank",
+     .description = "Number of writes to a key after which a fresh key replaces it. Elle calls "
+                    "this limit max-writes-per-key. The workload types 'register' and 'bank' do "
+                    "not support the limit",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
@@ -164,11 +169,12 @@ static const struct schema_key replay_keys[] = {
     {.name = "file",
      .type = SCHEMA_TEXT,
      .description =
-         "Path of the access log, relative to this file. It is either a CSV file or a web server "
-         "log in Common or Combined Log Format, where each path is a key. A CSV header names the "
-         "column 'time' and optionally 'key', 'kind' (read, update or an HTTP method) and 'size'. "
-         "The limit is 2000000 requests. Times are relative to the first request. If timestamps "
-         "are whole seconds, requests are spread over their second. Values are truncated to 1MiB",
+         "Path of the access log, relative to this file. It is either a CSV file or a web "
+         "server log in Common or Combined Log Format, where each path is a key. A CSV header "
+         "names the column 'time' and optionally 'key', 'kind' (read, update or an HTTP method) "
+         "and 'size'. The log may have at most 2000000 requests. Times are relative to the "
+         "first request. If timestamps are whole seconds, requests are spread over their "
+         "second. Values are truncated to 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
@@ -191,14 +197,13 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_CHOICE,
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
-     .description = "Load generator. If omitted, it is inferred from 'stages', 'vus', 'operations' "
-                    "or 'replay'. Values:\n"
-                    "      constant-arrival-rate: open loop at a constant rate.\n"
-                    "      ramping-arrival-rate: open loop at a changing rate.\n"
-                    "      constant-vus: closed loop with a constant number of virtual users.\n"
-                    "      ramping-vus: closed loop with a changing number of virtual users.\n"
-                    "      burst: all operations start at the same instant.\n"
-                    "      replay: the requests of an access log",
+     .description = "Load generator. If omitted, the generator is inferred from 'stages', "
+                    "'vus', 'operations' or 'replay'. Values:\n      constant-arrival-rate: "
+                    "open loop at a constant rate.\n      ramping-arrival-rate: open loop at a "
+                    "changing rate.\n      constant-vus: closed loop with a constant number of "
+                    "virtual users.\n      ramping-vus: closed loop with a changing number of "
+                    "virtual users.\n      burst: all operations start at the same "
+                    "instant.\n      replay: the requests of an access log",
      .example = "ramping-arrival-rate"},
     {.name = "rate",
      .type = SCHEMA_RATE,
@@ -211,7 +216,8 @@ static const struct schema_key load_keys[] = {
      .max = 10000000,
      .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall "
                     "measures the capacity of each configuration for this load alone, without "
-                    "faults or retries. Setting or sweeping one of the two keys removes the other",
+                    "faults or retries. Setting or sweeping either 'rate' or 'utilization' "
+                    "removes the other key",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
@@ -238,7 +244,8 @@ static const struct schema_key load_keys[] = {
      .min = 1,
      .max = 365 * DAY,
      .description =
-         "Duration of the load. Default: until the end of the run. Stages have their own durations",
+         "Duration of the load. Default: until the end of the run. With 'stages', each stage "
+         "has its own duration",
      .example = "10s"},
     {.name = "startRate",
      .type = SCHEMA_RATE,
@@ -271,7 +278,8 @@ static const struct schema_key load_keys[] = {
     {.name = "replay",
      .form = SCHEMA_OBJECT,
      .object = &replay_object,
-     .description = "Access log to replay. The workload supplies any field that the log lacks",
+     .description = "Access log to replay. If the log lacks keys, operation kinds or sizes, "
+                    "'workload' generates them",
      .example = "{file: access.log, speed: 2x}"},
     {.name = "thinkTime",
      .form = SCHEMA_EITHER,

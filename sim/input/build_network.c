@@ -32,17 +32,18 @@ static const struct schema_object duplicate_object =
     OBJECT_SHORT("duplicate", duplicate_keys, "duplicate");
 
 #define TRANSPORT_TEXT                                                                             \
-    "Transport protocol. Values:\n"                                                                \
-    "      datagram: lost messages are not retransmitted.\n"                                       \
-    "      tcp: messages are delivered once and in order. Lost data is retransmitted after a "     \
-    "timeout that doubles from 200ms to 120s (RFC 6298, Linux limits), or after three later "      \
-    "messages (RFC 5681). Later messages wait for it. The connection is dropped after 924s "       \
-    "(tcp_retries2). A process that dies closes its connections immediately, but a host that "     \
-    "loses power sends nothing. Client requests do not block each other"
+    "Transport protocol. Values:\n      datagram: lost messages are not retransmitted.\n      "    \
+    "tcp: messages are delivered once and in order. Lost data is retransmitted after a timeout "   \
+    "that doubles from 200ms to 120s (RFC 6298, Linux limits), or after three later messages "     \
+    "(RFC 5681). Later messages wait for the lost data. The connection is dropped after 924s of "  \
+    "failed retransmissions (tcp_retries2). A process that dies closes its connections "           \
+    "immediately, but a host that loses power sends nothing. Client requests do not block each "   \
+    "other"
 
 #define RETRIES_TEXT                                                                               \
-    "Retransmission timeouts before TCP drops a connection. A new connection is then made. As "    \
-    "with net.ipv4.tcp_retries2, 15 means 924s, and 5 (recommended by Elasticsearch) means 12.6s"
+    "Number of retransmission timeouts before TCP drops a connection. A new connection is then "   \
+    "made. As with net.ipv4.tcp_retries2, 15 means 924s, and 5 (recommended by Elasticsearch) "    \
+    "means 12.6s"
 
 #define LINK_KEYS                                                                                  \
     {.name = "latency",                                                                            \
@@ -123,8 +124,9 @@ static const struct schema_key rule_keys[] = {
      .type = SCHEMA_TEXT,
      .is_required = true,
      .description =
-         "Both ends of the link. Each is node=, zone=, group=, region= or a plain region name. The "
-         "rule applies in both directions. Clients in a region also use its links",
+         "Both ends of the link. Each end is node=NAME, zone=NAME, group=NAME, region=NAME or a "
+         "plain region name. The rule applies in both directions. Clients in a region also use "
+         "its links",
      .example = "[zone=a, zone=b]"},
     LINK_KEYS,
 };

@@ -10,15 +10,16 @@
     {                                                                                              \
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
         .description =                                                                             \
-            "Correlation with the link's previous message, as in netem. Affected messages "        \
-            "cluster, and a small percentage occurs less often than configured"                    \
+            "Correlation between the random choices for consecutive messages on a link. As in "    \
+            "netem, affected messages come in bursts, and a low configured percentage affects "    \
+            "fewer messages than it states"                                                        \
     }
 
 static const struct schema_key reorder_keys[] = {
     {.name = "reorder",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of messages that skip the delay",
+     .description = "Percentage of messages sent without the fault's added latency",
      .example = "25%"},
     {.name = "gap",
      .type = SCHEMA_COUNT,
@@ -54,8 +55,8 @@ static const struct schema_key delay_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &reorder_object,
-     .description = "Messages that skip the delay (action delay). They overtake other messages on "
-                    "links with 'order: any'",
+     .description = "Percentage of messages sent without the fault's added latency (action "
+                    "delay). These messages overtake other messages on links with 'order: any'",
      .example = "{reorder: 25%, gap: 5}"},
 };
 const struct schema_object delay_object = OBJECT_SHORT("delay", delay_keys, "latency");
@@ -74,12 +75,14 @@ static const struct schema_key bursts_keys[] = {
     {.name = "oneH",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Loss rate in the bad state",
+     .description = "Percentage of messages lost while the link is in the bad (bursty) state of "
+                    "the Gilbert-Elliott loss model",
      .example = "70%"},
     {.name = "oneK",
      .type = SCHEMA_PERCENT,
      .initial = "0%",
-     .description = "Loss rate in the good state",
+     .description = "Percentage of messages lost while the link is in the good state of the "
+                    "Gilbert-Elliott loss model",
      .example = "0.1%"},
 };
 static const struct schema_object bursts_object = OBJECT("gemodel", bursts_keys);
@@ -94,8 +97,9 @@ static const struct schema_key fault_loss_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &bursts_object,
      .description =
-         "Burst loss by the Gilbert-Elliott model, instead of 'loss'. It matches 'loss-gemodel' of "
-         "pumba and 'loss gemodel' of netem. With pg 1% and pb 20%, bursts average 5 messages",
+         "Burst loss by the Gilbert-Elliott model, instead of 'loss'. The model matches "
+         "'loss-gemodel' of pumba and 'loss gemodel' of netem. With 'pg: 1%' and 'pb: 20%', "
+         "bursts average 5 messages",
      .example = "{pg: 1%, pb: 20%}"},
 };
 const struct schema_object fault_loss_object = OBJECT_SHORT("faultLoss", fault_loss_keys, "loss");

@@ -35,8 +35,9 @@ static const struct schema_key restart_keys[] = {
      .min = 1,
      .max = 1000000,
      .description =
-         "Maximum number of starts per 'interval'. The first start and restarts after faults "
-         "count. Beyond the limit the process stays down (systemd: StartLimitBurst=)",
+         "Maximum number of starts per 'interval'. The count includes the first start and "
+         "restarts after faults. Beyond the limit the process stays down (systemd: "
+         "StartLimitBurst=)",
      .example = "unlimited"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
@@ -44,7 +45,8 @@ static const struct schema_key restart_keys[] = {
      .min = 1,
      .max = DAY,
      .description =
-         "Window for 'limit'. It opens when the process starts (systemd: StartLimitIntervalSec=)",
+         "Time window in which starts count toward 'limit'. The window opens when the process "
+         "starts (systemd: StartLimitIntervalSec=)",
      .example = "30s"},
 };
 const struct schema_object restart_object = OBJECT("restart", restart_keys);

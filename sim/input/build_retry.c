@@ -27,89 +27,94 @@ static const struct schema_key budget_keys[] = {
      .choices = "none|token-bucket|grpc|concurrency|ratio",
      .initial = "none",
      .description =
-         "Type of the retry budget, which limits a client's retries and hedges. If omitted, it is "
-         "inferred from the other keys. Values:\n"
-         "      token-bucket: retries cost tokens (AWS).\n"
-         "      grpc: failures cost tokens and successes earn them (gRPC's retryThrottling).\n"
-         "      concurrency: a percentage of the in-flight attempts (Envoy's retry_budget).\n"
-         "      ratio: a percentage of recent calls, plus a minimum per second (Finagle, Linkerd)",
+         "Type of the retry budget, which limits a client's retries and hedges. If omitted, the "
+         "type is inferred from the other keys of 'budget'. Values:\n      token-bucket: "
+         "retries cost tokens (AWS).\n      grpc: failures cost tokens and successes earn them "
+         "(gRPC's retryThrottling).\n      concurrency: a percentage of the in-flight attempts "
+         "(Envoy's retry_budget).\n      ratio: a percentage of recent calls, plus a minimum "
+         "per second (Finagle, Linkerd)",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
      .initial = "500",
      .min = 1,
      .max = 1000000,
-     .description = "Initial and maximum number of tokens (token-bucket)",
+     .description = "Initial and maximum number of tokens (budget type 'token-bucket')",
      .example = "500"},
     {.name = "retryCost",
      .type = SCHEMA_COUNT,
      .initial = "5",
      .min = 0,
      .max = 1000000,
-     .description = "Token cost of a retry (token-bucket)",
+     .description = "Token cost of a retry (budget type 'token-bucket')",
      .example = "5"},
     {.name = "timeoutCost",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 0,
      .max = 1000000,
-     .description = "Token cost of a retry after a timeout (token-bucket)",
+     .description = "Token cost of a retry after a timeout (budget type 'token-bucket')",
      .example = "10"},
     {.name = "throttlingCost",
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 1000000,
-     .description = "Token cost of a retry after 'overloaded' (token-bucket). Default: retryCost",
+     .description = "Token cost of a retry after 'overloaded' (budget type 'token-bucket'). "
+                    "Default: retryCost",
      .example = "5"},
     {.name = "successCredit",
      .type = SCHEMA_DECIMAL,
      .initial = "1",
      .min = 0,
      .max = 1000000000,
-     .description = "Tokens earned per success (token-bucket)",
+     .description = "Tokens earned per success (budget type 'token-bucket')",
      .example = "0.1"},
     {.name = "callCredit",
      .type = SCHEMA_DECIMAL,
      .initial = "0",
      .min = 0,
      .max = 1000000000,
-     .description = "Tokens earned per call, whatever its result (token-bucket). This limits "
-                    "retries to a fraction of the calls (Google's SRE book, chapter 21)",
+     .description = "Tokens earned per call, whatever its result (budget type 'token-bucket'). "
+                    "This limits retries to a fraction of the calls (Google's SRE book, chapter "
+                    "21)",
      .example = "0.1"},
     {.name = "refund",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Refund the last retry's cost when it succeeds (token-bucket). The refund "
-                    "replaces successCredit",
+     .description = "Refund the last retry's cost when it succeeds (budget type "
+                    "'token-bucket'). The refund replaces successCredit",
      .example = "true"},
     {.name = "maxTokens",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 1000,
-     .description = "Initial and maximum number of tokens (grpc). A failure costs one token. "
-                    "Retries are allowed only while more than half of the tokens remain",
+     .description = "Initial and maximum number of tokens (budget type 'grpc'). A failure costs "
+                    "one token. Retries are allowed only while more than half of the tokens "
+                    "remain",
      .example = "10"},
     {.name = "tokenRatio",
      .type = SCHEMA_DECIMAL,
      .initial = "0.1",
      .min = 1,
      .max = 1000000,
-     .description = "Tokens earned per success (grpc)",
+     .description = "Tokens earned per success (budget type 'grpc')",
      .example = "0.1"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "Allowed retries as a percentage. For the type concurrency, it limits "
-                    "concurrent retries relative to in-flight attempts. For ratio, it limits "
-                    "retries relative to the calls within ttl",
+     .description = "Allowed retries as a percentage. For the budget type 'concurrency', the "
+                    "percentage limits concurrent retries relative to in-flight attempts. For "
+                    "the type 'ratio', the percentage limits retries relative to the calls made "
+                    "within the last 'ttl'",
      .example = "20%"},
     {.name = "minRetryConcurrency",
      .type = SCHEMA_COUNT,
      .initial = "3",
      .min = 0,
      .max = 1000000,
-     .description = "Number of concurrent retries that are always allowed (concurrency)",
+     .description = "Number of concurrent retries that are always allowed (budget type "
+                    "'concurrency')",
      .example = "3"},
     {.name = "minRetriesPerSecond",
      .type = SCHEMA_COUNT,
@@ -117,8 +122,9 @@ static const struct schema_key budget_keys[] = {
      .min = 0,
      .max = 100000,
      .description =
-         "Retries per second allowed in addition to 'percent' (ratio). This serves low-traffic "
-         "clients. The allowance of a whole ttl can be spent in one burst (Finagle, Linkerd: 10)",
+         "Retries per second allowed in addition to 'percent' (budget type 'ratio'). This "
+         "allowance lets low-traffic clients retry. The allowance for a whole 'ttl' period can "
+         "be spent in one burst (Finagle, Linkerd: 10)",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -126,16 +132,16 @@ static const struct schema_key budget_keys[] = {
      .min = NS_PER_S,
      .max = 60 * NS_PER_S,
      .description =
-         "Time for which a call counts toward the budget (ratio). Finagle and Linkerd use 10s",
+         "Time for which a call counts toward the budget (budget type 'ratio'). Finagle and "
+         "Linkerd use 10s",
      .example = "10s"},
     {.name = "filledBy",
      .type = SCHEMA_CHOICE,
      .choices = "calls|answers",
      .initial = "calls",
-     .description = "Events that fill the budget (ratio). Values:\n"
-                    "      calls: every call that starts (Finagle).\n"
-                    "      answers: every attempt that gets a response and is not retried, so "
-                    "failures earn nothing (Linkerd)",
+     .description = "Events that fill the budget (budget type 'ratio'). Values:\n      calls: "
+                    "every call that starts (Finagle).\n      answers: every attempt that gets "
+                    "a response and is not retried, so failures earn nothing (Linkerd)",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -146,11 +152,12 @@ static const struct schema_key retry_keys[] = {
      .initial = "none",
      .choices = preset_choices + 1,
      .description =
-         "Retry policy of a known client library or proxy. It supplies defaults for the other "
-         "'retry' keys and for hedging, circuitBreaker, limits, rateLimiter, timeout, deadline, "
-         "lateAnswers, maxConcurrency, queue and dropped. Setting a preset in a sweep, an override "
-         "or a load discards your other values. Only timeout, deadline, lateAnswers, "
-         "maxConcurrency, queue and dropped are kept from 'client'. See 'squall explain preset'",
+         "Retry policy of a known client library or proxy. The preset supplies defaults for the "
+         "other 'retry' keys and for hedging, circuitBreaker, limits, rateLimiter, timeout, "
+         "deadline, lateAnswers, maxConcurrency, queue and dropped. Setting a preset in a "
+         "sweep, an override or a load discards the values that you set elsewhere for those "
+         "keys. Only timeout, deadline, lateAnswers, maxConcurrency, queue and dropped are kept "
+         "from 'client'. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -201,13 +208,12 @@ static const struct schema_key retry_keys[] = {
      .choices = "ignore|exact|bounded|replace",
      .initial = "ignore",
      .description =
-         "Handling of a retry delay that the server requests (Retry-After). Values:\n"
-         "      ignore: use the normal backoff.\n"
-         "      exact: wait exactly that long, or stop if the server forbids a retry, and reset "
-         "the backoff (gRPC).\n"
-         "      bounded: wait that long, but at least the backoff and at most pushbackMax longer "
-         "(AWS).\n"
-         "      replace: wait that long instead of the backoff, which keeps growing (.NET)",
+         "Handling of a retry delay that the server requests (Retry-After). Values:\n      "
+         "ignore: use the normal backoff.\n      exact: wait exactly the requested delay, or "
+         "stop if the server forbids a retry, and reset the backoff (gRPC).\n      bounded: "
+         "wait the requested delay, but at least the backoff and at most the backoff plus "
+         "'pushbackMax' (AWS).\n      replace: wait the requested delay instead of the backoff, "
+         "which keeps growing (.NET)",
      .example = "exact"},
     {.name = "pushbackMax",
      .type = SCHEMA_DURATION,
@@ -235,8 +241,8 @@ static const struct schema_key retry_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Send a retry to a node that the operation has not tried, if one remains. Applies to the "
-         "routes random, round-robin and least-requests (Envoy: previous_hosts)",
+         "Send a retry to a node that the operation has not tried, if one remains. This key "
+         "applies when 'route' is random, round-robin or least-requests (Envoy: previous_hosts)",
      .example = "true"},
     {.name = "redirects",
      .type = SCHEMA_COUNT,

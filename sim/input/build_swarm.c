@@ -52,21 +52,22 @@ static const struct schema_key swarm_keys[] = {
     {.name = "strength",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Maximum intensity of the added faults. Each seed picks an intensity for each "
-                    "fault, which scales its frequency and its percentage or time",
+     .description = "Maximum intensity of the random faults that 'swarm.faults' adds. Each seed "
+                    "picks an intensity for each fault, and the intensity scales the fault's "
+                    "frequency and its percentage or time",
      .example = "50%"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Time range of the added faults. Default: from the end of the warm-up to the "
-                    "end of the run",
+     .description = "Time range of the random faults that 'swarm.faults' adds. Default: from "
+                    "the end of the warm-up to the end of the run",
      .example = "[10s, 40s]"},
     {.name = "quorum",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Keep a quorum healthy. Each seed picks a majority of each group that no "
-                    "randomly enabled fault affects",
+     .description = "Keep a quorum healthy. Each seed picks a majority of the nodes in each "
+                    "group, and randomly enabled faults spare those nodes",
      .example = "true"},
 };
 const struct schema_object swarm_object = OBJECT_SHORT("swarm", swarm_keys, "coin");

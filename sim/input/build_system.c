@@ -160,9 +160,10 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "Maximum number of client connections per node. Further connections (client.connection) "
-         "are refused after the handshake, as with PostgreSQL's max_connections. In contrast, "
-         "nginx closes those above worker_connections before it",
+         "Maximum number of client connections per node. Further connections "
+         "(client.connection) are refused after the handshake, as with PostgreSQL's "
+         "max_connections. In contrast, nginx closes connections above worker_connections "
+         "before the handshake",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
@@ -178,10 +179,10 @@ static const struct schema_key host_keys[] = {
      .initial = "kill",
      .choices = "kill|fail",
      .description =
-         "Behavior when a process exceeds 'memory'. Values:\n"
-         "      kill: the process is killed.\n"
-         "      fail: malloc returns NULL (ENOMEM), as with ulimit -v or vm.overcommit_memory=2. "
-         "So do the allocators of libraft and SQLite. Code that cannot receive the error is killed",
+         "Behavior when a process exceeds 'memory'. Values:\n      kill: the process is "
+         "killed.\n      fail: malloc returns NULL (ENOMEM), as with ulimit -v or "
+         "vm.overcommit_memory=2. The allocators of libraft and SQLite also return NULL. If the "
+         "allocating code cannot handle an error, the process is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
@@ -197,15 +198,15 @@ static const struct schema_key host_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &restart_object,
      .description = "Process supervisor. It restarts a process that crashed, called exit() or "
-                    "failed to boot. Without it, such a process stays down"},
+                    "failed to boot. Without a supervisor, such a process stays down"},
 };
 static const struct schema_object host_object = OBJECT("host", host_keys);
 
 #define REGION_KEY                                                                                 \
     {                                                                                              \
         .name = "region", .form = SCHEMA_ONE_OR_MANY, .type = SCHEMA_NAME,                         \
-        .description = "Regions of the nodes, from 'regions'. With several, the nodes are split "  \
-                       "evenly among them, in order. Default: all regions",                        \
+        .description = "Regions of the nodes, from 'regions'. With several regions, the nodes "    \
+                       "are split evenly among the regions, in order. Default: all regions",       \
         .example = "[virginia, ireland]"                                                           \
     }
 
@@ -245,7 +246,8 @@ static const struct schema_key group_keys[] = {
      .initial = "1",
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "Number of nodes per host. They share its CPU and power supply",
+     .description = "Number of nodes per host. The nodes of a host share its CPU and power "
+                    "supply",
      .example = "1"},
     REGION_KEY,
     {.name = "options",
@@ -256,7 +258,8 @@ static const struct schema_key group_keys[] = {
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "Unsimulated functions that a plugin may call. They run on the real machine",
+     .description = "Functions that a plugin may call although squall does not simulate them. "
+                    "These functions run on the real machine",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
@@ -313,7 +316,8 @@ static const struct schema_key system_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "Number of nodes per host. They share its CPU and power supply. Default: 1",
+     .description = "Number of nodes per host. The nodes of a host share its CPU and power "
+                    "supply. Default: 1",
      .example = "1"},
     REGION_KEY,
     {.name = "options",
@@ -323,12 +327,13 @@ static const struct schema_key system_keys[] = {
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,
-     .description = "Groups of nodes, each with its own model. Use it instead of 'model'. Nodes "
-                    "are named after their group: store-1, store-2, and so on"},
+     .description = "Groups of nodes, each with its own model. Use 'groups' instead of "
+                    "'model'. Nodes are named after their group: store-1, store-2, and so on"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "Unsimulated functions that a plugin may call. They run on the real machine",
+     .description = "Functions that a plugin may call although squall does not simulate them. "
+                    "These functions run on the real machine",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
@@ -338,8 +343,9 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Zones: named ranges of consecutive nodes, for selectors. With 'copies', a "
-                    "zone contains whole shards. To spread each shard over racks, use 'regions'",
+     .description = "Named ranges of consecutive nodes, which faults can select. If a group is "
+                    "sharded with 'copies', a zone contains whole shards. To spread each shard "
+                    "over racks, use 'regions'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
@@ -373,8 +379,9 @@ static const struct schema_key selector_keys[] = {
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "Select the nodes last affected by the fault of this name. 'event' selects the "
-                    "node that triggered 'when'",
+     .description = "Name of a fault whose most recently affected nodes are selected. The "
+                    "special value 'event' selects the node whose event triggered this fault "
+                    "(see the key 'when')",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);

@@ -25,7 +25,8 @@ static const char fault_actions[] =
 #include "sim/spec/fault.def"
     ;
 static const char fault_actions_by_kind[] =
-    "Action of the fault. It can be omitted for clock, cpu and a kind with only one action"
+    "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. A kind "
+    "with only one action defaults to that action"
 #define FAULT_KIND(kind, name, actions, is_usual) ".\n      " name ": " actions
 #include "sim/spec/fault.def"
 #define FAULT_HELP(text) text
@@ -54,8 +55,9 @@ static const struct schema_key fault_keys[] = {
      .initial = "one",
      .example = "all",
      .choices = "one|all|each|fixed|fixed-percent|random-max-percent|minority|majority|rolling",
-     .description = "Number of selected nodes to affect. 'each' affects every node on its own "
-                    "schedule. 'rolling' affects all nodes, one batch at a time"},
+     .description = "How many of the nodes that match 'selector' the fault affects. 'each' "
+                    "affects every node on its own schedule. 'rolling' affects all nodes, one "
+                    "batch at a time"},
     {.name = "value",
      .type = SCHEMA_SHARE,
      .description = "Node count for the mode 'fixed', or a percentage for the percent modes. For "
@@ -63,7 +65,8 @@ static const struct schema_key fault_keys[] = {
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
-     .description = "Node count or percentage for the mode (AppChaos)",
+     .description = "Number or percentage of nodes that an AppChaos fault affects. 'mode' "
+                    "determines which of the two is meant",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
@@ -87,11 +90,10 @@ static const struct schema_key fault_keys[] = {
     {.name = "shape",
      .type = SCHEMA_CHOICE,
      .choices = "halves|bridge|majorities-ring",
-     .description = "Partition topology (action partition). It splits the selected nodes, as in "
-                    "Jepsen. Values:\n"
-                    "      halves: two halves.\n"
-                    "      bridge: two halves, with one node that reaches both.\n"
-                    "      majorities-ring: a ring in which each node reaches a different majority",
+     .description = "Partition topology (action partition). The partition splits the selected "
+                    "nodes, as in Jepsen. Values:\n      halves: two halves.\n      bridge: two "
+                    "halves, with one node that reaches both.\n      majorities-ring: a ring in "
+                    "which each node reaches a different majority",
      .example = "bridge"},
     {.name = "clients",
      .type = SCHEMA_BOOLEAN,
@@ -122,27 +124,29 @@ static const struct schema_key fault_keys[] = {
     {.name = "when",
      .form = SCHEMA_OBJECT,
      .object = &event_object,
-     .description = "Event that triggers the injection. It triggers once by default, like a "
-                    "barrier in Turmoil",
+     .description = "Event that triggers the injection. By default the fault is injected only "
+                    "once, like a barrier in Turmoil",
      .example = "{event: leader, after: 50ms}"},
     {.name = "crashAt",
      .type = SCHEMA_CHOICE,
      .choices = "every-io|every-state",
      .description =
-         "Systematic crash testing (action power-loss). Successive seeds lose power after each I/O "
-         "within 'between'. A table shows how many crash points were survived. Values:\n"
-         "      every-io: 4 seeds per I/O. Unsynced data is lost, kept, or (twice) kept in part "
-         "with torn sectors. Each seed has its own history.\n"
-         "      every-state: all seeds share the history of seed 1 and enumerate the disk states "
-         "in which at most one write or directory change differs from the rest. Seeds after the "
-         "last state do not crash, which shows that the enumeration is complete",
+         "Systematic crash testing (action power-loss). Each seed cuts the power after one I/O "
+         "operation, and successive seeds cover all I/O in the time range 'between'. A table "
+         "shows how many crash points were survived. Values:\n      every-io: 4 seeds per I/O. "
+         "Unsynced data is lost, kept, or (twice) kept in part with torn sectors. Each seed has "
+         "its own execution before the crash.\n      every-state: all seeds repeat the "
+         "execution of seed 1 and enumerate the disk states in which at most one write or "
+         "directory change differs from the rest. Seeds after the last state do not crash, "
+         "which shows that the enumeration is complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Time range of the fault. It limits the injections of 'every' and the events "
-                    "of 'when'. Used alone, it makes the fault last for the whole range",
+     .description = "Time range of the fault. With 'every' or 'when', only injections and "
+                    "events in this range count. Without those keys, 'between' makes the fault "
+                    "last for the whole range",
      .example = "[40s, 60s]"},
     {.name = "duration",
      .form = SCHEMA_EITHER,
@@ -204,9 +208,9 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of calls affected (IOChaos, action malloc). For the action reset, "
-                    "it is the percentage of connections closed as by a TCP RST (Toxiproxy: "
-                    "reset_peer, toxicity). Default: 100%",
+     .description = "Percentage of calls affected (IOChaos, action malloc). For the action "
+                    "'reset', the value is the percentage of connections closed as by a TCP RST "
+                    "(Toxiproxy: reset_peer, toxicity). Default: 100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
@@ -233,10 +237,9 @@ static const struct schema_key fault_keys[] = {
      .choices = "jump|slew|none",
      .description =
          "Wall-clock correction (actions suspend and stop). No timer runs while the clocks are "
-         "stopped, and the wall clock is behind afterwards. Values:\n"
-         "      jump: it jumps to the correct time (default).\n"
-         "      slew: both clocks run 1/12 faster until it has caught up, as with chrony.\n"
-         "      none: it stays behind",
+         "stopped, and the wall clock is behind afterwards. Values:\n      jump: the wall clock "
+         "jumps to the correct time (default).\n      slew: both clocks run 1/12 faster until "
+         "the wall clock has caught up, as with chrony.\n      none: the wall clock stays behind",
      .example = "slew"},
     {.name = "drift",
      .type = SCHEMA_PPM,
@@ -270,9 +273,9 @@ static const struct schema_key fault_keys[] = {
     {.name = "factor",
      .type = SCHEMA_RATIO,
      .max = 100000000,
-     .description = "Scale factor (actions capacity and scale). For capacity, it is the remaining "
-                    "CPU speed, which also affects work in progress. For scale, it is the offered "
-                    "load relative to normal",
+     .description = "Scale factor (actions capacity and scale). For the action 'capacity', the "
+                    "factor is the remaining CPU speed, which also affects work in progress. "
+                    "For the action 'scale', the factor is the offered load relative to normal",
      .example = "20%"},
     {.name = "loads",
      .form = SCHEMA_LIST,
@@ -300,7 +303,8 @@ static const struct schema_key fault_keys[] = {
     {.name = "swarm",
      .type = SCHEMA_BOOLEAN,
      .description =
-         "Enable this fault at random for each seed. Default: the top-level 'swarm' setting",
+         "Let each seed decide at random whether this fault is enabled. Default: the top-level "
+         "'swarm' setting",
      .example = "false"},
 };
 const struct schema_object fault_object = OBJECT("fault", fault_keys);
