@@ -46,8 +46,8 @@ static const struct schema_key placement_keys[] = {
     {.name = "lost",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Percentage of the nodes that fail simultaneously, rounded to whole nodes. It "
-                    "must be at least 'replicas' nodes",
+     .description = "Percentage of the nodes that fail simultaneously, rounded to whole nodes. "
+                    "The resulting number of nodes must be at least 'replicas'",
      .example = "1%"},
     {.name = "replicas",
      .type = SCHEMA_COUNT,
@@ -103,9 +103,10 @@ static const struct schema_key fleet_group_keys[] = {
      .is_required = true,
      .min = 1,
      .max = 16,
-     .description = "Number of groups, at most 16 over all kinds. Machine i is in group i modulo "
-                    "'count' of every kind. Racks lie within zones if the number of zones divides "
-                    "the number of racks, and otherwise cross them",
+     .description = "Number of failure domains of this kind. All kinds together may have at "
+                    "most 16. Machine i is in group i modulo 'count' of every kind. Racks lie "
+                    "within zones if the number of zones divides the number of racks, and "
+                    "otherwise cross them",
      .example = "3"},
     MTTF_KEY("a group", "1y"),
     MTTR_KEY("a group", "2h"),
@@ -191,7 +192,7 @@ static const struct schema_key maintenance_keys[] = {
      .is_required = true,
      .min = 1,
      .max = CENTURY,
-     .description = "Time for which the machine is down",
+     .description = "Time for which a machine is down during each maintenance window",
      .example = "1h"},
 };
 static const struct schema_object maintenance_object = OBJECT("maintenance", maintenance_keys);
@@ -211,8 +212,8 @@ static const struct schema_key service_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = DAY,
-     .description = "Mean time to elect a leader after the leader's machine fails or the quorum is "
-                    "restored. 0s means that there is no leader",
+     .description = "Mean time to elect a leader after the leader's machine fails or the quorum "
+                    "is restored. 0s means that the service does not use a leader",
      .example = "10s"},
 };
 static const struct schema_object service_object = OBJECT("service", service_keys);
@@ -376,20 +377,23 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &detector_object,
      .description =
-         "Failure detector or health check, whose view is compared with that of the clients",
+         "Failure detector or health check. squall compares the outages that the detector "
+         "reports with those that clients see",
      .example = "{load: heartbeat, failures: 3}"},
     {.name = "placement",
      .form = SCHEMA_OBJECT,
      .object = &placement_object,
      .description = "Estimate the probability of data loss when many nodes fail simultaneously, "
-                    "instead of downtime. Its threshold is loss{service:NAME}",
+                    "instead of downtime. Thresholds refer to this probability as "
+                    "loss{service:NAME}",
      .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
     {.name = "machines",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 64,
-     .description = "Number of machines. It may exceed the number of nodes, except with "
-                    "'estimator: decompose'. Default: the number of nodes of the first group",
+     .description = "Number of machines. The number of machines may exceed the number of nodes, "
+                    "except with 'estimator: decompose'. Default: the number of nodes of the "
+                    "first group",
      .example = "5"},
     MTTF_KEY("a machine, which turns the scenario into an estimate of downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
@@ -433,8 +437,8 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .object = &fleet_group_object,
      .description = "Other failure domains, such as racks or power feeds. An outage of a group "
-                    "takes down its machines. Use a list for several kinds, at most four including "
-                    "'zones'. Each machine is in one group of each kind",
+                    "takes down its machines. Use a list for several kinds of failure domain, "
+                    "at most four including 'zones'. Each machine is in one group of each kind",
      .example = "{name: rack, count: 3, mttf: 10000h, mttr: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,

@@ -62,7 +62,7 @@ static const struct schema_key time_keys[] = {
      .initial = "100ms",
      .min = 1000,
      .max = DAY,
-     .description = "Bin width of the time series",
+     .description = "Length of each time bucket in the time series that a run records",
      .example = "100ms"},
 };
 static const struct schema_object time_object = OBJECT("time", time_keys);
@@ -150,7 +150,7 @@ static const struct schema_key root_keys[] = {
      .is_usual = true,
      .form = SCHEMA_MAP,
      .object = &load_object,
-     .description = "Named loads that clients generate",
+     .description = "Named loads (streams of operations) that the clients generate",
      .example = "{steady: {rate: 200/s}}"},
     {.name = "client",
      .is_usual = true,
@@ -196,7 +196,8 @@ static const struct schema_key root_keys[] = {
     {.name = "knownDefects",
      .form = SCHEMA_LIST,
      .object = &known_object,
-     .description = "Known bugs. Their violations are counted separately and do not fail the run"},
+     .description = "Known bugs. Check violations caused by these bugs are counted separately "
+                    "and do not fail the run"},
     {.name = "accept",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,

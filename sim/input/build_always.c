@@ -24,7 +24,8 @@ static const struct schema_key always_keys[] = {
                 "writes-follow-reads",
      .description =
          "Consistency model that the client history must satisfy. There are per-key models, "
-         "transaction isolation levels and session guarantees. 'squall list checks' describes each",
+         "transaction isolation levels and session guarantees. 'squall list checks' describes "
+         "each model",
      .example = "linearizable"},
     {.name = "sql",
      .type = SCHEMA_TEXT,
@@ -82,8 +83,8 @@ static const struct schema_key always_keys[] = {
      .example = "true"},
     {.name = "plugin",
      .type = SCHEMA_TEXT,
-     .description = "Path of a custom checker. It is a shared object, relative to the scenario. "
-                    "squall_check.h describes its interface",
+     .description = "Path of a custom checker. The checker is a shared object, and the path is "
+                    "relative to the scenario. squall_check.h describes the checker's interface",
      .example = "./late.so"},
     {.name = "options",
      .type = SCHEMA_TEXT,

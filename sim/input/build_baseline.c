@@ -31,7 +31,8 @@ static const struct schema_key baseline_keys[] = {
      .initial = SLIGHTLY,
      .word = "any",
      .description =
-         "Allowed rise in latency, relative to the baseline. It applies to the median and to p99",
+         "Allowed rise in latency, relative to the baseline. The limit applies to the median "
+         "and to p99",
      .example = "5%"},
     {.name = "recovery",
      .type = SCHEMA_RATIO,

@@ -133,7 +133,7 @@ static const struct schema_key expect_keys[] = {
     {.name = "verdict",
      .type = SCHEMA_CHOICE,
      .choices = "pass",
-     .description = "Expect every check to pass",
+     .description = "The value 'pass' states that every check is expected to pass",
      .example = "pass"},
     {.name = "violated",
      .form = SCHEMA_ONE_OR_MANY,
@@ -176,7 +176,7 @@ static const struct schema_key known_keys[] = {
     {.name = "check",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Check that detects the bug",
+     .description = "Name of the check that the known bug violates",
      .example = "raft.log-matching"},
     {.name = "library",
      .type = SCHEMA_TEXT,
@@ -233,12 +233,14 @@ static const struct schema_key gate_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "10%",
      .description =
-         "Unacceptable percentage of runs that do not recover. It must be greater than 'accept'",
+         "Unacceptable percentage of runs that do not recover. The percentage must be greater "
+         "than 'accept'",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Probability of a wrong decision, in either direction",
+     .description = "Probability that the sequential test wrongly accepts or wrongly rejects a "
+                    "configuration",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -271,7 +273,8 @@ static const struct schema_key metastability_keys[] = {
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Maximum timeout rate of attempts in a recovered system",
+     .description = "Maximum percentage of attempts that may time out in a system that counts "
+                    "as recovered",
      .example = "1%"},
     {.name = "for",
      .type = SCHEMA_DURATION,
@@ -293,8 +296,8 @@ static const struct schema_key metastability_keys[] = {
      .object = &gate_object,
      .description = "Sequential test of the non-recovery rate (Wald's SPRT). Configurations "
                     "that must be stable are evaluated by their percentage of runs that do not "
-                    "recover, instead of run by run. The test adds seeds until it accepts or "
-                    "rejects, up to 'seeds'",
+                    "recover, instead of run by run. The test runs more seeds until it reaches "
+                    "a decision or has used all of 'seeds'",
      .example = "{accept: 1%, reject: 10%, error: 1%}"},
 };
 const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);

@@ -338,7 +338,8 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 #define POLICIES(X)                                                                                \
     X(hedging, "hedging", "Hedged requests: parallel attempts (gRPC A6)")                          \
     X(breaker, "circuitBreaker",                                                                   \
-      "Circuit breaker. It blocks attempts while the failure rate is high (resilience4j)")         \
+      "Circuit breaker. The breaker blocks attempts while the failure rate is high "               \
+      "(resilience4j)")                                                                            \
     X(limits, "limits", "Limits on in-flight requests (Envoy's circuit breakers)")                 \
     X(pacing, "rateLimiter", "Client-side rate limiter (AWS, Google's SRE book)")
 
@@ -432,7 +433,8 @@ static const struct schema_key client_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &outlier_object,
      .initial = "{}",
-     .description = "Outlier detection. It ejects nodes that keep failing (Envoy, gRPC A50)"},
+     .description = "Outlier detection: the client temporarily stops using nodes that keep "
+                    "failing (Envoy, gRPC A50)"},
     {.name = "connection",
      .form = SCHEMA_OBJECT,
      .object = &connection_object,

@@ -50,14 +50,15 @@ static const struct schema_key event_keys[] = {
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,
-     .description = "Wait for the start of an fsync on a matching file. The pattern supports * "
-                    "and ?. An IOChaos fault without 'after' affects the fsync call that "
-                    "triggered it",
+     .description = "Inject the fault when an fsync starts on a file whose name matches this "
+                    "pattern. The pattern supports * and ?. An IOChaos fault without 'after' "
+                    "affects the fsync call that triggered it",
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,
-     .description = "Wait for any I/O that changes a matching file. This covers write, truncate, "
-                    "create, rename, remove and the start of an fsync",
+     .description = "Inject the fault on any I/O that changes a file whose name matches this "
+                    "pattern. Such I/O includes write, truncate, create, rename, remove and the "
+                    "start of an fsync",
      .example = "'*'"},
     {.name = "count",
      .type = SCHEMA_COUNT,

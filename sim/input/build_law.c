@@ -23,7 +23,7 @@ static const struct schema_key point_keys[] = {
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Duration at this quantile"},
+     .description = "Duration at the quantile that the key 'at' gives"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 
@@ -44,7 +44,7 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Alias of 'median', or of 'value' when there is no p99"},
+     .description = "Another name for 'median' if 'p99' is set, and for 'value' otherwise"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -83,7 +83,8 @@ static const struct schema_key law_keys[] = {
      .object = &point_object,
      .example = "[{at: 0%, value: 1ms}, {at: 100%, value: 9ms}]",
      .description =
-         "Quantiles from 0% to 100% (empirical). Values between them are interpolated linearly"},
+         "Quantiles from 0% to 100% (empirical). Values between the quantiles are interpolated "
+         "linearly"},
     {.name = "samples",
      .type = SCHEMA_TEXT,
      .example = "ping.csv",

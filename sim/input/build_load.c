@@ -82,7 +82,8 @@ static const struct schema_key workload_keys[] = {
      .initial = "0.99",
      .min = 0,
      .max = 4000,
-     .description = "Skew of the zipfian distribution. 0 is uniform",
+     .description = "Skew of the zipfian distribution. A skew of 0 makes all keys equally "
+                    "popular",
      .example = "0.99"},
     {.name = "scrambled",
      .type = SCHEMA_BOOLEAN,
@@ -93,12 +94,12 @@ static const struct schema_key workload_keys[] = {
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of reads. Default: the remainder after the other proportions, or "
-                    "50% if none is set",
+     .description = "Percentage of operations that are reads. Default: the remainder after the "
+                    "other proportions, or 50% if none is set",
      .example = "95%"},
     {.name = "updateProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of updates. All proportions must sum to 100%",
+     .description = "Percentage of operations that are updates. All proportions must sum to 100%",
      .example = "5%"},
     {.name = "insertProportion",
      .type = SCHEMA_PERCENT,
@@ -169,12 +170,12 @@ static const struct schema_key replay_keys[] = {
     {.name = "file",
      .type = SCHEMA_TEXT,
      .description =
-         "Path of the access log, relative to this file. It is either a CSV file or a web "
-         "server log in Common or Combined Log Format, where each path is a key. A CSV header "
-         "names the column 'time' and optionally 'key', 'kind' (read, update or an HTTP method) "
-         "and 'size'. The log may have at most 2000000 requests. Times are relative to the "
-         "first request. If timestamps are whole seconds, requests are spread over their "
-         "second. Values are truncated to 1MiB",
+         "Path of the access log, relative to this file. The log is either a CSV file or a web "
+         "server log in Common or Combined Log Format, in which each URL path becomes a key. A "
+         "CSV header names the column 'time' and optionally 'key', 'kind' (read, update or an "
+         "HTTP method) and 'size'. The log may have at most 2000000 requests. Times are "
+         "relative to the first request. If timestamps are whole seconds, requests are spread "
+         "over their second. Value sizes are capped at 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
@@ -208,8 +209,8 @@ static const struct schema_key load_keys[] = {
     {.name = "rate",
      .type = SCHEMA_RATE,
      .example = "200/s",
-     .description = "Arrival rate (constant-arrival-rate). Give operations per second, or a plain "
-                    "number per 'timeUnit'"},
+     .description = "Arrival rate (constant-arrival-rate). Give a rate such as 200/s, or a "
+                    "plain number of operations per 'timeUnit'"},
     {.name = "utilization",
      .type = SCHEMA_RATIO,
      .min = 1000,
@@ -267,7 +268,8 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000,
-     .description = "Number of virtual users (constant-vus). Each runs one operation at a time",
+     .description = "Number of virtual users (constant-vus). Each user runs one operation at a "
+                    "time",
      .example = "50"},
     {.name = "operations",
      .type = SCHEMA_COUNT,
@@ -296,8 +298,8 @@ static const struct schema_key load_keys[] = {
      .example = "store"},
     {.name = "region",
      .type = SCHEMA_NAME,
-     .description = "Region of the load's clients, one of 'regions'. If omitted, the clients reach "
-                    "every node through 'network.clients'",
+     .description = "Region of the load's clients, one of 'regions'. If omitted, the clients "
+                    "reach every node over the link that 'network.clients' defines",
      .example = "ireland"},
     {.name = "workload",
      .form = SCHEMA_OBJECT,

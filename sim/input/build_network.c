@@ -61,7 +61,8 @@ static const struct schema_object duplicate_object =
          .type = SCHEMA_DURATION,                                                                  \
          .initial = "0s",                                                                          \
          .max = HOUR,                                                                              \
-         .description = "Size of the random part of the latency",                                  \
+         .description = "Scale of the random variation in latency. The key 'distribution' sets "   \
+                        "its shape",                                                               \
          .example = "100us"},                                                                      \
         {.name = "distribution",                                                                   \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -125,8 +126,8 @@ static const struct schema_key rule_keys[] = {
      .is_required = true,
      .description =
          "Both ends of the link. Each end is node=NAME, zone=NAME, group=NAME, region=NAME or a "
-         "plain region name. The rule applies in both directions. Clients in a region also use "
-         "its links",
+         "plain region name. The rule applies in both directions. A rule for a region also "
+         "applies to the clients in that region",
      .example = "[zone=a, zone=b]"},
     LINK_KEYS,
 };

@@ -25,7 +25,8 @@ static const struct schema_key reorder_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000,
-     .description = "Reorder at most one in this many messages. Default: 1",
+     .description = "Limit on reordering: with 'gap: N', at most one in N messages is "
+                    "reordered. Default: 1",
      .example = "5"},
     CORRELATION,
 };
@@ -65,12 +66,14 @@ static const struct schema_key bursts_keys[] = {
     {.name = "pg",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Probability per message that a good link turns bad",
+     .description = "Probability per message that the link moves from the good state to the bad "
+                    "(lossy) state",
      .example = "1%"},
     {.name = "pb",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Probability per message that a bad link turns good",
+     .description = "Probability per message that the link moves from the bad (lossy) state to "
+                    "the good state",
      .example = "20%"},
     {.name = "oneH",
      .type = SCHEMA_PERCENT,

@@ -45,9 +45,10 @@ static const struct schema_key swarm_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = SWARM_WORDS,
-     .description = "Built-in random faults to add. Each is named 'swarm-NAME', is enabled at "
-                    "random for each seed, and affects one node at a time at random times. Loss is "
-                    "at most 30% and duplication at most 50%, as in TigerBeetle's VOPR",
+     .description = "Built-in random faults to add. Each added fault is named 'swarm-NAME', is "
+                    "enabled at random for each seed, and affects one node at a time at random "
+                    "times. Loss is at most 30% and duplication at most 50%, as in "
+                    "TigerBeetle's VOPR",
      .example = "[kill, partition, loss]"},
     {.name = "strength",
      .type = SCHEMA_PERCENT,

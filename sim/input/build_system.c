@@ -117,8 +117,9 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "CPU time to accept a client connection. It models work such as a TLS "
-                    "handshake (client.connection), and is queued with messages and requests",
+     .description = "CPU time to accept a client connection. This time stands for work such as "
+                    "a TLS handshake (client.connection), and is queued with messages and "
+                    "requests",
      .example = "1ms"},
 };
 static const struct schema_object cpu_object = OBJECT("cpu", cpu_keys);
@@ -266,7 +267,8 @@ static const struct schema_key group_keys[] = {
      .object = &host_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "Host settings of this group. Omitted keys are inherited from 'system.host'"},
+     .description = "Settings of the hosts (machines) of this group. Omitted keys are "
+                    "inherited from 'system.host'"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
      .object = &client_object,
@@ -277,8 +279,8 @@ static const struct schema_key group_keys[] = {
      .form = SCHEMA_LIST,
      .object = &client_object,
      .is_inherited = true,
-     .description = "Client policies for a group that calls several groups. Write one for each "
-                    "target, instead of 'client'",
+     .description = "Client policies for a group that calls several groups. Write one policy "
+                    "for each target group, instead of 'client'",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
 };
 static const struct schema_object group_object = OBJECT("group", group_keys);
@@ -354,28 +356,28 @@ static const struct schema_key selector_keys[] = {
     {.name = "node",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Node names",
+     .description = "Select the nodes with these names",
      .example = "n1"},
     {.name = "zone",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Zone names",
+     .description = "Select the nodes in these zones",
      .example = "a"},
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Region names. A NetworkChaos fault that selects only by region, and affects "
-                    "all nodes there, also affects the region's clients",
+     .description = "Select the nodes in these regions. A NetworkChaos fault that selects only "
+                    "by region, and affects all nodes there, also affects the region's clients",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Group names",
+     .description = "Select the nodes in these groups",
      .example = "store"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
      .choices = "follower|candidate|leader",
-     .description = "Role of the node at the time of injection",
+     .description = "Select the nodes that have this role when the fault is injected",
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,

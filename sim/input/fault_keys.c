@@ -102,7 +102,7 @@ static const struct schema_key fault_keys[] = {
     {.name = "at",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Time of a single injection",
+     .description = "Simulated time at which the fault is injected once",
      .example = "30s"},
     {.name = "every",
      .form = SCHEMA_EITHER,
@@ -115,11 +115,11 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "start|end",
      .description =
-         "Point from which 'every' counts. Values:\n"
-         "      start: the start of the previous injection. This is the default for a fixed "
-         "interval, as in Chaos Mesh schedules. Injections that would overlap are skipped.\n"
-         "      end: the end of the previous injection. This is the default for a random interval, "
-         "which is then the time that the node stays healthy",
+         "Moment from which the interval 'every' is measured. Values:\n      start: the start "
+         "of the previous injection. This is the default for a fixed interval, as in Chaos Mesh "
+         "schedules. Injections that would overlap are skipped.\n      end: the end of the "
+         "previous injection. This is the default for a random interval, which is then the time "
+         "that the node stays healthy",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
@@ -137,8 +137,8 @@ static const struct schema_key fault_keys[] = {
          "Unsynced data is lost, kept, or (twice) kept in part with torn sectors. Each seed has "
          "its own execution before the crash.\n      every-state: all seeds repeat the "
          "execution of seed 1 and enumerate the disk states in which at most one write or "
-         "directory change differs from the rest. Seeds after the last state do not crash, "
-         "which shows that the enumeration is complete",
+         "directory change differs from the rest. Once all disk states are covered, further "
+         "seeds do not crash, which shows that the enumeration is complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -154,7 +154,7 @@ static const struct schema_key fault_keys[] = {
      .object = &law_object,
      .word = "forever",
      .max = 365 * DAY,
-     .description = "Duration of each injection",
+     .description = "Time for which the fault lasts each time it is injected",
      .example = "4s"},
     {.name = "delay",
      .form = SCHEMA_EITHER,
@@ -199,7 +199,8 @@ static const struct schema_key fault_keys[] = {
     {.name = "path",
      .type = SCHEMA_TEXT,
      .description =
-         "Pattern of the affected file names (IOChaos). It supports * and ?. Default: all files",
+         "Pattern of the affected file names (IOChaos). The pattern supports * and ?. Default: "
+         "all files",
      .example = "log*"},
     {.name = "errno",
      .type = SCHEMA_CHOICE,
@@ -263,12 +264,13 @@ static const struct schema_key fault_keys[] = {
      .example = "10"},
     {.name = "batch",
      .type = SCHEMA_SHARE,
-     .description = "Batch size, in nodes or as a percentage (mode rolling). Default: 1",
+     .description = "Number or percentage of nodes that a fault with 'mode: rolling' affects at "
+                    "a time. Default: 1",
      .example = "25%"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Pause between batches (mode rolling)",
+     .description = "Pause between two batches of nodes in a fault with 'mode: rolling'",
      .example = "5s"},
     {.name = "factor",
      .type = SCHEMA_RATIO,
