@@ -21,10 +21,10 @@
 /* What it shows, for the names of a model. */
 #define BOLT_NAMES                                                                                 \
     {SQ_NAME_GAUGE, "bolt.bytes-per-commit", "bytes written per commit"},                          \
-        {SQ_NAME_GAUGE, "bolt.free-pages", "free pages in the file"},                              \
+        {SQ_NAME_GAUGE, "bolt.free-pages", "free pages in the BoltDB file"},                       \
         {SQ_NAME_GAUGE, "bolt.freelist-bytes", "size of the freelist, in bytes"},                  \
     {                                                                                              \
-        SQ_NAME_GAUGE, "bolt.file-bytes", "size of the file, in bytes"                             \
+        SQ_NAME_GAUGE, "bolt.file-bytes", "size of the BoltDB file, in bytes"                      \
     }
 #define BOLT_HOLDS 8
 

@@ -340,8 +340,11 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
-     .description = "0 suspends log truncation, as a blocked snapshot does; 1 resumes it"},
-    {.name = "compact", .description = "copies the log into a new file; the value is ignored"},
+     .description =
+         "`value` 0 suspends log truncation, as a blocked snapshot does; `value` 1 resumes "
+         "truncation"},
+    {.name = "compact", .description =
+     "copies the log into a new file; the signal's `value` is ignored"},
 };
 
 static const struct sq_name names[] = {
@@ -355,11 +358,12 @@ const struct sq_model model_bolt_log = {
     .size = sizeof(struct sq_model),
     .name = "bolt-log",
     .version = "1",
-    .description = "The log store of one Raft node, as in BoltDB and raft-boltdb. It is a "
-                   "copy-on-write B+tree of real 4096-byte pages in one file; each transaction "
-                   "syncs twice and writes the whole freelist. An acknowledged update survives a "
-                   "power loss at any point until it is truncated. There is no replication, "
-                   "truncated entries are not kept in a snapshot, and tree pages have no checksum.",
+    .description =
+        "The log store of one Raft node, as in BoltDB and raft-boltdb. The store is a "
+        "copy-on-write B+tree of real 4096-byte pages in one file; each transaction syncs twice "
+        "and writes the whole freelist. An acknowledged update survives any power loss, until log "
+        "truncation removes the update. There is no replication, truncated entries are not kept in "
+        "a snapshot, and tree pages have no checksum.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

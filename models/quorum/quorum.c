@@ -93,10 +93,11 @@ static const struct sq_option options[OPTION_COUNT] = {
                             "replicas that must respond to a read (R)"},
     [OPTION_READ_REPAIR] = {"readRepair", SQ_OPTION_CHOICE, "async", "none|async|blocking",
                             "when a read sends the newest version to stale replicas: never (none), "
-                            "after responding (async), or before (blocking)"},
+                            "after responding (async), or before responding (blocking)"},
     [OPTION_HINTS] = {"hints", SQ_OPTION_CHOICE, "coordinator", "none|coordinator|sloppy",
-                      "hinted handoff: which node stores writes for an unresponsive replica; "
-                      "sloppy: the next nodes on the ring, which count towards the quorum"},
+                      "hinted handoff: which node stores writes for an unresponsive replica. With "
+                      "`sloppy`, the next nodes on the ring store the writes and count towards the "
+                      "quorum"},
     [OPTION_HINT_INTERVAL] = {"hintInterval", SQ_OPTION_DURATION, "1s", NULL,
                               "time between attempts to deliver hints"},
     [OPTION_REPLICA_TIMEOUT] = {"replicaTimeout", SQ_OPTION_DURATION, "100ms", NULL,
@@ -104,10 +105,11 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1s", NULL,
                         "time after which an operation fails if it has not reached its quorum"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "disk", "memory|disk",
-                        "where rows and hints are stored; memory is lost in a crash"},
+                        "where rows and hints are stored; with `memory`, a crash loses them"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of in-flight operations per coordinator; further ones get `overloaded`"},
+         "maximum number of in-flight operations per coordinator; further requests get the error "
+         "`overloaded`"},
     [OPTION_WRITE_DELAY] = {"writeDelay", SQ_OPTION_TEXT, "", NULL,
                             "delay of a write to a replica (W in the PBS paper)" LAW_FORM},
     [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL,
@@ -118,7 +120,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                                "delay of a read response (S in the PBS paper)"},
     [OPTION_OBSERVE] =
         {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
-         "replicas report when writes and reads arrive; the threshold `visibility` requires this"},
+         "with `replicas`, each replica records when writes and reads arrive, which the "
+         "`visibility` threshold requires"},
 };
 
 /* ------------------------------------------------------------------------------------- messages */
@@ -851,7 +854,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "quorum.hinted", "a coordinator stored a hint for an unresponsive replica"},
     {SQ_NAME_PROBE, "quorum.sloppy",
      "another node substituted for an unresponsive replica (sloppy quorum)"},
-    {SQ_NAME_PROBE, "quorum.handed-over", "a replica received a hinted write"},
+    {SQ_NAME_PROBE, "quorum.handed-over",
+     "a replica received a write that another node had stored for it (hinted handoff)"},
 };
 
 static void describe(const void *data, size_t size, char *text, size_t room)
@@ -875,12 +879,13 @@ const struct sq_model model_quorum = {
     .size = sizeof(struct sq_model),
     .name = "quorum",
     .version = "1",
-    .description = "A Dynamo-style store with tunable quorums, read repair and hinted handoff. "
-                   "Every node coordinates requests, and the last writer wins by the coordinators' "
-                   "clocks. Reads are never stale if quorums overlap, hints do not count, clocks "
-                   "agree and clients do not retry; blocking read repair then also gives "
-                   "linearizability. Partial and sloppy quorums allow stale reads, a retry can "
-                   "overwrite a newer write, and there are no deletes or vector clocks.",
+    .description =
+        "A Dynamo-style store with tunable quorums, read repair and hinted handoff. Every node "
+        "coordinates requests, and the last writer wins by the coordinators' clocks. Reads are "
+        "never stale if quorums overlap, hinted writes do not count towards a quorum, clocks agree "
+        "and clients do not retry. Under those conditions, blocking read repair also gives "
+        "linearizability. Partial and sloppy quorums allow stale reads, a retry can overwrite a "
+        "newer write, and there are no deletes or vector clocks.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

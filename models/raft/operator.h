@@ -12,7 +12,8 @@
  * from 1. */
 #define OPERATOR_SIGNALS                                                                           \
     {"add",                                                                                        \
-     "the leader adds member `value` (numbered from 1) to the cluster as a spare (raft_add)",      \
+     "the leader adds member `value` (numbered from 1) to the cluster as a spare, which neither "  \
+     "replicates the log nor votes (raft_add)",                                                    \
      NULL, NULL},                                                                                  \
         {"assign",                                                                                 \
          "the leader promotes member `value` to voter once it has caught up (raft_assign)", NULL,  \
@@ -26,8 +27,8 @@
         {"remove", "the leader removes member `value` from the cluster (raft_remove)", NULL,       \
          NULL},                                                                                    \
         {"transfer",                                                                               \
-         "the leader transfers leadership to member `value`; 0: the leader chooses "               \
-         "(raft_transfer)",                                                                        \
+         "the leader transfers leadership to member `value`; if `value` is 0, the leader chooses " \
+         "its successor (raft_transfer)",                                                          \
          NULL, NULL},                                                                              \
         {"recover",                                                                                \
          "the node stops, then restarts as the only member of the cluster (raft_recover)", NULL,   \

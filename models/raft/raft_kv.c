@@ -259,9 +259,9 @@ const struct sq_model model_raft = {
     .description =
         "An in-memory key-value store replicated by the unmodified libraft. The log, term, vote "
         "and snapshots are on the simulated disk and are synced before libraft continues, and a "
-        "retried update is applied once. Bugs in libraft itself are not masked: scenarios/defects/ "
-        "reproduces those of version 0.15.0. Lease reads assume that clocks never pause and drift "
-        "by less than 10% of an election timeout.",
+        "retried update is applied once. Bugs in libraft itself are not masked: the scenarios in "
+        "scenarios/defects/ reproduce the bugs of libraft 0.15.0. Lease reads assume that clocks "
+        "never pause and drift by less than 10% of an election timeout.",
     .options = options,
     .option_count = REPLICA_OPTION_COUNT,
     .prepare = raft_heap_install,

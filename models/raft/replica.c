@@ -288,7 +288,8 @@ void replica_timer(struct sq_env *env, uint64_t tag)
 
 const struct sq_signal replica_signals[REPLICA_SIGNAL_COUNT] = {
     OPERATOR_SIGNALS,
-    {"compact", "with logStore bolt: copies the log into a new file; the value is ignored",
+    {"compact",
+     "with `logStore: bolt`, copies the log into a new file; the signal's `value` is ignored",
      "logStore", "bolt"},
 };
 

@@ -51,7 +51,7 @@ enum {
 /* What a replica shows, whatever its state machine is. */
 #define REPLICA_NAMES                                                                              \
     {SQ_NAME_GAUGE, "raft.commit-us",                                                              \
-     "with logStore bolt: time from the proposal of an entry to its commit, in microseconds"},     \
+     "with `logStore: bolt`, time from the proposal of an entry to its commit, in microseconds"},  \
         {SQ_NAME_PROBE, "raft.lease-read",                                                         \
          "a leader served a read under its lease, without contacting other nodes"},                \
         {SQ_NAME_PROBE, "raft.restored-snapshot", "a node restored a snapshot"},                   \
@@ -67,12 +67,12 @@ enum {
 
 #define REPLICA_OPTIONS                                                                            \
     {"electionTimeout", SQ_OPTION_DURATION, "1s", NULL,                                            \
-     "base election timeout; each timeout is random between 1 and 2 times this value, and expiry " \
-     "is detected at the next tick"},                                                              \
+     "base election timeout; each timeout is random between 1 and 2 times this value, and "        \
+     "libraft detects its expiry at the next timer tick (`tickInterval`)"},                        \
         {"heartbeatTimeout", SQ_OPTION_DURATION, "100ms", "1ms..<electionTimeout",                 \
          "time between an idle leader's heartbeats, and the default tick interval"},               \
         {"snapshotThreshold", SQ_OPTION_COUNT, "1024", "1..",                                      \
-         "applied entries between two snapshots"},                                                 \
+         "number of log entries applied between two snapshots"},                                   \
         {"snapshotTrailing", SQ_OPTION_COUNT, "2048", NULL,                                        \
          "entries kept in the log after a snapshot; with 0 the snapshot replaces the whole log, "  \
          "so a power loss loses entries that arrived while it was written"},                       \
@@ -81,8 +81,8 @@ enum {
         {"segmentSize", SQ_OPTION_SIZE, "1MiB", NULL,                                              \
          "size at which a new log segment file is started"},                                       \
         {"reads", SQ_OPTION_CHOICE, "log", "log|lease",                                            \
-         "log: reads go through the log; lease: the leader serves them locally while it holds a "  \
-         "lease"},                                                                                 \
+         "with `log`, reads go through the Raft log; with `lease`, the leader serves reads "       \
+         "locally while it holds a lease"},                                                        \
         {"emptyDisk", SQ_OPTION_CHOICE, "join", "join|bootstrap",                                  \
          "behaviour of a node that restarts with an empty disk: wait for the leader (join), or "   \
          "start again as a founding member (bootstrap)"},                                          \
@@ -90,28 +90,28 @@ enum {
          "storage of the Raft log: append-only segment files, or one B+tree file with a "          \
          "freelist, as in BoltDB (bolt)"},                                                         \
         {"appendBytes", SQ_OPTION_SIZE, "0B", NULL,                                                \
-         "maximum bytes per write to the leader's log; 0B: all pending entries"},                  \
+         "maximum bytes per write to the leader's log; 0B: one write takes all pending entries"},  \
         {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,                                       \
-         "with logStore bolt: do not write the freelist (bbolt's NoFreelistSync)"},                \
+         "with `logStore: bolt`, do not write the freelist (bbolt's NoFreelistSync)"},             \
         {"noSync", SQ_OPTION_BOOLEAN, "false", NULL,                                               \
          "deliberate bug: entries are acknowledged when written and are never synced; with "       \
-         "logStore bolt (NoSync), term and vote are not synced either"},                           \
+         "`logStore: bolt` (BoltDB's NoSync), the term and the vote are not synced either"},       \
         {"agedNodes", SQ_OPTION_COUNT, "0", "..nodes",                                             \
-         "with logStore bolt: number of nodes, counted from the first, that start with a file "    \
-         "that was once large"},                                                                   \
+         "with `logStore: bolt`, the first this many nodes start with a log file that was once "   \
+         "large and now has `agedPages` free pages"},                                              \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
-         "with logStore bolt: free pages in the files of agedNodes, written and deleted before "   \
-         "the first boot"},                                                                        \
+         "with `logStore: bolt`, the number of free pages that the log file of each node "         \
+         "selected by `agedNodes` has at the first boot"},                                         \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
-         "with logStore bolt: CPU time per transaction"},                                          \
+         "with `logStore: bolt`, CPU time per transaction"},                                       \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
-         "with logStore bolt: additional CPU time per transaction for every 1,000 free pages"},    \
+         "with `logStore: bolt`, additional CPU time per transaction for every 1,000 free pages"}, \
         {"tickInterval", SQ_OPTION_DURATION, "0s", NULL,                                           \
-         "time between libraft's ticks, at which it detects expired timers; 0: heartbeatTimeout, " \
-         "as libraft requests"},                                                                   \
+         "time between libraft's ticks, at which it detects expired timers; 0: use "               \
+         "`heartbeatTimeout`, the interval that libraft requests"},                                \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
-         "number of nodes, counted from the first, that form the initial cluster; the others "     \
-         "wait for the signal `add`; 0: all nodes"},                                               \
+         "number of nodes, counted from the first, that form the initial cluster; the other "      \
+         "nodes wait for the signal `add`; 0: all nodes form the initial cluster"},                \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
          "maximum number of rounds for a member to catch up before the leader abandons its "       \
          "promotion to voter"},                                                                    \

@@ -47,7 +47,8 @@ static const struct sq_option options[RESYNC_OPTION_COUNT] = {
     [RESYNC_STATE_SIZE] = {"stateSize", SQ_OPTION_SIZE, "8GB", NULL, "size of a snapshot"},
     [RESYNC_WRITE_SIZE] =
         {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
-         "bytes that a write adds to the replication stream; 0: the size of its request"},
+         "bytes that a write adds to the replication stream; 0: a write adds as many bytes as its "
+         "request has"},
     [RESYNC_SAVE_RATE] = {"saveRate", SQ_OPTION_SIZE, "120MB", "1B..",
                           "snapshot bytes saved per second"},
     [RESYNC_SEND_RATE] = {"sendRate", SQ_OPTION_SIZE, "200MB", "1B..",
@@ -59,21 +60,24 @@ static const struct sq_option options[RESYNC_OPTION_COUNT] = {
          "output buffer size at which a replica is disconnected immediately; 0: no limit"},
     [RESYNC_SOFT] =
         {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
-         "output buffer size at which a replica is disconnected after bufferSoftTime; 0: no limit"},
+         "output buffer size at which a replica is disconnected if the buffer stays that large for "
+         "`bufferSoftTime`; 0: no limit"},
     [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
-                          "how long the output buffer may exceed bufferSoft"},
+                          "how long the output buffer may exceed `bufferSoft`"},
     [RESYNC_BACKLOG] =
         {"backlog", SQ_OPTION_SIZE, "1MB", NULL,
          "size of the replication backlog, which lets a reconnecting replica resync partially"},
     [RESYNC_WINDOW] = {"window", SQ_OPTION_SIZE, "4MB", "1B..",
-                       "bytes in flight to a replica, in sockets and on the network"},
+                       "maximum number of bytes in flight to a replica, in sockets and on the "
+                       "network"},
     [RESYNC_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1m", "1ns..",
                         "time without a message after which a connection is closed"},
     [RESYNC_SERVE_STALE] = {"serveStale", SQ_OPTION_BOOLEAN, "true", NULL,
                             "a replica that is out of sync serves reads from its stale data"},
     [RESYNC_READS] =
         {"reads", SQ_OPTION_CHOICE, "any", "any|replicas",
-         "nodes that serve reads; replicas: the primary redirects readers to the first replica"},
+         "which nodes serve reads; with `replicas`, the primary redirects readers to the first "
+         "replica"},
 };
 
 /* ------------------------------------------------------------------------------- for both roles */
@@ -228,10 +232,11 @@ const struct sq_model model_resync = {
     .version = "1",
     .description =
         "Redis-style replication in memory: a stream, a backlog, output buffer limits and full "
-        "resyncs. The first node is the primary, an in-sync replica has all its writes, and "
-        "resyncs match `squall predict --law resync`. There is no durability or failover: a "
-        "restarted primary is empty, and its replicas copy that state. Messages are smaller than "
-        "the data that they represent, so leave link bandwidth unlimited.",
+        "resyncs. The first node is the primary, and an in-sync replica has all of the primary's "
+        "writes. The simulated resyncs match `squall predict --law resync`. There is no durability "
+        "or failover: a restarted primary is empty, and its replicas copy that state. The "
+        "simulated messages are smaller than the data that they represent, so leave the network "
+        "bandwidth unlimited.",
     .options = options,
     .option_count = RESYNC_OPTION_COUNT,
     .boot = boot,

@@ -9,119 +9,141 @@ const struct sq_option server_options[OPTION_COUNT] = {
                             "distribution of the service time"},
     [OPTION_SERVICE_SPREAD] =
         {"serviceSpread", SQ_OPTION_PERCENT, "50%", NULL,
-         "spread of the service time. uniform: the mean plus or minus this fraction. lognormal: "
-         "standard deviation of the logarithm, where 100% is 1"},
+         "spread of the service time. With `serviceLaw: uniform`, service times vary around the "
+         "mean by up to this fraction. With `serviceLaw: lognormal`, this is the standard "
+         "deviation of the logarithm of the service time (100% means 1)"},
     [OPTION_SERVERS] = {"servers", SQ_OPTION_COUNT, "1", "1..",
-                        "number of workers; with uses processor each needs a host core. Set the "
-                        "host.cpu costs to 0, or message handling competes with the workers"},
+                        "number of workers. With `uses: processor`, each worker needs a CPU core, "
+                        "and message handling competes with the workers unless the costs in "
+                        "`host.cpu` are 0"},
     [OPTION_WORKER_SELECTION] = {"workerSelection", SQ_OPTION_CHOICE, "mru", "mru|lru|random",
                                  "idle worker that gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
     [OPTION_KEEP_ALIVE] = {"keepAlive", SQ_OPTION_DURATION, "0s", NULL,
                            "idle time after which a worker exits; 0s: never"},
     [OPTION_START_COST] = {"startCost", SQ_OPTION_DURATION, "0s", NULL,
-                           "startup work of a new worker before its first request"},
+                           "time that a new worker spends starting up before it serves its first "
+                           "request"},
     [OPTION_USES] = {"uses", SQ_OPTION_CHOICE, "processor", "processor|time",
-                     "resource that serving a request uses: the host's CPU (processor), or only "
-                     "elapsed time (time)"},
+                     "whether serving a request occupies the host's CPU (`processor`) or only "
+                     "takes time (`time`)"},
     [OPTION_HOLD_TIME] = {"holdTime", SQ_OPTION_DURATION, "0s", NULL,
                           "how long a request holds its worker after service, without using CPU"},
     [OPTION_LOAD_FACTOR] =
         {"loadFactor", SQ_OPTION_PERCENT, "0%", NULL,
-         "increase in service time for each other request in the server when service begins"},
+         "percentage by which a request's service time grows for each other request that is in the "
+         "server when its service begins"},
     [OPTION_SLOWDOWN] = {"slowdown", SQ_OPTION_COUNT, "1", "1..10000",
                          "factor by which the service time grows if all other workers are busy "
                          "when service begins"},
     [OPTION_SLOWDOWN_LAW] = {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
-                             "how the slowdown grows with the fraction of busy workers"},
+                             "how the `slowdown` factor grows with the fraction of busy workers"},
     [OPTION_ERRORS] =
         {"errors", SQ_OPTION_PERCENT, "0%", NULL,
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
     [OPTION_QUEUE_LIMIT] =
         {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
-         "maximum number of requests in the server, queued or in service; 0: unlimited. If service "
-         "keeps all cores busy (uses: processor), messages that cost host.cpu.perMessage first "
-         "wait in the host's input queue (host.queue)"},
+         "maximum number of requests in the server, queued or in service; 0: unlimited. If the "
+         "workers keep all cores busy (`uses: processor`) and receiving a message costs CPU time "
+         "(`host.cpu.perMessage`), requests first wait in the host's input queue (`host.queue`)"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
-         "handling of a request that finds the queue full or that CoDel drops: discard it, or "
-         "respond 'overloaded'; a full lifo queue drops its oldest request instead"},
+         "whether a request that finds the queue full, or that CoDel drops, is discarded silently "
+         "(`drop`) or gets the error `overloaded` (`reject`). A full LIFO queue drops its oldest "
+         "request instead of the new one"},
     [OPTION_DISCIPLINE] =
         {"discipline", SQ_OPTION_CHOICE, "fifo", "fifo|lifo|codel|deadline",
-         "queue discipline. codel: FIFO with drops that limit the queueing delay (RFC 8289). "
-         "deadline: earliest deadline first, and expired requests are dropped"},
+         "order in which queued requests are served. `codel` is FIFO but drops requests to limit "
+         "the queueing delay (RFC 8289). `deadline` serves the earliest deadline first and drops "
+         "expired requests"},
     [OPTION_CODEL_TARGET] = {"codelTarget", SQ_OPTION_DURATION, "5ms", NULL,
-                             "codel: acceptable standing queueing delay"},
+                             "with `discipline: codel`, the persistent queueing delay that is "
+                             "acceptable"},
     [OPTION_CODEL_INTERVAL] =
         {"codelInterval", SQ_OPTION_DURATION, "100ms", NULL,
-         "codel: how long the delay may exceed codelTarget before drops begin"},
+         "with `discipline: codel`, how long the queueing delay may exceed `codelTarget` before "
+         "requests are dropped"},
     [OPTION_CANCELLATION] =
         {"cancellation", SQ_OPTION_CHOICE, "none", "none|client|deadline",
-         "handling of queued requests that their caller has abandoned: serve them, remove them "
-         "when the cancellation arrives (client), or drop them when they are dequeued (deadline)"},
+         "what the server does with a queued request that its caller has abandoned: serve it "
+         "anyway (`none`), remove it when the cancellation arrives (`client`), or drop it when it "
+         "is dequeued (`deadline`)"},
     [OPTION_CANCEL_DELAY] = {"cancelDelay", SQ_OPTION_DURATION, "0s", NULL,
-                             "with cancellation client: delay until a cancellation takes effect"},
+                             "with `cancellation: client`, the delay until a cancellation takes "
+                             "effect"},
     [OPTION_DEADLINE_SLACK] = {"deadlineSlack", SQ_OPTION_DURATION, "0s", NULL,
-                               "a request with less time than this until its deadline is dropped "
-                               "as expired (with discipline or cancellation deadline)"},
+                               "with `discipline: deadline` or `cancellation: deadline`, a request "
+                               "is dropped as expired if less than this time remains until its "
+                               "deadline"},
     [OPTION_LIMITER] =
         {"limiter", SQ_OPTION_CHOICE, "none", "none|static|aimd|vegas|gradient",
-         "concurrency limiter; requests above its limit get 'overloaded'. All limiters except "
-         "static adapt to latency and abandoned requests (Netflix's concurrency-limits)"},
+         "algorithm that limits concurrent requests; requests above the limit get the error "
+         "`overloaded`. All limiters except `static` adapt the limit to latency and to abandoned "
+         "requests, as in Netflix's concurrency-limits library"},
     [OPTION_LIMIT] = {"limit", SQ_OPTION_COUNT, "20", NULL, "initial concurrency limit"},
     [OPTION_LIMIT_MIN] = {"limitMin", SQ_OPTION_COUNT, "0", "..limitMax",
-                          "minimum concurrency limit; 0: 20, or 1 for vegas"},
+                          "minimum concurrency limit; 0 selects a minimum of 20, or of 1 with "
+                          "`limiter: vegas`"},
     [OPTION_LIMIT_MAX] = {"limitMax", SQ_OPTION_COUNT, "0", NULL,
-                          "maximum concurrency limit; 0: 200, or 1000 for vegas"},
+                          "maximum concurrency limit; 0 selects a maximum of 200, or of 1000 with "
+                          "`limiter: vegas`"},
     [OPTION_RATE] = {"rate", SQ_OPTION_RATE, "0/s", NULL,
-                     "rate limit, enforced by a token bucket; a request without a token gets "
-                     "'overloaded' and the time of the next token (429 with Retry-After; Amazon "
-                     "API Gateway, Envoy's local_ratelimit, nginx's limit_req); 0/s: unlimited"},
+                     "rate limit, enforced by a token bucket; 0/s: unlimited. A request that finds "
+                     "no token gets the error `overloaded` and is told when the next token is due, "
+                     "like HTTP 429 with Retry-After. Amazon API Gateway, Envoy (local_ratelimit) "
+                     "and nginx (limit_req) have such limits"},
     [OPTION_BURST] =
         {"burst", SQ_OPTION_COUNT, "0", NULL,
-         "size of the token bucket, which is the largest burst; 0: the tokens of one second"},
+         "size of the token bucket, which is the largest burst of requests allowed; 0: the bucket "
+         "holds as many tokens as `rate` adds in one second"},
     [OPTION_RATE_PER_CLIENT] =
         {"ratePerClient", SQ_OPTION_BOOLEAN, "false", NULL,
-         "use a separate token bucket for each caller (client.callers, or a node)"},
+         "use a separate token bucket for each caller, which is either a calling node or one of "
+         "the clients counted by `client.callers`"},
     [OPTION_SHED_FROM] = {"shedFrom", SQ_OPTION_COUNT, "0", "..<shedUntil",
-                          "number of requests in the server at which load shedding begins: the "
-                          "lowest priority (client.priority) gets 'overloaded' first, and higher "
-                          "priorities follow as the number grows"},
+                          "number of requests in the server at which load shedding begins. "
+                          "Requests with the lowest `client.priority` are rejected as `overloaded` "
+                          "first, and higher priorities are rejected as the server fills"},
     [OPTION_SHED_UNTIL] = {"shedUntil", SQ_OPTION_COUNT, "0", NULL,
-                           "number of requests in the server at which even the highest priority is "
-                           "shed; 0: no load shedding"},
+                           "number of requests in the server at which even requests of the highest "
+                           "priority are rejected; 0: no load shedding"},
     [OPTION_SHED_LAW] = {"shedLaw", SQ_OPTION_CHOICE, "cubic", "cubic|linear",
-                         "how shedding grows between shedFrom and shedUntil: slowly at first and "
-                         "then steeply, as in Netflix's gateway, or linearly, like utilization "
-                         "thresholds (Google's SRE book, chapter 21)"},
+                         "how load shedding grows as the number of requests in the server rises "
+                         "from `shedFrom` to `shedUntil`. `cubic` grows slowly at first and then "
+                         "steeply, as in Netflix's gateway. `linear` grows evenly, like the "
+                         "utilization thresholds in chapter 21 of Google's SRE book"},
     [OPTION_ERROR_COST] = {"errorCost", SQ_OPTION_DURATION, "0s", NULL,
-                           "additional work of a worker for each failed request"},
+                           "additional time that a worker spends on each failed request"},
     [OPTION_PUSHBACK] =
         {"pushback", SQ_OPTION_CHOICE, "none", "none|wait|never|drain",
-         "retry hint in the model's 'overloaded' responses, except those of the rate limit: no "
-         "hint (none), retry after retryAfter (wait), do not retry (never), or retry when the "
-         "current requests will be done (drain). Clients obey it if client.retry.pushback is set. "
-         "Rejections by a full host.queue carry no hint"},
+         "retry hint that the server adds to its `overloaded` responses: no hint (`none`), retry "
+         "after `retryAfter` (`wait`), do not retry (`never`), or retry once the requests now in "
+         "the server are done (`drain`). Clients obey the hint if `client.retry.pushback` is set. "
+         "This option does not affect rejections by the rate limit or by a full `host.queue`"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
-                            "with pushback wait: delay that clients are asked to wait"},
+                            "with `pushback: wait`, how long clients are asked to wait before they "
+                            "retry"},
     [OPTION_GC_HEAP] =
         {"gcHeap", SQ_OPTION_COUNT, "0", NULL,
          "number of requests that fill the heap and trigger a garbage collection; 0: never"},
     [OPTION_GC_PAUSE] = {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
                          "base duration of a garbage collection pause"},
     [OPTION_GC_PAUSE_PER_REQUEST] = {"gcPausePerRequest", SQ_OPTION_DURATION, "0s", NULL,
-                                     "additional pause for each request in the server"},
+                                     "time added to a garbage collection pause for each request in "
+                                     "the server"},
     [OPTION_GC_WAITING] = {"gcWaiting", SQ_OPTION_PERCENT, "100%", NULL,
                            "fraction of a request's memory that is allocated while it is queued; "
                            "the rest is allocated during service"},
     [OPTION_GC_USES] =
         {"gcUses", SQ_OPTION_CHOICE, "time", "time|processor",
-         "whether a collection is a stop-the-world pause of fixed duration, or work on the host's "
-         "CPU (processor) during which no request starts or completes"},
+         "whether a garbage collection is a stop-the-world pause of fixed duration (`time`), or "
+         "work on the host's CPU (`processor`) during which no request starts or completes"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "", NULL,
                        "group that a request is forwarded to after service; empty: none"},
     [OPTION_HOLDS_WORKER] = {"holdsWorker", SQ_OPTION_BOOLEAN, "true", NULL,
-                             "a worker blocks until the target responds (thread per request)"},
+                             "a worker blocks until the `target` group responds (thread per "
+                             "request)"},
     [OPTION_PROPAGATES_DEADLINE] = {"propagatesDeadline", SQ_OPTION_BOOLEAN, "false", NULL,
-                                    "propagate the caller's deadline to the call to the target"},
+                                    "pass the caller's deadline on when a request is forwarded to "
+                                    "the `target` group"},
 };

@@ -780,7 +780,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "server.queue", "queued requests"},
     {SQ_NAME_GAUGE, "server.gc-share",
      "fraction of time spent in garbage collection since the previous collection, in thousandths"},
-    {SQ_NAME_GAUGE, "server.workers", "number of workers, if keepAlive removes idle ones"},
+    {SQ_NAME_GAUGE, "server.workers",
+     "current number of workers, reported if `keepAlive` makes idle workers exit"},
 };
 
 const struct sq_model model_server = {
@@ -788,11 +789,12 @@ const struct sq_model model_server = {
     .size = sizeof(struct sq_model),
     .name = "server",
     .version = "1",
-    .description = "A queue with workers, for overload and retry storm tests, alone or in front of "
-                   "another group. It offers queue disciplines, concurrency and rate limits, load "
-                   "shedding and garbage collection pauses. It matches the closed forms for M/M/1, "
-                   "M/M/c, M/G/1 and D/D/1 queues, and those for retry storms if clients ignore "
-                   "late responses. Values are kept in memory and are lost on restart.",
+    .description =
+        "A queue with workers, for overload and retry storm tests, alone or in front of another "
+        "group. The model offers queue disciplines, concurrency and rate limits, load shedding and "
+        "garbage collection pauses. Its results match the formulas for M/M/1, M/M/c, M/G/1 and "
+        "D/D/1 queues. If clients ignore late responses, the results also match the formulas for "
+        "retry storms. Values are kept in memory and are lost on restart.",
     .options = server_options,
     .option_count = OPTION_COUNT,
     .boot = boot,

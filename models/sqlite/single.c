@@ -75,16 +75,19 @@ static const struct sq_option options[OPTION_COUNT] = {
                         "number of writer connections, each with its own transactions"},
     [OPTION_READERS] =
         {"readers", SQ_OPTION_COUNT, "0", "0..64",
-         "number of additional connections that serve reads; 0: the writers serve them"},
+         "number of additional connections that serve reads; 0: the writer connections serve the "
+         "reads"},
     [OPTION_BUSY_TIMEOUT] = {"busyTimeout", SQ_OPTION_DURATION, "5s", "0s..1h",
                              "how long a connection waits for a lock; the request then fails with "
                              "'temporarily-unavailable'"},
     [OPTION_AUTO_CHECKPOINT] = {"autoCheckpoint", SQ_OPTION_COUNT, "1000", "0..2147483647",
-                                "WAL size, in pages, at which a commit checkpoints; 0: never"},
+                                "WAL size, in pages, at which a commit triggers a checkpoint; 0: "
+                                "no automatic checkpoints"},
     [OPTION_CHECKPOINTERS] = {"checkpointers", SQ_OPTION_COUNT, "0", "0..64",
                               "number of connections that only checkpoint the WAL"},
     [OPTION_CHECKPOINT_INTERVAL] = {"checkpointInterval", SQ_OPTION_DURATION, "1s", "1us..1h",
-                                    "mean time between two checkpoints of each checkpointer"},
+                                    "mean time between two WAL checkpoints by each of the "
+                                    "`checkpointers` connections"},
     [OPTION_BACKUP_INTERVAL] = {"backupInterval", SQ_OPTION_DURATION, "0s", "0s..1h",
                                 "mean time between backups, which an additional connection creates "
                                 "and verifies; 0s: no backups"},
@@ -389,9 +392,10 @@ const struct sq_model model_sqlite_single = {
     .version = "sqlite " SQLITE_VERSION,
     .description =
         "One SQLite database with group commit and no replication. Only the first node of the "
-        "group serves requests. A write is acknowledged after COMMIT returns, a failed transaction "
-        "returns an indefinite error, and a database found corrupt at boot is reported and not "
-        "served. With `synchronous` below `full`, a power loss can lose acknowledged writes.",
+        "group serves requests. A write is acknowledged after COMMIT returns, and a failed "
+        "transaction returns an error that leaves its outcome unknown. A node that finds its "
+        "database corrupt at boot reports the corruption and serves no requests. With "
+        "`synchronous` below `full`, a power loss can lose acknowledged writes.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

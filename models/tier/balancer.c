@@ -46,13 +46,14 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; default: the target of this group's `client`"},
+                       "backend group; defaults to the `target` in the `client` section of this "
+                       "model's group"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how a node is selected among those that are healthy and not ejected"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-         "maximum number of in-flight requests; further ones get `overloaded`"},
+         "maximum number of in-flight requests; further requests get the error `overloaded`"},
     [OPTION_CHECK_INTERVAL] = {"checkInterval", SQ_OPTION_DURATION, "5s", NULL,
                                "time between health checks of a node; 0s: no health checks"},
     [OPTION_CHECK_TIMEOUT] = {"checkTimeout", SQ_OPTION_DURATION, "1s", NULL,
@@ -65,10 +66,13 @@ static const struct sq_option options[OPTION_COUNT] = {
          "consecutive successful health checks that mark a node healthy again; at least 1"},
     [OPTION_PANIC_THRESHOLD] =
         {"panicThreshold", SQ_OPTION_PERCENT, "50%", NULL,
-         "if less than this fraction of the nodes is available, all nodes get requests; 0%: never"},
+         "if less than this fraction of the nodes is available, the balancer sends requests to all "
+         "nodes, even unhealthy ones; 0%: off"},
     [OPTION_EJECT_ERRORS] = {"ejectErrors", SQ_OPTION_COUNT, "0", NULL,
-                             "consecutive failed requests that eject a node; 0: never"},
-    [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL, "duration of an ejection"},
+                             "number of consecutive failed requests after which a node is ejected "
+                             "(gets no requests) for `ejectTime`; 0: no ejection"},
+    [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL,
+                           "how long an ejected node stays out of the load balancer's rotation"},
     [OPTION_EJECT_MAX] = {"ejectMax", SQ_OPTION_PERCENT, "10%", NULL,
                           "maximum fraction of the nodes that can be ejected simultaneously; one "
                           "node can always be ejected"},
@@ -326,7 +330,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "balancer.available", "nodes that are healthy and not ejected"},
-    {SQ_NAME_COUNTER, "balancer.removed", "nodes that became unavailable"},
+    {SQ_NAME_COUNTER, "balancer.removed",
+     "times that a backend node became unavailable to the load balancer"},
     {SQ_NAME_PROBE, "balancer.ejected", "a node was ejected after consecutive errors"},
     {SQ_NAME_PROBE, "balancer.taken-out", "health checks marked a node unhealthy"},
     {SQ_NAME_PROBE, "balancer.put-back", "health checks marked a node healthy again"},
@@ -334,7 +339,7 @@ static const struct sq_name names[] = {
      "panic mode: too few nodes were available, so all nodes got requests"},
     {SQ_NAME_PROBE, "balancer.nobody", "no node was available"},
     {SQ_NAME_PROBE, "balancer.overloaded",
-     "a request was rejected because maxInFlight was reached"},
+     "a request was rejected because the `maxInFlight` limit was reached"},
 };
 
 const struct sq_model model_balancer = {
@@ -342,10 +347,11 @@ const struct sq_model model_balancer = {
     .size = sizeof(struct sq_model),
     .name = "balancer",
     .version = "1",
-    .description = "A load balancer with health checks, outlier ejection and a panic threshold. It "
-                   "sends requests only to healthy nodes that are not ejected, unless too few of "
-                   "them remain. A health check is an ordinary read that waits in the node's "
-                   "queue, so an overloaded node can fail it.",
+    .description =
+        "A load balancer with health checks, outlier ejection and a panic threshold. The balancer "
+        "sends requests only to nodes that are healthy and not ejected, unless too few such nodes "
+        "remain. A health check is an ordinary read that waits in the node's queue, so an "
+        "overloaded node can fail it.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -61,7 +61,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; default: the target of this group's `client`"},
+                       "backend group; defaults to the `target` in the `client` section of this "
+                       "model's group"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, with LRU eviction; 0: cache nothing"},
     [OPTION_LEASE] =
@@ -69,7 +70,8 @@ static const struct sq_option options[OPTION_COUNT] = {
          "do not cache the result of a read if its key was updated while the read was in flight"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for the target; further ones get `overloaded`"},
+         "maximum number of requests waiting for the target; further requests get the error "
+         "`overloaded`"},
     [OPTION_SINGLE_FLIGHT] =
         {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
          "coalesce concurrent misses on the same key into one request to the target"},
@@ -305,7 +307,8 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description = "evicts the keys below `value`; 0: all keys"},
+    {.name = "flush", .description =
+     "evicts the keys numbered below `value`, or all keys if `value` is 0"},
 };
 
 static const struct sq_name names[] = {
@@ -318,7 +321,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "cache.followed", "a read waited for an in-flight read of the same key"},
     {SQ_NAME_PROBE, "cache.overtaken",
      "a response was not cached because its key had been updated in the meantime"},
-    {SQ_NAME_PROBE, "cache.overloaded", "a request was rejected because maxInFlight was reached"},
+    {SQ_NAME_PROBE, "cache.overloaded",
+     "a request was rejected because the `maxInFlight` limit was reached"},
     {SQ_NAME_PROBE, "cache.flushed", "the cache was flushed"},
 };
 
@@ -327,10 +331,11 @@ const struct sq_model model_cache = {
     .size = sizeof(struct sq_model),
     .name = "cache",
     .version = "1",
-    .description = "A read-through LRU cache in front of another group. It serves hits from "
-                   "memory, forwards misses, and invalidates a key when it is updated. One cache "
-                   "node in front of a linearizable store is linearizable, also with "
-                   "`singleFlight`. Several cache nodes, or `lease: false`, allow stale reads.",
+    .description =
+        "A read-through LRU cache in front of another group. The cache serves hits from memory, "
+        "forwards misses, and invalidates a key when it is updated. One cache node in front of a "
+        "linearizable store is linearizable, even with `singleFlight: true`. Several cache nodes, "
+        "or `lease: false`, allow stale reads.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -48,21 +48,24 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes; it needs a policy in this group's `clients`"},
+                      "group of `memcache` nodes; the application's group needs an entry for that "
+                      "group under `clients`"},
     [OPTION_DATABASE] =
         {"database", SQ_OPTION_GROUP, "store", NULL,
-         "group that is queried on a cache miss; it needs a policy in this group's `clients`"},
+         "group that is queried on a cache miss; the application's group needs an entry for that "
+         "group under `clients`"},
     [OPTION_QUERIES_PER_MISS] = {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
                                  "sequential database queries per cache miss; at least 1"},
     [OPTION_TIME_LIMIT] = {"timeLimit", SQ_OPTION_DURATION, "0s", NULL,
                            "time after which a request fails with 'timeout'; 0s: no limit"},
     [OPTION_FILL_AFTER_TIMEOUT] = {"fillAfterTimeout", SQ_OPTION_BOOLEAN, "false", NULL,
-                                   "a read continues after timeLimit and fills the cache"},
+                                   "a read that exceeds `timeLimit` still continues and fills the "
+                                   "cache"},
     [OPTION_INVALIDATE_ON_ERROR] = {"invalidateOnError", SQ_OPTION_BOOLEAN, "false", NULL,
                                     "delete the key from the cache when a database query fails"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-         "maximum number of in-flight requests; further ones get `overloaded`"},
+         "maximum number of in-flight requests; further requests get the error `overloaded`"},
     [OPTION_SINGLE_FLIGHT] = {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
                               "coalesce concurrent misses on the same key into one database read"},
 };
@@ -414,7 +417,7 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "look-aside.followed", "a read waited for an in-flight read of the same key"},
     {SQ_NAME_PROBE, "look-aside.failed", "a database query failed"},
     {SQ_NAME_PROBE, "look-aside.overloaded",
-     "a request was rejected because maxInFlight was reached"},
+     "a request was rejected because the `maxInFlight` limit was reached"},
 };
 
 const struct sq_model model_look_aside = {
@@ -422,10 +425,11 @@ const struct sq_model model_look_aside = {
     .size = sizeof(struct sq_model),
     .name = "look-aside",
     .version = "1",
-    .description = "An application with a look-aside cache. It reads from a `memcache` group, and "
-                   "on a miss queries a database and fills the cache. As theory predicts, it "
-                   "survives an empty cache up to a load of about the database's capacity divided "
-                   "by `queriesPerMiss`. It gives no consistency guarantee.",
+    .description =
+        "An application with a look-aside cache. The application reads from a `memcache` group, "
+        "and on a miss queries a database and fills the cache. As theory predicts, the application "
+        "recovers from an empty cache if the load is below about the database's capacity divided "
+        "by `queriesPerMiss`. The model gives no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

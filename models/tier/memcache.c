@@ -119,7 +119,8 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description = "evicts the keys below `value`; 0: all keys"},
+    {.name = "flush", .description =
+     "evicts the keys numbered below `value`, or all keys if `value` is 0"},
 };
 
 static const struct sq_name names[] = {
@@ -137,9 +138,9 @@ const struct sq_model model_memcache = {
     .name = "memcache",
     .version = "1",
     .description =
-        "An in-memory cache that its clients fill, for use with `look-aside`. It keeps a value "
-        "until it is evicted, expires or is flushed, and never contacts a database. It gives no "
-        "consistency guarantee, and a crashed node restarts empty.",
+        "An in-memory cache that its clients fill, for use with `look-aside`. The cache keeps a "
+        "value until the value is evicted, expires or is flushed, and never contacts a database. "
+        "The cache gives no consistency guarantee, and a crashed node restarts empty.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -44,7 +44,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group whose nodes represent the links; default: the target of this group's `client`"},
+         "group whose nodes represent the links; defaults to the `target` in the `client` section "
+         "of this model's group"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "idle connection that is used next: the least recently used (lru), the "
                           "most recently used (mru), or a random one"},
@@ -56,7 +57,7 @@ static const struct sq_option options[OPTION_COUNT] = {
                              "idle time after which a connection is closed; 0s: never"},
     [OPTION_MAX_WAITING] = {"maxWaiting", SQ_OPTION_COUNT, "10000", NULL,
                             "maximum number of queries waiting for a connection; a request that "
-                            "would exceed it gets `overloaded`"},
+                            "would exceed this limit gets the error `overloaded`"},
 };
 
 enum { SELECTION_LRU, SELECTION_MRU, SELECTION_RANDOM };
@@ -322,7 +323,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "pool.exhausted", "a query waited for a connection"},
     {SQ_NAME_PROBE, "pool.closed-after-timeout",
      "a connection was closed because its query timed out"},
-    {SQ_NAME_PROBE, "pool.overloaded", "a request was rejected because maxWaiting was reached"},
+    {SQ_NAME_PROBE, "pool.overloaded",
+     "a request was rejected because the `maxWaiting` limit was reached"},
 };
 
 const struct sq_model model_pool = {
@@ -332,8 +334,9 @@ const struct sq_model model_pool = {
     .version = "1",
     .description =
         "An application with a connection pool. A hash binds each connection to one node of the "
-        "target group, which represents a network link. It shows how the selection policy can "
-        "concentrate load on one link. It stores no data and adds no consistency guarantee.",
+        "target group, and each of those nodes represents a network link. The model shows how the "
+        "policy for reusing connections (`selection`) can concentrate load on one link. The "
+        "application stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -27,10 +27,12 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group that requests are forwarded to; default: the target of this group's `client`"},
+         "group that requests are forwarded to; defaults to the `target` in the `client` section "
+         "of this model's group"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for the target; further ones get `overloaded`"},
+         "maximum number of requests waiting for the target; further requests get the error "
+         "`overloaded`"},
 };
 
 struct proxy {
@@ -79,7 +81,8 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_PROBE, "proxy.overloaded", "a request was rejected because maxInFlight was reached"},
+    {SQ_NAME_PROBE, "proxy.overloaded",
+     "a request was rejected because the `maxInFlight` limit was reached"},
 };
 
 const struct sq_model model_proxy = {
@@ -87,9 +90,10 @@ const struct sq_model model_proxy = {
     .size = sizeof(struct sq_model),
     .name = "proxy",
     .version = "1",
-    .description = "A stateless proxy in front of another group. It forwards every request under "
-                   "its group's `client` policy and returns the response. It stores no data and "
-                   "adds no guarantee to those of its target.",
+    .description =
+        "A stateless proxy in front of another group. The proxy forwards every request, with the "
+        "timeouts and retries of its group's `client` section, and returns the response. The proxy "
+        "stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

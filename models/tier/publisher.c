@@ -39,10 +39,11 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group that requests are forwarded to; default: the target of this group's `client`"},
+         "group that requests are forwarded to; defaults to the `target` in the `client` section "
+         "of this model's group"},
     [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
                           "publish writes through one serial publisher for all subscribers; false: "
-                          "writes do not queue for it"},
+                          "writes do not wait for the publisher"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
                             "number of streams that every write is published to"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
@@ -197,7 +198,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "streaming",
      .description =
-         "1 turns the serial publisher on; 0 turns it off, so that writes do not queue for it"},
+         "`value` 1 turns the serial publisher on; `value` 0 turns it off, so that writes do not "
+         "wait to be published"},
 };
 
 static const struct sq_name names[] = {
@@ -211,11 +213,12 @@ const struct sq_model model_publisher = {
     .size = sizeof(struct sq_model),
     .name = "publisher",
     .version = "1",
-    .description = "A serial publisher in front of a store, which acknowledges a write after "
-                   "publishing it. Each write costs publishCost + subscriberCost * subscribers + "
-                   "contentionCost * queued writes. It reproduces the resulting throughput ceiling "
-                   "and the coherence term of the Universal Scalability Law. Only the cost is "
-                   "simulated: no message is delivered to subscribers.",
+    .description =
+        "A serial publisher in front of a store, which acknowledges a write after publishing it. "
+        "The CPU time of a write is `publishCost`, plus `subscriberCost` per subscriber, plus "
+        "`contentionCost` per queued write. The model reproduces the resulting throughput ceiling "
+        "and the coherence term of the Universal Scalability Law. Only the cost is simulated: no "
+        "message is delivered to subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

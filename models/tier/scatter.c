@@ -44,19 +44,22 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group whose nodes are the shards; default: the target of this group's `client`"},
+         "group whose nodes are the shards; defaults to the `target` in the `client` section of "
+         "this model's group"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "shards that a read queries: all of them (all), or only the shard that "
                         "owns the key (one)"},
     [OPTION_QUORUM] =
         {"quorum", SQ_OPTION_COUNT, "0", "..target",
-         "with fanOut all: number of shard responses that complete a read; 0: all shards"},
+         "with `fanOut: all`, the number of shards that must respond to complete a read; 0: all "
+         "shards must respond"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for shards; further ones get `overloaded`"},
+         "maximum number of requests waiting for shards; further requests get the error "
+         "`overloaded`"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "with fanOut all and no quorum: a read waits for every shard and "
-                            "succeeds if at least this fraction responded; 0%: off"},
+                            "with `fanOut: all` and no `quorum`, a read waits for every shard and "
+                            "succeeds if at least this fraction of the shards responded; 0%: off"},
 };
 
 enum { FAN_OUT_ALL, FAN_OUT_ONE };
@@ -243,12 +246,14 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "fan-out",
-     .description = "1: later reads query one shard; any other value: they query all shards"},
+     .description =
+         "if `value` is 1, later reads query one shard; otherwise they query all shards"},
 };
 
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "harvest", "fraction of the shards that a response covers, in thousandths"},
-    {SQ_NAME_PROBE, "scatter.overloaded", "a request was rejected because maxInFlight was reached"},
+    {SQ_NAME_PROBE, "scatter.overloaded",
+     "a request was rejected because the `maxInFlight` limit was reached"},
 };
 
 const struct sq_model model_scatter = {
@@ -256,10 +261,11 @@ const struct sq_model model_scatter = {
     .size = sizeof(struct sq_model),
     .name = "scatter",
     .version = "1",
-    .description = "A scatter-gather frontend for a group of shards. A read queries all shards, or "
-                   "only the one that owns the key. With `quorum` or `harvestMin` it returns "
-                   "partial results and reports their coverage in the gauge `harvest`. A partial "
-                   "result has no value if the key's shard did not respond.",
+    .description =
+        "A scatter-gather frontend for a group of shards. A read queries all shards, or only the "
+        "one that owns the key. With `quorum` or `harvestMin` the frontend returns partial results "
+        "and reports the fraction of shards that responded in the gauge `harvest`. A partial "
+        "result has no value if the key's shard did not respond.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

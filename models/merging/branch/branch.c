@@ -35,8 +35,8 @@
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_TEXT, "register", NULL,
-                     "data type of the values, which determines how concurrent updates merge; "
-                     "tree: 10 keys form one value, and each key has its own type"},
+                     "data type of the values, which determines how concurrent updates merge; with "
+                     "`tree`, 10 keys form one value, and each key has its own type"},
     BRANCH_OPTIONS,
 };
 
@@ -330,7 +330,8 @@ void branch_post(struct branch *branch, int64_t value)
 }
 
 static const struct sq_signal signals[] = {
-    {"checkout", "restores the content of `value` commits ago as the newest commit", NULL, NULL},
+    {"checkout",
+     "creates a new commit that restores the data as it was `value` commits ago", NULL, NULL},
     BRANCH_SIGNALS,
 };
 
@@ -430,12 +431,13 @@ const struct sq_model model_branch = {
     .size = sizeof(struct sq_model),
     .name = "branch",
     .version = "1",
-    .description = "An eventually consistent store with a git repository on each node. Nodes serve "
-                   "requests locally, exchange commits by push and pull, and merge each value by "
-                   "its data type. Replicas converge once writes stop and all are connected, and "
-                   "clients that stay on one node get causal consistency. Reads can be stale, a "
-                   "retry can be applied twice, and acknowledged writes survive a power loss only "
-                   "with `fsync: committed` and `syncNames: true`.",
+    .description =
+        "An eventually consistent store with a git repository on each node. Nodes serve requests "
+        "locally, exchange commits by push and pull, and merge each value by its data type. "
+        "Replicas converge once writes stop and all nodes are connected, and clients that stay on "
+        "one node get causal consistency. Reads can be stale, a retry can be applied twice, and "
+        "acknowledged writes survive a power loss only with `fsync: committed` and `syncNames: "
+        "true`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

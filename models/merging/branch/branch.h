@@ -27,11 +27,13 @@ enum branch_option {
 #define BRANCH_OPTIONS                                                                             \
     [OPTION_TOPOLOGY] =                                                                            \
         {"topology", SQ_OPTION_CHOICE, "all", "all|hub",                                           \
-         "which nodes merge: any pair (all), or each node with the first node (hub)"},             \
+         "which nodes exchange and merge commits: any pair (all), or each node with the first "    \
+         "node (hub)"},                                                                            \
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1us..1d",                          \
-                         "time between two pulls by a node"},                                      \
+                         "time between two git pulls by the same node"},                           \
     [OPTION_AT_ONCE] = {"atOnce", SQ_OPTION_BOOLEAN, "false", NULL,                                \
-                        "also push each commit as soon as it is created"},                         \
+                        "push each commit to other nodes as soon as it is created, in addition "   \
+                        "to the periodic pulls"},                                                  \
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..65536",                                  \
                       "maximum number of queued requests per commit"},                             \
     [OPTION_QUEUE_LIMIT] =                                                                         \
@@ -40,7 +42,8 @@ enum branch_option {
     [OPTION_FSYNC] =                                                                               \
         {"fsync", SQ_OPTION_CHOICE, "default",                                                     \
          "default|none|loose-object|reference|committed|all",                                      \
-         "git's core.fsync; default syncs neither loose objects nor refs, committed syncs both"},  \
+         "git's `core.fsync` setting; `default` syncs neither loose objects nor refs, and "        \
+         "`committed` syncs both"},                                                                \
     [OPTION_SYNC_NAMES] =                                                                          \
         {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                                            \
          "sync directories before and after a ref is updated, which git never does"},              \
@@ -48,32 +51,38 @@ enum branch_option {
                                "objects that each node caches in memory"},                         \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "history that a squash may remove. known: only commits that every node was known to have " \
-        "10 pulls ago. any: also commits that an absent node needs; it may then have no common "   \
-        "ancestor with the others, and counters count twice"}
+        "which commits the `squash` signal may remove from the history. `known` removes only "     \
+        "commits that every node was known to have 10 pulls ago. `any` also removes commits that " \
+        "an unreachable node needs; that node may then share no ancestor commit with the others, " \
+        "so that merges count increments twice"}
 
 #define BRANCH_SIGNALS                                                                             \
-    {"squash", "removes the history older than `value` generations, leaving a shallow repository", \
+    {"squash",                                                                                     \
+     "removes the commits that are more than `value` generations behind the newest commit, "       \
+     "leaving a shallow repository",                                                               \
      NULL, NULL},                                                                                  \
     {                                                                                              \
-        "collect", "garbage-collects objects that are unreachable from the head", NULL, NULL       \
+        "collect",                                                                                 \
+            "garbage-collects objects that are unreachable from the node's newest "                \
+            "commit", NULL, NULL                                                                   \
     }
 
 #define BRANCH_FLAW(code, name, description) {SQ_NAME_PROBE, name, description},
 #define BRANCH_NAMES                                                                               \
     {SQ_NAME_GAUGE, "branch.generation",                                                           \
-     "length of the longest path from the first commit to the head"},                              \
+     "length of the longest path from the first commit to the newest commit"},                     \
         {SQ_NAME_GAUGE, "branch.kept-bytes",                                                       \
          "bytes of objects left after a squash or garbage collection"},                            \
         {SQ_NAME_COUNTER, "branch.commits", "commits created for requests"},                       \
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
          "merges of two histories; several nodes may create the same merge"},                      \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
-         "merges whose common ancestor may have been removed by a squash"},                        \
+         "merges whose common ancestor may have been removed by the `squash` signal"},             \
         {SQ_NAME_COUNTER, "branch.sent-bytes", "bytes sent to other nodes"},                       \
         {SQ_NAME_COUNTER, "branch.collected", "unreachable objects that were removed"},            \
         {SQ_NAME_COUNTER, "branch.replaced-heads",                                                 \
-         "heads that were incomplete after a power loss and were replaced"},                       \
+         "branch heads (newest commits) that were replaced because a power loss left their data "  \
+         "incomplete"},                                                                            \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
             "a merge used an older common ancestor because of too many criss-cross merges"},       \

@@ -43,30 +43,35 @@
 static const struct sq_option options[CONTENT_OPTION_COUNT] = {
     [CONTENT_FIND_BY] =
         {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
-         "how objects are located. name: by content hash, from any node that has them. place: by "
-         "address, from the first node only and without verification"},
+         "how objects are located. With `name`, objects are fetched by content hash from any node "
+         "that has them. With `place`, objects are fetched by address, from the first node only "
+         "and without verification"},
     [CONTENT_HOLDERS] = {"holders", SQ_OPTION_COUNT, "0", "0..nodes",
-                         "nodes that store each object in addition to the publisher, which stores "
-                         "all; 0: every node"},
+                         "number of nodes that store each object in addition to the publisher (the "
+                         "first node); 0: every node stores every object"},
     [CONTENT_ASK_FIRST] = {"askFirst", SQ_OPTION_CHOICE, "listed", "listed|random|fastest",
-                           "holder that a node queries first: the one derived from the hash "
-                           "(listed), a random one, or the one with the fastest last response"},
+                           "which of the nodes that hold an object is queried first: the one "
+                           "derived from the object's hash (`listed`), a random one, or the one "
+                           "with the fastest last response"},
     [CONTENT_ASK_NEXT] = {"askNext", SQ_OPTION_DURATION, "50ms", NULL,
-                          "time without a response after which the next holder is also queried"},
+                          "time without a response after which the next node that holds the object "
+                          "is also queried"},
     [CONTENT_CHECKED] = {"checked", SQ_OPTION_BOOLEAN, "true", NULL,
                          "verify the hash of each response, and query the next node on a mismatch"},
     [CONTENT_KEEP] = {"keep", SQ_OPTION_BOOLEAN, "true", NULL,
                       "nodes cache the objects that they fetch and serve them to other nodes"},
     [CONTENT_POINTER_LIFE] = {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
-                              "how long a node caches the pointer to the newest edition; 0s: every "
-                              "read queries the publisher"},
+                              "how long a node caches the pointer to the newest version of the "
+                              "store; 0s: every read queries the publisher"},
     [CONTENT_STALE_READS] = {"staleReads", SQ_OPTION_BOOLEAN, "true", NULL,
-                             "serve reads from an old edition when the publisher does not respond; "
-                             "false: such reads fail"},
+                             "serve reads from an old version of the store when the publisher does "
+                             "not respond; false: such reads fail"},
     [CONTENT_WARM] = {"warm", SQ_OPTION_COUNT, "0", "0..100000",
-                      "number of keys in the first edition, which every node has from the start"},
+                      "number of keys in the initial version of the store, which every node has "
+                      "from the start"},
     [CONTENT_LEVELS] = {"levels", SQ_OPTION_COUNT, "3", "1..8",
-                        "number of links in the path from an edition to a value"},
+                        "depth of the object tree: the number of hash links from the root to a "
+                        "value"},
 };
 
 enum job_kind { JOB_UPDATE, JOB_KEEP, JOB_POINT };
@@ -519,16 +524,18 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "lie",
      .description =
-         "1: the node sends corrupt objects to other nodes until it gets the value 0 or restarts"},
+         "with `value` 1, the node sends corrupt objects to other nodes until it restarts or gets "
+         "this signal with `value` 0"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "content.edition", "number of the newest edition known to the node"},
+    {SQ_NAME_GAUGE, "content.edition",
+     "number of the newest version of the store known to the node"},
     {SQ_NAME_COUNTER, "content.fetched", "objects fetched from another node"},
     {SQ_NAME_COUNTER, "content.lies", "responses that did not match the requested hash"},
     {SQ_NAME_PROBE, "content.lie-found", "a response did not match the requested hash"},
     {SQ_NAME_PROBE, "content.publisher-silent",
-     "the publisher did not respond to a query for the newest edition"},
+     "the publisher did not respond to a query for the newest version of the store"},
 };
 
 const struct sq_model model_content = {
@@ -537,11 +544,11 @@ const struct sq_model model_content = {
     .name = "content",
     .version = "1",
     .description =
-        "A content-addressed store, like git's objects or IPFS. The first node publishes editions, "
-        "and other nodes fetch objects by hash from any holder. An acknowledged update is durable "
-        "on the publisher and applied once; with `pointerLife: 0s` and `staleReads: false` the "
-        "store is linearizable. Updates need the publisher, and a holder that was down fetches "
-        "missed objects only on demand.",
+        "A content-addressed store, like git's objects or IPFS. The first node publishes editions "
+        "(versions of the whole store), and other nodes fetch objects by hash from any node that "
+        "holds them. An acknowledged update is durable on the publisher and applied once; with "
+        "`pointerLife: 0s` and `staleReads: false` the store is linearizable. Updates need the "
+        "publisher, and a node that was down fetches the objects that it missed only on demand.",
     .options = options,
     .option_count = CONTENT_OPTION_COUNT,
     .boot = boot,

@@ -36,7 +36,7 @@ enum {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "last-writer", VALUES_KINDS,
                      "data type of the values, which determines how concurrent updates merge; "
-                     "multi-value keeps concurrent writes until the next write"},
+                     "`multi-value` keeps concurrent writes until the next write"},
     [OPTION_TOPOLOGY] =
         {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
          "which nodes gossip: any pair (all), or only neighbours in the given shape"},
@@ -50,7 +50,8 @@ static const struct sq_option options[OPTION_COUNT] = {
          "send only the updates that the peer lacks (deltas), or the full state (states)"},
     [OPTION_REMOVALS] =
         {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
-         "tombstones that a node keeps; a peer that missed older removals gets the full state"},
+         "number of tombstones (records of removed elements) that a node keeps; a peer that missed "
+         "older removals gets the full state"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "memory", "memory|written|synced",
                         "where an update is stored before it is acknowledged: in memory (lost in a "
                         "crash), written to a file, or synced to disk"},
@@ -189,11 +190,12 @@ const struct sq_model model_crdt = {
     .name = "crdt",
     .version = "1",
     .description =
-        "Replicated counters, sets, registers, logs and queues (CRDTs, Shapiro et al. 2011). Each "
-        "node serves requests from memory and gossips with the others. Nodes that received the "
-        "same updates have the same state, in any delivery order, and removed elements never "
-        "reappear. Reads can be stale, a retry at another node increments a counter twice, and "
-        "without `storage: synced` an acknowledged update can be lost with its node.",
+        "Replicated counters, sets, registers, logs and queues (the CRDTs of Shapiro and others, "
+        "2011). Each node serves requests from memory and gossips with the others. Nodes that "
+        "received the same updates have the same state, in any delivery order, and removed "
+        "elements never reappear. Reads can be stale, a retry at another node increments a counter "
+        "twice, and without `storage: synced` an acknowledged update can be lost when its node "
+        "fails.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -46,17 +46,18 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
                      "Datalog statements for the signal 'say', such as 'member(bob, staff) from "
-                     "10s for ann. not member(bob, staff) from 24s until 2h.'; 'for' restricts the "
-                     "readers, and times count from the start of the run"},
+                     "10s for ann. not member(bob, staff) from 24s until 2h.'; 'for' restricts who "
+                     "may read a fact, and times count from the start of the run"},
     [FACTS_QUESTIONS] =
         {"questions", SQ_OPTION_TEXT, "", NULL,
          "Datalog queries for the signal 'ask', with the rules that they need, such as "
-         "'member(Who, staff) at 30s known 30s as ann?'. 'at' is the valid time and 'known' the "
-         "time of the node's knowledge (default: now); 'as' names the reader. Variables begin with "
-         "a capital, and rules cannot use 'not'"},
+         "'member(Who, staff) at 30s known 30s as ann?'. 'at' gives the time at which a fact must "
+         "be valid, and 'known' the time by which the node must have learned it (default: now); "
+         "'as' names the reader. Variables begin with a capital, and rules cannot use 'not'"},
     [FACTS_STEPS] =
         {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
-         "maximum number of fact comparisons per query; the query then ends with partial results"},
+         "maximum number of fact comparisons per query; a query that reaches this limit ends with "
+         "partial results"},
 };
 
 struct facts {
@@ -607,7 +608,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_COUNTER, "facts.lost",
-     "lost updates: no longer visible, although no causally later update replaced them"},
+     "number of updates that are no longer visible, although no causally later update replaced "
+     "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
      "lost updates that were hidden by a value that had already been replaced"},
     {SQ_NAME_COUNTER, "facts.beside", "updates kept as siblings of concurrent updates"},
@@ -634,11 +636,12 @@ const struct sq_model model_facts = {
     .size = sizeof(struct sq_model),
     .name = "facts",
     .version = "1",
-    .description = "An append-only, bitemporal store of facts with Datalog queries. It is built on "
-                   "`branch`, has the same guarantees, and merges replicas by taking the union of "
-                   "their facts. With `order: causes` no update is lost, because concurrent "
-                   "updates are kept as siblings. Clients read only one of the siblings, and a "
-                   "retry at a node that has not received the first attempt is applied again.",
+    .description =
+        "An append-only, bitemporal store of facts with Datalog queries. The model is built on the "
+        "`branch` model, has the same guarantees, and merges replicas by taking the union of their "
+        "facts. With `order: causes` no update is lost, because concurrent updates are kept as "
+        "siblings. A client reads only one of several concurrent values (siblings), and a retry at "
+        "a node that has not received the first attempt is applied again.",
     .options = options,
     .option_count = FACTS_OPTION_COUNT,
     .boot = boot,

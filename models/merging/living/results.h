@@ -61,7 +61,7 @@ void results_tick(struct results *results);
         {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
          "results whose latest version a consumer has not received"},                              \
         {SQ_NAME_INVARIANT, "living.result-is-sum",                                                \
-         "each result is the sum of the values of its keys"},                                      \
+         "each published query result is the sum of the values of the keys that it covers"},       \
         {SQ_NAME_INVARIANT, "living.published-once",                                               \
          "a consumer never accepts the same change of a view twice"},                              \
     {                                                                                              \

@@ -47,9 +47,12 @@ enum sq_status history_squash(struct repository *repository, const struct object
     X(HISTORY_STALE_LOCK, "git.stale-lock", "a ref had a stale lock from a dead process")          \
     X(HISTORY_MISSING_REF, "git.missing-ref", "a ref was missing although its commits existed")    \
     X(HISTORY_BROKEN_REF, "git.broken-ref", "a ref file contained no object name")                 \
-    X(HISTORY_MISSING_OBJECT, "git.missing-object", "a ref reached an object that is missing")     \
-    X(HISTORY_EMPTY_OBJECT, "git.empty-object", "a ref reached an object whose file is empty")     \
-    X(HISTORY_TORN_OBJECT, "git.torn-object", "a ref reached an object whose file is corrupt")
+    X(HISTORY_MISSING_OBJECT, "git.missing-object",                                                \
+      "an object reachable from a git ref was missing")                                            \
+    X(HISTORY_EMPTY_OBJECT, "git.empty-object",                                                    \
+      "an object reachable from a git ref had a file that was empty")                              \
+    X(HISTORY_TORN_OBJECT, "git.torn-object",                                                      \
+      "an object reachable from a git ref had a file that was corrupt")
 
 enum history_flaw {
 #define HISTORY_FLAW_ENUM(code, name, description) code,

@@ -41,11 +41,12 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_BROADCAST] = {"broadcastPeriod", SQ_OPTION_DURATION, "1500ms", "1ms..<downPeriod",
                           "time between two broadcasts of a node's deltas"},
     [OPTION_SILENT] = {"maxSilentPeriods", SQ_OPTION_COUNT, "10", "0..1000000",
-                       "broadcast periods that a node may skip when it has no changes; it then "
-                       "sends a heartbeat"},
+                       "broadcast periods that a node may skip when it has no changes, before it "
+                       "must send a heartbeat"},
     [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "0s", "0s..<permdownPeriod",
-                     "time without a message from a node after which its users are hidden; 0s: 2 * "
-                     "broadcastPeriod * maxSilentPeriods, as in Phoenix"},
+                     "time without a message from a node after which that node's users are shown "
+                     "as offline; 0s selects twice the product of `broadcastPeriod` and "
+                     "`maxSilentPeriods`, as in Phoenix"},
     [OPTION_PERMDOWN] =
         {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
          "time without a message from a node after which it is removed permanently"},
@@ -53,8 +54,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                        "broadcast periods during which a node collects its peers' clocks before it "
                        "requests missing updates"},
     [OPTION_DELTAS] = {"maxDeltaSize", SQ_OPTION_COUNT, "10000", "0..1073741824",
-                       "departures that a node remembers individually; a peer that missed older "
-                       "ones gets the full state"},
+                       "number of user departures that a node remembers individually; a peer that "
+                       "missed older departures gets the full state"},
     [OPTION_STAY] = {"stay", SQ_OPTION_DURATION, "1m", "1ms..365d",
                      "how long a user stays connected after their latest update at a node"},
 };
@@ -517,7 +518,8 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"stop",
-     "the node notifies its peers and exits; it restarts when the fault ends; the value is ignored",
+     "the node notifies its peers and exits, and restarts when the fault ends; the signal's "
+     "`value` is ignored",
      NULL, NULL},
 };
 
@@ -538,8 +540,9 @@ const struct sq_model model_presence = {
     .description =
         "Presence tracking with heartbeats and deltas, as in Phoenix Tracker. An update connects a "
         "user (the key) to a node, and a read asks any node whether that user is online. While all "
-        "nodes are connected, they agree two broadcast periods after the last join or leave. Users "
-        "of a crashed node are still shown as online until `downPeriod` has passed.",
+        "nodes are connected, they agree on who is online within two broadcast periods of the last "
+        "join or leave. Users of a crashed node are still shown as online until `downPeriod` has "
+        "passed.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

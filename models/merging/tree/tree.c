@@ -29,17 +29,18 @@
 static const struct sq_option options[TREE_OPTION_COUNT] = {
     [TREE_STRATEGY] =
         {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
-         "how a transaction commits after concurrent commits. set: overwrites the tree with its "
-         "own snapshot and changes. test-and-set: aborts. merge: combines the changes, and aborts "
-         "(txn-conflict) if both changed the same value"},
+         "how a transaction commits if other transactions have committed since it began. With "
+         "`set`, the transaction overwrites the tree with its own snapshot and changes. With "
+         "`test-and-set`, the transaction aborts. With `merge`, the changes are combined, but the "
+         "transaction aborts with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
-                   "data type of the values, as in the model 'branch'; tree: each value gets the "
-                   "type that its first step needs"},
+                   "data type of the values, as in the model `branch`; with `tree`, each value "
+                   "gets the type that the first operation on it needs"},
     [TREE_MERGE_VALUES] = {"mergeValues", SQ_OPTION_BOOLEAN, "false", NULL,
-                           "with strategy merge: merge compatible changes to the same value by its "
-                           "type instead of aborting"},
+                           "with `strategy: merge`, merge compatible changes to the same value "
+                           "according to its data type instead of aborting"},
     [TREE_STEP_TIME] = {"stepTime", SQ_OPTION_DURATION, "1ms", NULL,
-                        "client delay between two steps of an open transaction"},
+                        "time that a client waits between two operations of an open transaction"},
     [TREE_OPEN_MAX] =
         {"openMax", SQ_OPTION_COUNT, "1000", NULL,
          "maximum number of open transactions; further ones are rejected as overloaded"},
@@ -234,9 +235,9 @@ const struct sq_model model_tree = {
     .description =
         "A configuration tree with transactions and watches, like Xen's store on Irmin. The first "
         "node is the store, and each other node watches its own subtree. Acknowledged transactions "
-        "are durable, `merge` gives snapshot isolation, `test-and-set` gives serializability, and "
-        "watched changes are delivered at least once. Retried transactions are not deduplicated, "
-        "and a watcher may see only the newest of several changes.",
+        "are durable, `strategy: merge` gives snapshot isolation, `strategy: test-and-set` gives "
+        "serializability, and watched changes are delivered at least once. Retried transactions "
+        "are not deduplicated, and a watcher may see only the newest of several changes.",
     .options = options,
     .option_count = TREE_OPTION_COUNT,
     .boot = boot,
