@@ -23,7 +23,7 @@ static const struct schema_key point_keys[] = {
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Duration at this quantile"},
+     .description = "Duration at the quantile that the key 'at' gives"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 
@@ -32,43 +32,45 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_CHOICE,
      .example = "lognormal",
      .choices = "constant|uniform|exponential|lognormal|pareto|empirical|weibull|gamma",
-     .description = "Type of distribution. If omitted, it is inferred: p99 means lognormal, min "
-                    "and max mean uniform, mean means exponential, and points means empirical"},
+     .description = "Type of distribution. If omitted, the type follows from the other keys: "
+                    "'p99' selects lognormal, 'min' with 'max' selects uniform, 'mean' selects "
+                    "exponential, and 'points' selects empirical"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Fixed duration (constant)"},
+     .description = "Duration that a constant distribution always returns"},
     {.name = "latency",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Alias of 'median', or of 'value' when there is no p99"},
+     .description = "Another name for 'median' if 'p99' is set, and for 'value' otherwise"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Median (lognormal)"},
+     .description = "Median of a lognormal distribution"},
     {.name = "mean",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "30s",
-     .description = "Mean (exponential, weibull, gamma, lognormal with p99)"},
+     .description = "Mean of the distribution (exponential, weibull, gamma, or lognormal with "
+                    "'p99')"},
     {.name = "min",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "1ms",
-     .description = "Minimum (uniform, pareto)"},
+     .description = "Minimum of a uniform or pareto distribution"},
     {.name = "max",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "10ms",
-     .description = "Maximum (uniform), or cap on the tail (pareto)"},
+     .description = "Maximum of a uniform distribution, or cap on the tail of a pareto one"},
     {.name = "p99",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "6ms",
-     .description = "99th percentile (lognormal)"},
+     .description = "99th percentile of a lognormal distribution"},
     {.name = "shape",
      .type = SCHEMA_DECIMAL,
      .min = 100,
@@ -81,7 +83,8 @@ static const struct schema_key law_keys[] = {
      .object = &point_object,
      .example = "[{at: 0%, value: 1ms}, {at: 100%, value: 9ms}]",
      .description =
-         "Quantiles from 0% to 100% (empirical). Values between them are interpolated linearly"},
+         "Quantiles from 0% to 100% (empirical). Values between the quantiles are interpolated "
+         "linearly"},
     {.name = "samples",
      .type = SCHEMA_TEXT,
      .example = "ping.csv",
@@ -90,8 +93,8 @@ static const struct schema_key law_keys[] = {
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "Treat the values as round-trip times, as ping reports. Each direction takes "
-                    "half. Valid only for the latency of a link"},
+     .description = "Treat the values as round-trip times, as ping reports. Each direction "
+                    "takes half. This key is valid only for the latency of a link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");
