@@ -11,7 +11,8 @@
 #include <linux/futex.h>
 #include <sys/mman.h>
 
-#define SCRUB_BYTES 65536
+#define SCRUB_BYTES  65536
+#define START_NS_MAX 100000
 
 /* `to` is volatile so that the compiler cannot turn the loop into a call of libc. */
 static void copy_text(volatile char *to, size_t size, const char *from)
@@ -97,6 +98,9 @@ __attribute__((constructor)) static void begin(int count, char **words, char **v
     fd_begin();
     file_begin();
     dl_iterate_phdr(report_library, NULL);
+    /* Programs seed generators with the time and their pid. If nodes started at one instant, their
+     * randomized timeouts would be equal, and Redis Sentinels would always split their votes. */
+    scheduler_delay((int64_t)(shm_random(&shm->entropy) % START_NS_MAX));
     scrub_stack();
     shm->running = 1;
 }
