@@ -209,7 +209,8 @@ if [ "$is_whole" -eq 1 ]; then
 fi
 if [ "$is_whole" -eq 1 ] && [ -e "$mode/planted-raft.so" ]; then
     # What models state themselves is found by model.always; the list names the models behind it.
-    for check in $("$squall" list checks | grep -Ev ' \([a-z-]+(, [a-z-]+)*\)$' | cut -d' ' -f1); do
+    # `plugin` is the user's own checker.
+    for check in $("$squall" list checks | grep -Ev '^plugin | \([a-z-]+(, [a-z-]+)*\)$' | cut -d' ' -f1); do
         if ! grep -qx "$check" "$out/found"; then
             failed=$((failed + 1))
             echo "FAIL  no planted bug was found by $check"
