@@ -102,7 +102,8 @@ struct shm_tcp {
     uint32_t taken;        /* bytes read since the last window update */
     bool is_address_bound; /* by bind(2), so it stays after a failed connection */
     bool is_port_bound;
-    bool is_local; /* the peer is on this node */
+    bool is_port_automatic; /* bound to port 0: it keeps the port for one listen or connect */
+    bool is_local;          /* the peer is on this node */
     bool is_accepted;
     bool has_fin;      /* the peer has shut down its side */
     bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */

@@ -29,7 +29,7 @@ static long read_counter(struct shm_description *description, const struct fd_io
     return (long)fd_io_scatter(io, 0, &value, sizeof(value));
 }
 
-static long write_counter(struct shm_description *description, const struct fd_io *io)
+static long add_value(struct shm_description *description, const struct fd_io *io)
 {
     uint64_t *counter = &description->state[COUNTER];
     uint64_t value = 0;
@@ -47,6 +47,25 @@ static long write_counter(struct shm_description *description, const struct fd_i
     *counter += value;
     fd_notify(description, POLLIN);
     return sizeof(value);
+}
+
+/* As in Linux, each part of a vector is a write of its own. */
+static long write_counter(struct shm_description *description, const struct fd_io *io)
+{
+    long done = 0;
+    if ((io->flags & ~(uint32_t)RWF_HIPRI) != 0) {
+        return -EOPNOTSUPP;
+    }
+    for (int i = 0; i < io->count; i++) {
+        const struct fd_io part = {
+            .parts = &io->parts[i], .count = 1, .size = io->parts[i].iov_len};
+        const long written = i > 0 && part.size == 0 ? 0 : add_value(description, &part);
+        if (written < 0) {
+            return done > 0 ? done : written;
+        }
+        done += written;
+    }
+    return done;
 }
 
 static uint32_t poll_counter(struct shm_description *description)

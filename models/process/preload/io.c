@@ -70,7 +70,14 @@ static bool allows(const struct shm_description *description, bool is_write)
            (mode == O_RDWR || mode == (is_write ? O_WRONLY : O_RDONLY));
 }
 
-static long transfer(struct fd_io io, bool is_write)
+/* eventfd, timerfd, signalfd and epoll accept lseek, but no transfer at an offset. */
+static bool has_offsets(const struct fd_ops *ops)
+{
+    return ops->seek != NULL && (ops->seek != fd_seek_nowhere || ops->stat != NULL);
+}
+
+/* An empty vector, unlike an empty buffer, does not reach the description. */
+static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
 {
     struct shm_description *description = fd_get(io.file);
     if (description == NULL) { /* RWF_NOWAIT would depend on the host's page cache */
@@ -79,7 +86,7 @@ static long transfer(struct fd_io io, bool is_write)
                     io.offset);
     }
     const struct fd_ops *ops = fd_ops_of(description);
-    if (io.offset != FD_AT_OFFSET && ops->seek == NULL) {
+    if (io.offset != FD_AT_OFFSET && !has_offsets(ops)) {
         return -ESPIPE;
     }
     if (!allows(description, is_write)) {
@@ -89,24 +96,29 @@ static long transfer(struct fd_io io, bool is_write)
         return -EINVAL;
     }
     const long error = fd_io_measure(&io);
-    if (error != 0) {
+    if (error != 0 || (is_vector && io.size == 0)) {
         return error;
     }
     return is_write ? ops->write(description, &io) : ops->read(description, &io);
 }
 
+static long transfer(struct fd_io io, bool is_write)
+{
+    return transfer_any(io, is_write, true);
+}
+
 long fd_read(long file, void *data, size_t size, int64_t offset)
 {
     const struct iovec part = {data, size};
-    return transfer((struct fd_io){.file = file, .parts = &part, .count = 1, .offset = offset},
-                    false);
+    return transfer_any((struct fd_io){.file = file, .parts = &part, .count = 1, .offset = offset},
+                        false, false);
 }
 
 long fd_write(long file, const void *data, size_t size, int64_t offset)
 {
     const struct iovec part = {POINTER(void, data), size};
-    return transfer((struct fd_io){.file = file, .parts = &part, .count = 1, .offset = offset},
-                    true);
+    return transfer_any((struct fd_io){.file = file, .parts = &part, .count = 1, .offset = offset},
+                        true, false);
 }
 
 long sys_read(const long *arg)

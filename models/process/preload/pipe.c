@@ -116,6 +116,7 @@ static long write_pipe(struct shm_description *description, const struct fd_io *
         const long error = await_room(description, fd_deadline(description, io));
         const uint32_t page = error == 0 ? shm_queue_grow(shm, &pipe->queue, PAGE_DATA) : 0;
         if (page == 0) {
+            notify_ends(pipe, READABLE); /* Linux wakes edge-triggered readers even then */
             return done > 0 ? (long)done : error != 0 ? error : -ENOMEM;
         }
         const size_t size = io->size - done < SHM_PAGE ? io->size - done : SHM_PAGE;
@@ -343,6 +344,42 @@ static long move_page(const long *arg, struct shm_socket *input)
     return moved;
 }
 
+/* Moves pages between pipes. A page keeps its kind, and no later write joins a partial one. */
+static long move_pages(struct shm_socket *input, struct shm_socket *output, size_t size)
+{
+    size_t done = 0;
+    while (done < size && input->queue.first != 0 && !is_full(output)) {
+        const uint32_t source = input->queue.first;
+        struct shm_page *from = &shm->net.page[source];
+        const uint32_t unread = from->end - from->start;
+        const uint32_t count = size - done < unread ? (uint32_t)(size - done) : unread;
+        const uint32_t target = shm_queue_grow(shm, &output->queue, from->kind);
+        if (target == 0) {
+            return done > 0 ? (long)done : -ENOMEM;
+        }
+        struct shm_page *to = &shm->net.page[target];
+        to->end = count < unread ? SHM_PAGE : from->end;
+        to->start = to->end - count;
+        memcpy(shm->net.data[target] + to->start, shm->net.data[source] + from->start, count);
+        output->queue.size += count;
+        if (count < unread) {
+            from->start += count;
+            input->queue.size -= count;
+        } else {
+            take(input, (struct queue_span){NULL, 0, count});
+        }
+        done += count;
+        notify_ends(output, READABLE);
+    }
+    return (long)done;
+}
+
+/* An eventfd, timerfd, signalfd or epoll instance. */
+static bool is_anonymous(const struct shm_description *description)
+{
+    return description != NULL && fd_ops_of(description)->stat == NULL;
+}
+
 long sys_splice(const long *arg)
 {
     const struct shm_description *from = fd_get(arg[0]);
@@ -350,7 +387,7 @@ long sys_splice(const long *arg)
     const bool is_from_pipe = from != NULL && from->kind == FD_PIPE;
     const bool is_to_pipe = to != NULL && to->kind == FD_PIPE;
     const struct fd_io mode = {.flags = (arg[5] & SPLICE_F_NONBLOCK) != 0 ? RWF_NOWAIT : 0};
-    long error = flag_check(FLAGS_SPLICE, arg[5]);
+    long error = arg[4] != 0 ? flag_check(FLAGS_SPLICE, arg[5]) : 0;
     if (error != 0 || arg[4] == 0) {
         return error;
     }
@@ -365,8 +402,15 @@ long sys_splice(const long *arg)
         (arg[1] != 0 && offset_of(arg[1]) < 0) || (arg[3] != 0 && offset_of(arg[3]) < 0)) {
         return -EINVAL;
     }
+    if (is_anonymous(to)) {
+        return -EINVAL;
+    }
     error = is_from_pipe ? await_data(from, fd_deadline(from, &mode)) : 0;
     error = error == 0 && is_to_pipe ? await_room(to, fd_deadline(to, &mode)) : error;
+    error = error == 0 && is_anonymous(from) ? -EINVAL : error;
+    if (error == 0 && is_from_pipe && is_to_pipe) {
+        return move_pages(pipe_of(from), pipe_of(to), (size_t)arg[4]);
+    }
     const long moved = error != 0 ? error : move_page(arg, is_from_pipe ? pipe_of(from) : NULL);
     for (int i = 1; i <= 3 && moved > 0; i += 2) {
         if (arg[i] != 0) {

@@ -361,7 +361,10 @@ static long receive_message(long file, struct msghdr *message, long flags)
         return error;
     }
     if ((flags & MSG_OOB) != 0) { /* no urgent data is ever pending */
-        return socket->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
+        const bool is_unconnected = socket->family == AF_INET ? socket->state == SOCKET_LISTENING
+                                                              : socket->type == SOCK_SEQPACKET &&
+                                                                    socket->state != SOCKET_OPEN;
+        return is_unconnected ? -ENOTCONN : socket->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
     }
     address.size = 0;
     call.address = message->msg_name != NULL ? &address : NULL;
@@ -414,6 +417,10 @@ long sys_sendmmsg(const long *arg)
 {
     struct mmsghdr *messages = POINTER(struct mmsghdr, arg[1]);
     uint32_t count = 0;
+    long error = 0;
+    if (socket_get(arg[0], &error) == NULL) {
+        return error;
+    }
     for (; count < (uint32_t)arg[2] && count < IOV_MAX; count++) {
         const long sent = send_message(arg[0], &messages[count].msg_hdr, arg[3]);
         if (sent < 0) {
@@ -433,6 +440,11 @@ long sys_recvmmsg(const long *arg)
     uint32_t count = 0;
     if (timeout != NULL && !time_is_valid(timeout)) {
         return -EINVAL;
+    }
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL || (socket->error != 0 && (flags & MSG_ERRQUEUE) == 0)) {
+        return socket == NULL ? error : socket_take_error(socket);
     }
     const int64_t until_ns = time_deadline(timeout);
     while (count < (uint32_t)arg[2] && (count == 0 || shm->now_ns < until_ns)) {

@@ -122,6 +122,7 @@ static long bind_tcp(struct shm_socket *socket, const struct socket_address *wan
     socket->tcp.port = port;
     socket->tcp.is_address_bound = address != INADDR_ANY;
     socket->tcp.is_port_bound = true;
+    socket->tcp.is_port_automatic = wanted->inet.sin_port == 0;
     return 0;
 }
 
@@ -135,6 +136,7 @@ static long listen_tcp(struct shm_socket *socket)
     if (tcp->port == 0 || conflicts(socket, tcp->address, tcp->port)) {
         return -EADDRINUSE;
     }
+    tcp->is_port_bound = tcp->is_port_bound && !tcp->is_port_automatic;
     socket->state = SOCKET_LISTENING;
     socket->is_ended = socket->is_shut = false;
     report(socket, (struct shm_record){.kind = RECORD_LISTEN, .port = tcp->port}, NULL);
@@ -190,7 +192,8 @@ static void disconnect(struct shm_socket *socket)
     socket->tcp = (struct shm_tcp){.address = old.is_address_bound ? old.address : INADDR_ANY,
                                    .port = old.port,
                                    .is_address_bound = old.is_address_bound,
-                                   .is_port_bound = old.is_port_bound};
+                                   .is_port_bound = old.is_port_bound,
+                                   .is_port_automatic = old.is_port_automatic};
     shm_notify(shm, socket->description, SHM_ALL_EVENTS);
 }
 
@@ -219,6 +222,7 @@ static long start_connection(struct shm_socket *socket, const struct socket_addr
     if (!tcp->is_address_bound) {
         tcp->address = shm_is_loopback(address) ? INADDR_LOOPBACK : shm->address;
     }
+    tcp->is_port_bound = tcp->is_port_bound && !tcp->is_port_automatic;
     tcp->peer_address = address;
     tcp->peer_port = port;
     tcp->is_local = is_local;
@@ -335,8 +339,12 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
     size = size < PART_MAX ? size : PART_MAX;
     size = size < socket->tcp.window ? size : socket->tcp.window;
     socket->tcp.window -= (uint32_t)size;
-    report(socket, (struct shm_record){.kind = RECORD_SEND, .size = (uint32_t)size},
-           (const char *)part->iov_base + skip);
+    const struct shm_record record = {
+        .kind = RECORD_SEND, .socket = socket_index(socket), .size = (uint32_t)size};
+    outbox_add(&record, (const char *)part->iov_base + skip);
+    if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
+        scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
+    }
     return (uint32_t)size;
 }
 

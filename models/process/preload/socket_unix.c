@@ -161,8 +161,14 @@ static long bind_unix(struct shm_socket *socket, const struct socket_address *ad
         return 0;
     }
     long error = parse_name(address, &name);
-    if (error != 0 || socket->local.name.size != 0) {
-        return -EINVAL;
+    if (error != 0) {
+        return error;
+    }
+    if (socket->local.name.size != 0) { /* a path that exists takes precedence */
+        error = use_file(file_find_socket, &name, &file);
+        const bool exists = error == -EXDEV ? find_bound(&name, 0, socket->type) != NULL
+                                            : error == 0 || error == -ECONNREFUSED;
+        return exists && name.text[0] != '\0' ? -EADDRINUSE : -EINVAL;
     }
     error = use_file(file_make_socket, &name, &file);
     if (error == -EXDEV) {
@@ -218,6 +224,25 @@ static long listen_unix(struct shm_socket *socket)
     return 0;
 }
 
+static void discard_queue(struct shm_socket *socket);
+
+/* A datagram socket that leaves its peer loses unread data. If the peer is connected to it, the
+ * peer learns of the loss. `target` may be NULL. */
+static void change_peer(struct shm_socket *socket, struct shm_socket *target)
+{
+    struct shm_socket *old = peer_of(socket);
+    const bool loses_data = old != NULL && old != target && socket->queue.first != 0;
+    if (loses_data && old->state != SOCKET_CLOSED && peer_of(old) == socket) {
+        old->error = ECONNRESET;
+        shm_notify(shm, old->description, SHM_ALL_EVENTS);
+    }
+    set_peer(socket, target);
+    socket->state = target != NULL ? SOCKET_OPEN : SOCKET_IDLE;
+    if (loses_data) {
+        discard_queue(socket);
+    }
+}
+
 static long connect_datagrams(struct shm_socket *socket, const struct socket_address *address)
 {
     struct shm_socket *target = NULL;
@@ -229,8 +254,7 @@ static long connect_datagrams(struct shm_socket *socket, const struct socket_add
     if (target != NULL && peer_of(target) != NULL && peer_of(target) != socket) {
         return -EPERM;
     }
-    set_peer(socket, target);
-    socket->state = target != NULL ? SOCKET_OPEN : SOCKET_IDLE;
+    change_peer(socket, target);
     return 0;
 }
 
@@ -472,7 +496,7 @@ static long find_receiver(struct shm_socket *socket, const struct socket_call *c
 {
     const bool is_datagram = socket->type == SOCK_DGRAM;
     *receiver = peer_of(socket);
-    const long error = is_datagram && call->address != NULL
+    const long error = is_datagram && call->address != NULL && socket->error == 0
                            ? find_target(socket, call->address, receiver)
                            : socket_take_error(socket);
     if (error != 0 || *receiver == NULL) {
@@ -482,8 +506,7 @@ static long find_receiver(struct shm_socket *socket, const struct socket_call *c
         return -EMSGSIZE;
     }
     if (is_datagram && !socket->is_shut && (*receiver)->state == SOCKET_CLOSED) {
-        set_peer(socket, NULL);
-        socket->state = SOCKET_IDLE;
+        change_peer(socket, NULL);
         return -ECONNREFUSED;
     }
     if (socket->is_shut || (*receiver)->is_ended) {
@@ -557,6 +580,9 @@ static size_t take_message(struct shm_socket *socket, struct socket_call *call, 
     if (socket->type != SOCK_STREAM && got < message.size) {
         call->result_flags |= MSG_TRUNC;
         copy_data(socket, call, &page, (struct queue_span){NULL, 0, message.size - got});
+    }
+    if (socket->type != SOCK_DGRAM) { /* the peer may have bound a name since */
+        message.sender = peer_of(socket)->local.name;
     }
     if (call->address != NULL && message.sender.size > 0) {
         show_name(&message.sender, call->address);
@@ -649,6 +675,19 @@ static long queued_unix(const struct shm_socket *socket, bool is_output)
     return socket->type == SOCK_DGRAM && first != NULL ? first->size : shm_unread(socket);
 }
 
+static void discard_queue(struct shm_socket *socket)
+{
+    while (socket->queue.first != 0) {
+        struct message *message = message_at(socket->queue.first);
+        if (message != NULL) {
+            drop_rights(message);
+        }
+        shm_queue_pop(shm, &socket->queue);
+    }
+    socket->local.messages = 0;
+    notify_senders(socket);
+}
+
 /* Closes a socket that does not listen. With `resets`, its peer gets ECONNRESET. */
 static void close_one(struct shm_socket *socket, bool resets)
 {
@@ -661,15 +700,7 @@ static void close_one(struct shm_socket *socket, bool resets)
         peer->error = resets ? ECONNRESET : peer->error;
         shm_notify(shm, peer->description, SHM_ALL_EVENTS);
     }
-    while (socket->queue.first != 0) {
-        struct message *message = message_at(socket->queue.first);
-        if (message != NULL) {
-            drop_rights(message);
-        }
-        shm_queue_pop(shm, &socket->queue);
-    }
-    socket->local.messages = 0;
-    notify_senders(socket);
+    discard_queue(socket);
     set_peer(socket, NULL);
     drop_holder(socket);
 }
