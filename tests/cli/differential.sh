@@ -1,0 +1,77 @@
+#!/bin/sh
+# Runs the same random system calls on Linux and under squall, and compares the results
+# (tests/process/differential/; exclusions.c lists what is not compared).
+#   DIFFERENTIAL_SEQUENCES  sequences per family (default 250)
+#   DIFFERENTIAL_SEED       the first seed (default 1)
+#   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+sequences=${DIFFERENTIAL_SEQUENCES:-250}
+first=${DIFFERENTIAL_SEED:-1}
+families=${DIFFERENTIAL_FAMILIES:-pipe unix tcp}
+batch=1000
+
+expect 0 -- "${CC:-cc}" -O2 -D_GNU_SOURCE -o differential "$root"/tests/process/differential/*.c
+
+# compare FAMILY SEED COUNT: prints the first differing call and the sequence before it.
+compare()
+{
+    cat >differential.yaml <<END
+squall: 2
+name: differential
+time: {warmup: 0s, limit: 600s, window: 10s}
+system:
+  model: process
+  nodes: 1
+  host: {restart: {policy: never}}
+  options: {command: [./differential, $1, "$2", "$3"], protocol: none}
+checks:
+  - always: {invariant: process.runs}
+END
+    rm -rf native && mkdir native || return
+    (cd native && exec ../differential "$@") >linux.txt || { tail -n 20 linux.txt; return 1; }
+    awk '/ = / && !seen[$3]++ { print $3 }' linux.txt >>generated.txt
+    squall replay differential.yaml --seed 1 --allow-processes --log node=n1 2>&1 |
+        awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")) }' >squall.txt
+    cmp -s linux.txt squall.txt && return
+    awk '$2 != seed { seed = $2; before = "" }
+         (getline other <"squall.txt") <= 0 { other = "(no output)" }
+         other != $0 { printf "%sseed %s differs\nLinux:  %s\nsquall: %s\n", before, seed, $0, other; exit }
+         { before = before $0 "\n" }' linux.txt
+    return 1
+}
+
+for family in $families; do
+    compared=0
+    while [ "$compared" -lt "$sequences" ]; do
+        count=$((sequences - compared < batch ? sequences - compared : batch))
+        compare "$family" $((first + compared)) "$count" >"$log" 2>&1 || break
+        compared=$((compared + count))
+    done
+    if [ "$compared" -eq "$sequences" ]; then
+        good
+        echo "$family: $compared sequences, no difference"
+    else
+        cat "$log"
+        : >"$log"
+        bad "$family: the results differ"
+    fi
+done
+
+# generates_all TABLE: each simulated call of the table was made.
+generates_all()
+{
+    sed -n 's/^SIMULATED(\([a-z0-9_]*\),.*/\1/p' "$root/models/process/preload/$1" >simulated.txt
+    [ -s simulated.txt ] && ! grep -vxFf generated.txt simulated.txt
+}
+
+if [ -z "${DIFFERENTIAL_FAMILIES:-}" ] && [ "$sequences" -ge 100 ]; then
+    echo 'file: not run'
+    mkdir files
+    (cd files && exec ../differential file 1 100) | awk '/ = / && !seen[$3]++ { print $3 }' >>generated.txt
+    holds 'these calls are not generated' generates_all syscalls_net.def
+    holds 'these file calls are not generated' generates_all syscalls_file.def
+fi
+
+finish

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A generator of random system calls whose output is the same on Linux and under squall.
+ * calls.c describes the calls, arguments.c builds their arguments and prints what they return,
+ * exclusions.c lists what is not compared, and main.c runs the sequences. */
+#ifndef SQUALL_TESTS_DIFFERENTIAL_H
+#define SQUALL_TESTS_DIFFERENTIAL_H
+
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define FIRST_FILE   3 /* sequences use the descriptors from here to END_FILE - 1 */
+#define END_FILE     15
+#define REFUSER      40 /* a bound TCP socket that never listens */
+#define TOP          41 /* the directory in which the program started */
+#define ARGUMENTS    6
+
+enum family { PIPE = 1, UNIX = 2, TCP = 4, FILES = 8, SOCKETS = UNIX | TCP, ALL = 15 };
+
+/* What a descriptor refers to. COPY: what the first argument refers to. */
+enum kind { CLOSED, A_PIPE, A_SOCKET, A_FILE, AN_EPOLL, A_TIMER, A_COUNTER, OTHER, COPY, ANY };
+
+enum type {
+    NONE,
+    NUMBER,      /* one of the values */
+    BITS,        /* the first value and some of the others */
+    DESCRIPTOR,  /* of the kind that is the first value */
+    DIRECTORY,   /* AT_FDCWD or a descriptor */
+    PATH,        /* inside the directory of the sequence */
+    DATA,        /* bytes to write */
+    ROOM,        /* for bytes to read */
+    DATA_VECTOR, /* two struct iovec */
+    ROOM_VECTOR,
+    WORDS,     /* a pointer to the values, as 64-bit words */
+    INTEGER,   /* a pointer to one of the values, printed again after the call */
+    OFFSET,    /* the same for 64 bits, or NULL */
+    PAIR,      /* room for two descriptors */
+    ADDRESS,   /* of a socket; it also sets the next argument */
+    NAME_ROOM, /* room for an address; it also sets the next argument */
+    DATA_MESSAGES,
+    ROOM_MESSAGES,
+    POLL_SET,
+    SELECT_SET,
+    EVENT,
+    EVENT_ROOM,
+    TIMER_ROOM,
+    STAT_ROOM,
+    STATX_ROOM,
+    LIST_ROOM, /* for directory entries */
+    LOCK,
+    OPAQUE, /* room for a result that describes the host */
+};
+
+/* A call has at most one invalid argument, because Linux does not specify the order of errors. */
+struct argument {
+    enum type type;
+    const long *values;
+    size_t count;
+    long invalid; /* for NUMBER and BITS; 0: there is none */
+};
+
+struct call {
+    const char *name;
+    long number;
+    unsigned families;
+    unsigned weight;
+    enum kind makes; /* CLOSED: it returns no descriptor */
+    struct argument arguments[ARGUMENTS];
+};
+
+extern const struct call calls[];
+extern const size_t call_count;
+extern enum family family;
+extern enum kind kinds[END_FILE];
+
+/* A random number below `bound`. */
+unsigned below(size_t bound);
+/* An integer option of a socket; -1: there is none. */
+int option_of(long file, int level, int name);
+/* Records a new descriptor and makes it nonblocking. */
+void adopt(long file, enum kind kind);
+
+/* Sets `arg[index]` and prints it. */
+void make_argument(const struct call *call, long *arg, int index, bool is_invalid);
+/* Prints what a successful call has stored through `arg[index]`. */
+void show_argument(const struct call *call, const long *arg, int index, long result);
+/* The reason why this call is not made, or NULL. */
+const char *exclusion_of(long number, const long *arg);
+
+#endif

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Everything that is not compared, each with its reason. "limit" is a known difference of squall.
+ * "host" is a result that varies between versions of Linux or between file systems. */
+#include "differential.h"
+
+#include <sys/uio.h>
+#include <sys/un.h>
+
+static enum kind kind_of(long file)
+{
+    return file >= 0 && file < END_FILE ? kinds[file] : CLOSED;
+}
+
+static bool is_directory(long file)
+{
+    struct stat status;
+    return fstat((int)file, &status) == 0 && S_ISDIR(status.st_mode);
+}
+
+static bool has_peer(long file)
+{
+    struct sockaddr_un name;
+    return getpeername((int)file, (struct sockaddr *)&name, &(socklen_t){sizeof(name)}) == 0;
+}
+
+static bool writes_above_8_bytes(long number, const long *arg)
+{
+    const struct iovec *parts = (const struct iovec *)arg[1];
+    if (number == SYS_writev || number == SYS_pwritev2) {
+        return parts[0].iov_len > 8 || parts[1].iov_len > 8;
+    }
+    return number == SYS_write && arg[2] > 8;
+}
+
+static bool sends_nothing(long number, const long *arg)
+{
+    const struct mmsghdr *messages = (const struct mmsghdr *)arg[1];
+    for (int i = 0; i < 2 && (number == SYS_sendmsg || number == SYS_sendmmsg); i++) {
+        const struct iovec *parts = messages[i].msg_hdr.msg_iov;
+        if (parts[0].iov_len + parts[1].iov_len == 0) {
+            return true;
+        }
+    }
+    return (number == SYS_write || number == SYS_sendto) && arg[2] == 0;
+}
+
+/* The socket remembers its first listen or connect in IP_TTL, so that its copies know it too. */
+static const char *tcp_exclusion_of(long number, long file)
+{
+    enum { LISTENED = 201, CONNECTED };
+    if (has_peer(file) || option_of(file, SOL_SOCKET, SO_ACCEPTCONN) != 0) {
+        return NULL;
+    }
+    const int past = option_of(file, SOL_IP, IP_TTL);
+    if (number == SYS_listen || number == SYS_connect) {
+        const int role = number == SYS_listen ? LISTENED : CONNECTED;
+        if (past >= LISTENED && past != role) {
+            return "host: a socket may be unable to change between listening and connecting";
+        }
+        setsockopt((int)file, SOL_IP, IP_TTL, &role, sizeof(role));
+    }
+    if (number == SYS_shutdown) {
+        return "limit: a failed shutdown does not affect the next connection";
+    }
+    if (number == SYS_getsockname && past >= LISTENED) {
+        return "limit: a socket keeps its local address after a reset";
+    }
+    return NULL;
+}
+
+/* The socket remembers in SO_OOBINLINE that it has sent. */
+static const char *datagram_exclusion_of(long number, const long *arg)
+{
+    if (number == SYS_write || number == SYS_writev || number == SYS_pwritev2 ||
+        number == SYS_sendto || number == SYS_sendmsg || number == SYS_sendmmsg) {
+        setsockopt((int)arg[0], SOL_SOCKET, SO_OOBINLINE, &(int){1}, sizeof(int));
+    }
+    if (number == SYS_bind && option_of(arg[0], SOL_SOCKET, SO_OOBINLINE) == 1) {
+        return "limit: a datagram carries the name that its sender had when it was sent";
+    }
+    if (number == SYS_shutdown && arg[1] != SHUT_RD) {
+        return "host: a later send reports EPIPE before or after a missing destination";
+    }
+    return NULL;
+}
+
+const char *exclusion_of(long number, const long *arg)
+{
+    if (kind_of(arg[0]) == A_SOCKET && family == TCP) {
+        return tcp_exclusion_of(number, arg[0]);
+    }
+    if (kind_of(arg[0]) == A_SOCKET && option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_DGRAM) {
+        return datagram_exclusion_of(number, arg);
+    }
+    if (kind_of(arg[0]) == A_SOCKET && sends_nothing(number, arg) &&
+        option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_SEQPACKET) {
+        return "host: closing with an unread empty packet may or may not reset the peer";
+    }
+    if (number == SYS_ioctl && arg[1] == FIONREAD && kind_of(arg[0]) == AN_EPOLL) {
+        return "host: it fails with ENOTTY or with EINVAL";
+    }
+    if (kind_of(arg[0]) == A_COUNTER && writes_above_8_bytes(number, arg)) {
+        return "host: an eventfd ignores or rejects the extra bytes";
+    }
+    if (number == SYS_lseek && is_directory(arg[0])) {
+        return "host: the offsets of a directory depend on the file system";
+    }
+    return NULL;
+}

@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ *   differential FAMILY FIRST_SEED COUNT     FAMILY is pipe, unix, tcp or file
+ *
+ * Runs one sequence per seed below the current directory. Each call prints one line:
+ *
+ *   @ SEED NAME ARGUMENTS = RESULT OUTPUTS | DESCRIPTOR:POLL_EVENTS...
+ */
+#include "differential.h"
+
+#include <linux/sockios.h>
+#include <signal.h>
+#include <sys/mman.h>
+
+#define LENGTH       40    /* calls per sequence */
+#define SETTLE_TRIES 10000 /* of 1 ms */
+
+enum family family;
+enum kind kinds[END_FILE];
+static uint64_t state;
+static long seed;
+static volatile sig_atomic_t broken_pipes;
+
+unsigned below(size_t bound)
+{
+    state = state * 6364136223846793005U + 1442695040888963407U;
+    return (unsigned)(((state >> 32) * bound) >> 32);
+}
+
+int option_of(long file, int level, int name)
+{
+    int value = 0;
+    return getsockopt((int)file, level, name, &value, &(socklen_t){sizeof(value)}) == 0 ? value
+                                                                                        : -1;
+}
+
+static void require(bool holds, const char *text)
+{
+    if (!holds) {
+        printf("\n@ %ld cannot %s: %s\n", seed, text, strerrorname_np(errno));
+        exit(1);
+    }
+}
+
+void adopt(long file, enum kind kind)
+{
+    if (file >= END_FILE) {
+        close((int)file);
+        return;
+    }
+    kinds[file] = kind;
+    ioctl((int)file, FIONBIO, &(int){1});
+    if (family == TCP && kind == A_SOCKET) {
+        setsockopt((int)file, SOL_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    }
+}
+
+static int bind_to_loopback(long file)
+{
+    const struct sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {0}};
+    return bind((int)file, (const struct sockaddr *)&address, sizeof(address));
+}
+
+/* Whether a segment of the socket is unacknowledged. It also sends a delayed acknowledgment. */
+static bool is_in_flight(int file)
+{
+    struct tcp_info info = {0};
+    int size = 0;
+    setsockopt(file, SOL_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
+    getsockopt(file, SOL_TCP, TCP_INFO, &info, &(socklen_t){sizeof(info)});
+    return info.tcpi_state == TCP_SYN_SENT ||
+           (info.tcpi_state != TCP_CLOSE && ioctl(file, SIOCOUTQ, &size) == 0 && size > 0);
+}
+
+static void settle(void)
+{
+    for (int tries = 0, busy = 1; busy > 0; tries++) {
+        require(tries < SETTLE_TRIES, "settle the connections");
+        if (tries > 1) {
+            usleep(1000);
+        }
+        busy = 0;
+        for (int file = FIRST_FILE; file < END_FILE; file++) {
+            busy += kinds[file] == A_SOCKET && is_in_flight(file);
+        }
+    }
+}
+
+/* Prints the readiness of all descriptors, and forgets the closed ones. */
+static void observe(void)
+{
+    struct pollfd entries[END_FILE];
+    for (int file = 0; file < END_FILE; file++) {
+        entries[file] =
+            (struct pollfd){kinds[file] != CLOSED ? file : -1, POLLIN | POLLOUT | POLLRDHUP, 0};
+    }
+    require(poll(entries, END_FILE, 0) >= 0, "poll");
+    printf("%s |", broken_pipes != 0 ? " SIGPIPE" : "");
+    broken_pipes = 0;
+    for (int file = FIRST_FILE; file < END_FILE; file++) {
+        if ((entries[file].revents & POLLNVAL) != 0 && fcntl(file, F_GETFD) < 0) {
+            kinds[file] = CLOSED;
+        } else if (kinds[file] != CLOSED) {
+            printf(" %d:%x", file, entries[file].revents);
+        }
+    }
+    putchar('\n');
+}
+
+/* Reads the first byte of a mapping and, if it may, changes it. */
+static void use_mapping(unsigned char *data, const long *arg)
+{
+    struct stat status;
+    if (fstat((int)arg[4], &status) == 0 && status.st_size > 0) {
+        printf(" byte:%d", data[0]);
+        if ((arg[2] & PROT_WRITE) != 0) {
+            data[0]++;
+        }
+    }
+    printf("\n@ %ld msync = %d", seed, msync(data, (size_t)arg[1], MS_ASYNC));
+    munmap(data, (size_t)arg[1]);
+}
+
+static void show_result(const struct call *call, const long *arg, long result)
+{
+    const bool is_opaque = call->number == SYS_mmap || call->number == SYS_getcwd ||
+                           strstr(call->name, "listxattr") != NULL;
+    bool returns_file = call->makes != CLOSED;
+    printf(" = %ld", is_opaque ? 0 : result);
+    for (int i = 0; i < ARGUMENTS; i++) {
+        show_argument(call, arg, i, result);
+        returns_file = returns_file && call->arguments[i].type != PAIR;
+    }
+    if (returns_file) {
+        adopt(result, call->makes == COPY ? kinds[arg[0]] : call->makes);
+    }
+    if (call->number == SYS_mmap) {
+        use_mapping((unsigned char *)result, arg);
+    }
+}
+
+/* `file` replaces the first argument, unless it is 0. */
+static void run_call(const struct call *call, bool may_be_invalid, long file)
+{
+    long arg[ARGUMENTS] = {0};
+    const int invalid = may_be_invalid ? (int)below(20) : -1;
+    printf("@ %ld %s", seed, call->name);
+    for (int i = file != 0 ? 1 : 0; i < ARGUMENTS; i++) {
+        if (file != 0 && i == 1) {
+            arg[0] = file;
+            printf(" fd%ld", file);
+        }
+        const bool is_open = call->arguments[0].type != DESCRIPTOR || arg[0] != END_FILE;
+        make_argument(call, arg, i, i == invalid && is_open);
+    }
+    const char *reason = exclusion_of(call->number, arg);
+    if (reason != NULL) {
+        printf(" skipped (%s)\n", reason);
+        return;
+    }
+    if (family == TCP && call->number == SYS_listen) {
+        bind_to_loopback(arg[0]); /* an unbound socket would listen on all interfaces */
+    }
+    const long result = syscall(call->number, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
+    if (result == -1) {
+        printf(" = %s", strerrorname_np(errno));
+    } else {
+        show_result(call, arg, result);
+    }
+    if (family == TCP) {
+        settle();
+    }
+    observe();
+}
+
+static void run_named(long number, long file)
+{
+    for (size_t i = 0; i < call_count; i++) {
+        if (calls[i].number == number &&
+            ((calls[i].families & family) != 0 || number == SYS_pipe)) {
+            run_call(&calls[i], false, file);
+            return;
+        }
+    }
+}
+
+static const struct call *pick_call(void)
+{
+    for (;;) {
+        const struct call *call = &calls[below(call_count)];
+        if ((call->families & family) != 0 && below(100) < call->weight) {
+            return call;
+        }
+    }
+}
+
+/* Creates descriptors, so that most random calls have something to work on. */
+static void begin_sequence(void)
+{
+    if ((family & SOCKETS) != 0) {
+        run_named(SYS_socket, 0);
+        run_named(SYS_bind, FIRST_FILE);
+        run_named(SYS_listen, FIRST_FILE);
+        run_named(SYS_socket, 0);
+        run_named(SYS_connect, FIRST_FILE + 1);
+        run_named(SYS_accept, FIRST_FILE);
+    }
+    if (family == FILES) {
+        run_named(SYS_mkdir, 0);
+        run_named(SYS_open, 0);
+        run_named(SYS_open, 0);
+    } else if (family != TCP) {
+        run_named(SYS_pipe, 0);
+    }
+}
+
+static void run_sequence(bool is_first)
+{
+    char name[32];
+    state = (uint64_t)seed * 0x9e3779b97f4a7c15U + family;
+    umask(022);
+    if (family == FILES) {
+        snprintf(name, sizeof(name), "%ld", seed);
+        require(fchdir(TOP) == 0 && mkdir(name, 0700) == 0 && chdir(name) == 0, "make a directory");
+    }
+    begin_sequence();
+    for (int i = 0; i < LENGTH; i++) {
+        run_call(pick_call(), true, 0);
+    }
+    for (size_t i = 0; i < call_count && is_first; i++) { /* slow calls have no weight */
+        if (calls[i].weight == 0 && (calls[i].families & family) != 0) {
+            run_call(&calls[i], false, 0);
+        }
+    }
+    for (int file = FIRST_FILE; file < END_FILE; file++) {
+        if (family == TCP) { /* a reset leaves no port in TIME_WAIT */
+            setsockopt(file, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger));
+        }
+        close(file);
+        kinds[file] = CLOSED;
+    }
+    for (char path[] = "r"; family == UNIX && path[0] <= 't'; path[0]++) {
+        unlink(path);
+    }
+    fflush(stdout);
+}
+
+static void count_broken_pipe(int number)
+{
+    broken_pipes = number;
+}
+
+int main(int count, char **words)
+{
+    static const char *const names[] = {"pipe", "unix", "tcp", "file"};
+    static char buffer[1 << 16];
+    setvbuf(stdout, buffer, _IOFBF, sizeof(buffer));
+    for (size_t i = 0; count == 4 && i < COUNT(names); i++) {
+        family = strcmp(words[1], names[i]) == 0 ? (enum family)(1 << i) : family;
+    }
+    if (family == 0) {
+        puts("usage: differential pipe|unix|tcp|file FIRST_SEED COUNT");
+        return 2;
+    }
+    sigaction(SIGPIPE, &(struct sigaction){.sa_handler = count_broken_pipe}, NULL);
+    if (family == TCP) {
+        require(dup2(socket(AF_INET, SOCK_STREAM, 0), REFUSER) >= 0, "create a socket");
+        require(bind_to_loopback(REFUSER) == 0, "bind");
+    } else if (family == FILES) {
+        require(dup2(open(".", O_RDONLY), TOP) >= 0, "open the directory");
+    }
+    for (int file = FIRST_FILE; file < REFUSER; file++) {
+        close(file);
+    }
+    const long first = strtol(words[2], NULL, 10);
+    const long end = first + strtol(words[3], NULL, 10);
+    for (seed = first; seed < end; seed++) {
+        run_sequence(seed == first);
+    }
+    printf("@ %ld end\n", seed);
+    return 0;
+}
