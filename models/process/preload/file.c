@@ -9,6 +9,9 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#define LARGE_FILE 0100000 /* the kernel's O_LARGEFILE, which F_GETFL reports; libc's is 0 */
+#define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+
 /* ------------------------------------------------------------------------------------ requests */
 
 static void copy_path(char *to, const char *from)
@@ -153,7 +156,9 @@ long sys_copy_file_range(const long *arg)
     const struct shm_description *to = file_get(arg[2]);
     int64_t *from_offset = POINTER(int64_t, arg[1]);
     int64_t *to_offset = POINTER(int64_t, arg[3]);
-    if (!fd_is_open(arg[0]) || !fd_is_open(arg[2])) {
+    if (!fd_is_open(arg[0]) || !fd_is_open(arg[2]) ||
+        (from != NULL && (from->flags & O_PATH) != 0) ||
+        (to != NULL && (to->flags & O_PATH) != 0)) {
         return -EBADF;
     }
     if ((uint32_t)arg[5] != 0 || (from_offset != NULL && *from_offset < 0) ||
@@ -297,8 +302,9 @@ long sys_openat(const long *arg)
         file_notify(FS_CLOSE, (uint32_t)number, process_self());
         return pipe_open_fifo(status->st_ino, flags);
     }
+    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
     const long file = fd_open(
-        &(struct shm_description){.kind = FD_DISK, .flags = flags, .object = (uint32_t)number});
+        &(struct shm_description){.kind = FD_DISK, .flags = kept, .object = (uint32_t)number});
     if (file < 0) {
         file_notify(FS_CLOSE, (uint32_t)number, process_self());
     }

@@ -275,7 +275,11 @@ long sys_listxattr(const long *arg)
 {
     struct stat status;
     const long stat_arg[] = {arg[0], ARG(&status)};
-    return shm->call == SYS_flistxattr || shm->call == SYS_fgetxattr   ? sys_fstat(stat_arg)
+    const bool has_descriptor = shm->call == SYS_flistxattr || shm->call == SYS_fgetxattr;
+    if (has_descriptor && fd_peek(arg[0]) != NULL && (fd_peek(arg[0])->flags & O_PATH) != 0) {
+        return -EBADF;
+    }
+    return has_descriptor                                              ? sys_fstat(stat_arg)
            : shm->call == SYS_llistxattr || shm->call == SYS_lgetxattr ? sys_lstat(stat_arg)
                                                                        : sys_stat(stat_arg);
 }

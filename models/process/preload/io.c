@@ -208,7 +208,9 @@ static long send_file(const long *arg, int64_t at)
     const size_t size = (size_t)arg[3] < TRANSFER_MAX ? (size_t)arg[3] : TRANSFER_MAX;
     const struct shm_description *output = fd_get(arg[0]);
     size_t done = 0;
-    if (output != NULL && !allows(output, true)) {
+    const struct shm_description *input = fd_peek(arg[1]);
+    if ((input != NULL ? !allows(input, false) : !fd_is_open(arg[1])) ||
+        (output != NULL ? !allows(output, true) : !fd_is_open(arg[0]))) {
         return -EBADF;
     }
     if (output != NULL && (output->flags & O_APPEND) != 0) {
@@ -219,7 +221,7 @@ static long send_file(const long *arg, int64_t at)
         const long got = fd_read(arg[1], data, wanted, at + (int64_t)done);
         const long sent = got > 0 ? fd_write(arg[0], data, (size_t)got, FD_AT_OFFSET) : got;
         if (sent <= 0) {
-            return done > 0 ? (long)done : sent;
+            return done > 0 ? (long)done : sent != -EISDIR ? sent : size > 0 ? -EINVAL : 0;
         }
         done += (size_t)sent;
         if (sent < got || fd_peek(arg[0]) != output) {

@@ -471,7 +471,7 @@ static long send_stream(struct shm_socket *socket, const struct socket_call *cal
     if (call->address != NULL || peer == NULL) {
         return call->address == NULL ? -ENOTCONN : peer != NULL ? -EISCONN : -EOPNOTSUPP;
     }
-    while (!socket->is_shut && done < call->io.size) {
+    while (!socket->is_shut && !peer->is_ended && done < call->io.size) {
         if (charge_of(peer) < send_buffer_of(socket)) {
             const size_t room = send_buffer_of(socket) - charge_of(peer);
             const size_t size = call->io.size - done < room ? call->io.size - done : room;
@@ -488,7 +488,8 @@ static long send_stream(struct shm_socket *socket, const struct socket_call *cal
             }
         }
     }
-    return done > 0 || !socket->is_shut ? (long)done : socket_broken_pipe(call);
+    const bool is_broken = socket->is_shut || done < call->io.size;
+    return done > 0 || !is_broken ? (long)done : socket_broken_pipe(call);
 }
 
 static long find_receiver(struct shm_socket *socket, const struct socket_call *call,
@@ -509,10 +510,10 @@ static long find_receiver(struct shm_socket *socket, const struct socket_call *c
         change_peer(socket, NULL);
         return -ECONNREFUSED;
     }
-    if (socket->is_shut || (*receiver)->is_ended) {
-        return -EPIPE;
+    if (!socket->is_shut && peer_of(*receiver) != NULL && peer_of(*receiver) != socket) {
+        return -EPERM;
     }
-    return peer_of(*receiver) != NULL && peer_of(*receiver) != socket ? -EPERM : 0;
+    return socket->is_shut || (*receiver)->is_ended ? -EPIPE : 0;
 }
 
 static long send_datagram(struct shm_socket *socket, const struct socket_call *call,

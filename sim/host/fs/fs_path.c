@@ -126,8 +126,8 @@ static int walk_all(struct walk *walk, struct fs_place *place)
         }
         const bool is_last = walk->at[strspn(walk->at, "/")] == '\0';
         const bool is_link = place->inode != NULL && S_ISLNK(place->inode->attributes.mode);
-        const bool follows_last = (walk->flags & FS_WALK_FOLLOW) != 0 ||
-                                  (place->has_slash && (walk->flags & FS_WALK_ENTRY) == 0);
+        const bool follows_last = place->has_slash ? (walk->flags & FS_WALK_ENTRY) == 0
+                                                   : (walk->flags & FS_WALK_FOLLOW) != 0;
         if (is_link && (!is_last || follows_last)) {
             error = follow(walk, place->inode);
         } else if (is_last) {
