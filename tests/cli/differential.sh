@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs the same random system calls on Linux and under squall, and compares the results
-# (tests/process/differential/; exclusions.c lists what is not compared).
+# (tests/process/differential/; exclusions.c lists what is not compared). The file family needs Linux 6.6 or later.
 #   DIFFERENTIAL_SEQUENCES  sequences per family (default 250)
 #   DIFFERENTIAL_SEED       the first seed (default 1)
 #   DIFFERENTIAL_FAMILIES   some of: pipe unix tcp file
@@ -9,7 +9,7 @@
 
 sequences=${DIFFERENTIAL_SEQUENCES:-250}
 first=${DIFFERENTIAL_SEED:-1}
-families=${DIFFERENTIAL_FAMILIES:-pipe unix tcp}
+families=${DIFFERENTIAL_FAMILIES:-pipe unix tcp file}
 batch=1000
 
 expect 0 -- "${CC:-cc}" -O2 -D_GNU_SOURCE -o differential "$root"/tests/process/differential/*.c
@@ -33,7 +33,7 @@ END
     (cd native && exec ../differential "$@") >linux.txt || { tail -n 20 linux.txt; return 1; }
     awk '/ = / && !seen[$3]++ { print $3 }' linux.txt >>generated.txt
     squall replay differential.yaml --seed 1 --allow-processes --log node=n1 2>&1 |
-        awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")) }' >squall.txt
+        awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")); if ($5 == "end") exit }' >squall.txt
     cmp -s linux.txt squall.txt && return
     awk '$2 != seed { seed = $2; before = "" }
          (getline other <"squall.txt") <= 0 { other = "(no output)" }
@@ -67,9 +67,6 @@ generates_all()
 }
 
 if [ -z "${DIFFERENTIAL_FAMILIES:-}" ] && [ "$sequences" -ge 100 ]; then
-    echo 'file: not run'
-    mkdir files
-    (cd files && exec ../differential file 1 100) | awk '/ = / && !seen[$3]++ { print $3 }' >>generated.txt
     holds 'these calls are not generated' generates_all syscalls_net.def
     holds 'these file calls are not generated' generates_all syscalls_file.def
 fi

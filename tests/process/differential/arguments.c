@@ -186,6 +186,7 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
         break;
     case DIRECTORY:
         arg[index] = is_invalid || below(4) == 0 ? pick_file(ANY, is_invalid) : AT_FDCWD;
+        arg[index] = arg[index] == END_FILE ? AT_FDCWD : arg[index];
         printf(" fd%ld", arg[index]);
         break;
     case PATH:
@@ -330,6 +331,7 @@ void show_argument(const struct call *call, const long *arg, int index, long res
         break;
     case LIST_ROOM:
         show_listing((const void *)&memory[index], result, call->number == SYS_getdents64);
+        lseek((int)arg[0], 0, SEEK_SET); /* other offsets depend on the file system */
         break;
     default:
         show_structure(call->arguments[index].type, index);

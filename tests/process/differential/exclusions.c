@@ -85,6 +85,57 @@ static const char *datagram_exclusion_of(long number, const long *arg)
     return NULL;
 }
 
+static bool selects_path_descriptor(const long *arg)
+{
+    for (int set = 1; set <= 3; set++) {
+        for (int file = FIRST_FILE; arg[set] != 0 && file < END_FILE; file++) {
+            if ((*(const long *)arg[set] >> file & 1) != 0 && kinds[file] != CLOSED &&
+                (fcntl(file, F_GETFL) & O_PATH) != 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Whether the second path of a call is empty, or relative to a closed descriptor. */
+static bool lacks_second_path(long number, const long *arg)
+{
+    if (number == SYS_renameat || number == SYS_renameat2 || number == SYS_linkat) {
+        return *(const char *)arg[3] == '\0' || (arg[2] != AT_FDCWD && kind_of(arg[2]) == CLOSED);
+    }
+    return (number == SYS_rename || number == SYS_link) && *(const char *)arg[1] == '\0';
+}
+
+static bool renames_onto_parent(long number, const long *arg)
+{
+    const bool is_plain = number == SYS_rename;
+    return (is_plain || number == SYS_renameat || number == SYS_renameat2) &&
+           strchr((const char *)arg[is_plain ? 0 : 1], '/') != NULL &&
+           strcmp((const char *)arg[is_plain ? 1 : 3], "d/") == 0;
+}
+
+static const char *file_exclusion_of(long number, const long *arg)
+{
+    if (number == SYS_lseek && is_directory(arg[0])) {
+        return "host: the offsets of a directory depend on the file system";
+    }
+    if (number == SYS_fcntl && arg[1] == F_OFD_GETLK &&
+        ((const struct flock *)arg[2])->l_type == F_UNLCK) {
+        return "host: only recent kernels accept a query for F_UNLCK";
+    }
+    if ((number == SYS_select || number == SYS_pselect6) && selects_path_descriptor(arg)) {
+        return "limit: select fails with EBADF for an O_PATH descriptor";
+    }
+    if (renames_onto_parent(number, arg)) {
+        return "host: for a file, it fails with ENOTDIR or with ENOTEMPTY";
+    }
+    if (lacks_second_path(number, arg)) {
+        return "limit: this error precedes an error in the first path";
+    }
+    return NULL;
+}
+
 const char *exclusion_of(long number, const long *arg)
 {
     if (kind_of(arg[0]) == A_SOCKET && family == TCP) {
@@ -97,14 +148,16 @@ const char *exclusion_of(long number, const long *arg)
         option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_SEQPACKET) {
         return "host: closing with an unread empty packet may or may not reset the peer";
     }
+    if ((number == SYS_recvmsg || number == SYS_recvmmsg) &&
+        (arg[number == SYS_recvmsg ? 2 : 3] & MSG_PEEK) != 0 &&
+        option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_STREAM) {
+        return "limit: a peek at a Unix stream sees no descriptors beyond the returned data";
+    }
     if (number == SYS_ioctl && arg[1] == FIONREAD && kind_of(arg[0]) == AN_EPOLL) {
         return "host: it fails with ENOTTY or with EINVAL";
     }
     if (kind_of(arg[0]) == A_COUNTER && writes_above_8_bytes(number, arg)) {
         return "host: an eventfd ignores or rejects the extra bytes";
     }
-    if (number == SYS_lseek && is_directory(arg[0])) {
-        return "host: the offsets of a directory depend on the file system";
-    }
-    return NULL;
+    return family == FILES ? file_exclusion_of(number, arg) : NULL;
 }
