@@ -18,6 +18,12 @@ static bool is_directory(long file)
     return fstat((int)file, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
+static bool is_removed(long file)
+{
+    struct stat status;
+    return fstat((int)file, &status) == 0 && status.st_nlink == 0;
+}
+
 static bool has_peer(long file)
 {
     struct sockaddr_un name;
@@ -129,6 +135,9 @@ static const char *file_exclusion_of(long number, const long *arg)
     }
     if (renames_onto_parent(number, arg)) {
         return "host: for a file, it fails with ENOTDIR or with ENOTEMPTY";
+    }
+    if ((number == SYS_renameat || number == SYS_renameat2) && is_removed(arg[0])) {
+        return "limit: ENOENT of a removed directory precedes an error in the second path";
     }
     if (lacks_second_path(number, arg)) {
         return "limit: this error precedes an error in the first path";
