@@ -99,7 +99,7 @@ __attribute__((constructor)) static void begin(int count, char **words, char **v
     file_begin();
     dl_iterate_phdr(report_library, NULL);
     /* Programs seed generators with the time and their pid. If nodes started at one instant, their
-     * randomized timeouts would be equal, and Redis Sentinels would always split their votes. */
+     * randomized timeouts would be equal, and elections would always end in split votes. */
     scheduler_delay((int64_t)(shm_random(&shm->entropy) % START_NS_MAX));
     scrub_stack();
     shm->running = 1;
