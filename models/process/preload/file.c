@@ -343,10 +343,12 @@ long sys_sync(const long *arg)
 
 long sys_syncfs(const long *arg)
 {
-    if (file_get(arg[0]) == NULL) {
+    const struct shm_description *description = file_get(arg[0]);
+    if (description == NULL) {
         return fd_is_open(arg[0]) ? 0 : -EBADF;
     }
-    return file_call(&(struct fs_call){.op = FS_SYNC_ALL});
+    return (description->flags & O_PATH) != 0 ? -EBADF
+                                              : file_call(&(struct fs_call){.op = FS_SYNC_ALL});
 }
 
 /* The only writable files without a description are those of memfd_create(2). */
