@@ -3,6 +3,7 @@
  * The text summary. Nothing is evaluated here: every mark and sentence comes from a claim. */
 #include "reports/text/text.h"
 
+#include "analysis/metastability.h"
 #include "analysis/outcome/baseline.h"
 #include "reports/text/clients.h"
 #include "reports/text/comebacks.h"
@@ -104,7 +105,8 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
     /* A model's own invariant has counts only for the runs that violate it. */
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
-        fprintf(page->out, "failed in %lld of %lld runs%s", (long long)check->violated, runs,
+        fprintf(page->out, "failed in %lld of %lld runs%s%s", (long long)check->violated, runs,
+                metastability_description(check->name) != NULL ? ", which had this verdict" : "",
                 is_expected(page->outcome, check) ? ", as expected" : "");
     } else {
         fprintf(page->out, "passed in %lld of %lld runs",

@@ -29,7 +29,7 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     }
     /* The text has the counts of one cell, so a sweep always names that cell. */
     if (outcome->cell_count > 1) {
-        text_printf(&text, "   %s", label);
+        text_printf(&text, "   in configuration %s", label);
     }
     if (cell_count > 1) {
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,

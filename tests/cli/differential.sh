@@ -9,7 +9,12 @@
 
 sequences=${DIFFERENTIAL_SEQUENCES:-250}
 first=${DIFFERENTIAL_SEED:-1}
-families=${DIFFERENTIAL_FAMILIES:-pipe unix tcp file}
+families='pipe unix tcp file'
+if ! printf '6.6\n%s\n' "$(uname -r)" | sort -C -V; then
+    echo 'not run: the comparison of file calls needs Linux 6.6 or later'
+    families='pipe unix tcp'
+fi
+families=${DIFFERENTIAL_FAMILIES:-$families}
 batch=1000
 
 expect 0 -- "${CC:-cc}" -O2 -D_GNU_SOURCE -o differential "$root"/tests/process/differential/*.c
