@@ -47,7 +47,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"entryBytes", SQ_OPTION_SIZE, "4000B", "32B..1MiB", "size of a log entry, at least 32B"},
     {"batch", SQ_OPTION_COUNT, "64", "..65536",
      "maximum number of queued entries appended in one transaction"},
-    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt", "entries kept when the log is truncated"},
+    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt", "number of entries that remain in the log "
+                                                         "after a truncation"},
     {"truncateAt", SQ_OPTION_COUNT, "16384", NULL,
      "log length, in entries, that triggers truncation; 0: never truncate"},
     {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,

@@ -51,21 +51,23 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "manager", NULL,
-         "group that grants the leases; defaults to the `target` in the `client` section of this "
-         "model's group"},
+         "group that grants the leases; by default, the group named in this group's "
+         "`client.target`"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
                            "lease duration; 0: a lease lasts until the node restarts"},
     [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
                              "how long before its lease expires a member renews it"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
-                            "how long a member waits to request a lease again after a request and "
-                            "all its retries have failed"},
+                            "how long a lease holder waits to request a lease again after a "
+                            "request and all its retries have failed"},
     [OPTION_JOIN_TIME] =
         {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "period over which members spread their first lease requests evenly, at the first boot"},
+         "period over which the lease holders spread their first lease requests evenly, at the "
+         "first boot"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "period over which members spread their lease requests evenly after a node restart"},
+         "period over which the lease holders spread their lease requests evenly after a node "
+         "restart"},
 };
 
 #define MILLION INT64_C(1000000)
@@ -262,8 +264,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "lapse",
      .description =
-         "revokes the leases of a fraction of the members (`value` / 1,000,000); these members "
-         "request new leases immediately"},
+         "revokes the leases of `value` per million lease holders, which then request new leases "
+         "immediately"},
 };
 
 static const struct sq_name names[] = {
@@ -279,12 +281,12 @@ const struct sq_model model_fleet = {
     .name = "fleet",
     .version = "1",
     .description =
-        "Many members per node, each of which needs a time-limited lease from another group. The "
-        "model simulates lease renewals, memberships and mass restarts. Each key belongs to one "
-        "member (the key modulo `members`), and a read succeeds only while that member holds a "
-        "lease. If a `server` with deterministic service times grants the leases, the results "
-        "match `squall predict --law batch`. Leases do not survive a restart, and updates are not "
-        "stored.",
+        "Each node simulates many lease holders (members), each of which needs a time-limited "
+        "lease from another group of nodes. The model simulates lease renewals, memberships and "
+        "mass restarts. Each key belongs to one member (the key modulo `members`), and a read "
+        "succeeds only while that member holds a lease. If a `server` with deterministic service "
+        "times grants the leases, the results match `squall predict --law batch`. Leases do not "
+        "survive a restart, and updates are not stored.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -28,9 +28,9 @@ static const char protocol_names[] =
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_COMMAND] = {"command", SQ_OPTION_LIST, NULL, NULL,
-                        "the program and its arguments. A name without a path is searched in the "
-                        "system directories, then in PATH. A word that begins with './' is "
-                        "relative to the scenario file"},
+                        "the program and its arguments. A program name without a path is looked up "
+                        "in the system directories, then in PATH. A command or argument that "
+                        "begins with './' is a path relative to the scenario file"},
     [OPTION_ARGUMENTS] = {"arguments", SQ_OPTION_MAP, "{}", NULL,
                           "additional arguments for individual nodes, by node name"},
     [OPTION_ENVIRONMENT] = {"environment", SQ_OPTION_MAP, "{}", NULL,

@@ -111,7 +111,8 @@ static const struct sq_option options[OPTION_COUNT] = {
          "maximum number of in-flight operations per coordinator; further requests get the error "
          "`overloaded`"},
     [OPTION_WRITE_DELAY] = {"writeDelay", SQ_OPTION_TEXT, "", NULL,
-                            "delay of a write to a replica (W in the PBS paper)" LAW_FORM},
+                            "delay of a write to a replica (W in the paper on Probabilistically "
+                            "Bounded Staleness)" LAW_FORM},
     [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL,
                           "delay of a write acknowledgement (A in the PBS paper)"},
     [OPTION_READ_DELAY] = {"readDelay", SQ_OPTION_TEXT, "", NULL,

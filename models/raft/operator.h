@@ -12,23 +12,27 @@
  * from 1. */
 #define OPERATOR_SIGNALS                                                                           \
     {"add",                                                                                        \
-     "the leader adds member `value` (numbered from 1) to the cluster as a spare, which neither "  \
-     "replicates the log nor votes (raft_add)",                                                    \
+     "the leader adds the node whose number (from 1) is the signal's `value` to the cluster as a " \
+     "spare, which neither replicates the log nor votes (raft_add)",                               \
      NULL, NULL},                                                                                  \
         {"assign",                                                                                 \
-         "the leader promotes member `value` to voter once it has caught up (raft_assign)", NULL,  \
+         "the leader promotes the node whose number is the signal's `value` to voter once that "   \
+         "node has caught up (raft_assign)", NULL,                                                 \
          NULL},                                                                                    \
         {"assign-standby",                                                                         \
-         "the leader makes member `value` a standby, which replicates the log but does not vote",  \
+         "the leader makes the node whose number is the signal's `value` a standby, which "        \
+         "replicates the log but does not vote",                                                   \
          NULL, NULL},                                                                              \
         {"assign-spare",                                                                           \
-         "the leader makes member `value` a spare, which neither replicates the log nor votes",    \
+         "the leader makes the node whose number is the signal's `value` a spare, which neither "  \
+         "replicates the log nor votes",                                                           \
          NULL, NULL},                                                                              \
-        {"remove", "the leader removes member `value` from the cluster (raft_remove)", NULL,       \
+        {"remove", "the leader removes the node whose number is the signal's `value` from the "    \
+                   "cluster (raft_remove)", NULL,                                                  \
          NULL},                                                                                    \
         {"transfer",                                                                               \
-         "the leader transfers leadership to member `value`; if `value` is 0, the leader chooses " \
-         "its successor (raft_transfer)",                                                          \
+         "the leader transfers leadership to the node whose number is the signal's `value`; if "   \
+         "`value` is 0, the leader chooses its successor (raft_transfer)",                         \
          NULL, NULL},                                                                              \
         {"recover",                                                                                \
          "the node stops, then restarts as the only member of the cluster (raft_recover)", NULL,   \

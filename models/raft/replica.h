@@ -97,8 +97,8 @@ enum {
          "deliberate bug: entries are acknowledged when written and are never synced; with "       \
          "`logStore: bolt` (BoltDB's NoSync), the term and the vote are not synced either"},       \
         {"agedNodes", SQ_OPTION_COUNT, "0", "..nodes",                                             \
-         "with `logStore: bolt`, the first this many nodes start with a log file that was once "   \
-         "large and now has `agedPages` free pages"},                                              \
+         "with `logStore: bolt`, the number of nodes, counted from the first, that start with a "  \
+         "log file that was once large and now has `agedPages` free pages"},                       \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
          "with `logStore: bolt`, the number of free pages that the log file of each node "         \
          "selected by `agedNodes` has at the first boot"},                                         \

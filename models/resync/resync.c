@@ -63,7 +63,8 @@ static const struct sq_option options[RESYNC_OPTION_COUNT] = {
          "output buffer size at which a replica is disconnected if the buffer stays that large for "
          "`bufferSoftTime`; 0: no limit"},
     [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
-                          "how long the output buffer may exceed `bufferSoft`"},
+                          "how long a replica's output buffer may exceed the soft limit "
+                          "`bufferSoft` before the replica is disconnected"},
     [RESYNC_BACKLOG] =
         {"backlog", SQ_OPTION_SIZE, "1MB", NULL,
          "size of the replication backlog, which lets a reconnecting replica resync partially"},

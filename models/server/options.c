@@ -10,8 +10,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_SERVICE_SPREAD] =
         {"serviceSpread", SQ_OPTION_PERCENT, "50%", NULL,
          "spread of the service time. With `serviceLaw: uniform`, service times vary around the "
-         "mean by up to this fraction. With `serviceLaw: lognormal`, this is the standard "
-         "deviation of the logarithm of the service time (100% means 1)"},
+         "mean by up to this fraction. With `serviceLaw: lognormal`, `serviceSpread` is the "
+         "standard deviation of the logarithm of the service time (100% means 1)"},
     [OPTION_SERVERS] = {"servers", SQ_OPTION_COUNT, "1", "1..",
                         "number of workers. With `uses: processor`, each worker needs a CPU core, "
                         "and message handling competes with the workers unless the costs in "
@@ -20,7 +20,7 @@ const struct sq_option server_options[OPTION_COUNT] = {
                                  "idle worker that gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
     [OPTION_KEEP_ALIVE] = {"keepAlive", SQ_OPTION_DURATION, "0s", NULL,
-                           "idle time after which a worker exits; 0s: never"},
+                           "idle time after which a worker exits; with 0s, workers never exit"},
     [OPTION_START_COST] = {"startCost", SQ_OPTION_DURATION, "0s", NULL,
                            "time that a new worker spends starting up before it serves its first "
                            "request"},
@@ -37,7 +37,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
                          "factor by which the service time grows if all other workers are busy "
                          "when service begins"},
     [OPTION_SLOWDOWN_LAW] = {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
-                             "how the `slowdown` factor grows with the fraction of busy workers"},
+                             "shape of the curve by which service time grows, up to the factor "
+                             "`slowdown`, as more workers are busy"},
     [OPTION_ERRORS] =
         {"errors", SQ_OPTION_PERCENT, "0%", NULL,
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
@@ -91,7 +92,7 @@ const struct sq_option server_options[OPTION_COUNT] = {
                      "rate limit, enforced by a token bucket; 0/s: unlimited. A request that finds "
                      "no token gets the error `overloaded` and is told when the next token is due, "
                      "like HTTP 429 with Retry-After. Amazon API Gateway, Envoy (local_ratelimit) "
-                     "and nginx (limit_req) have such limits"},
+                     "and nginx (limit_req) offer comparable rate limits"},
     [OPTION_BURST] =
         {"burst", SQ_OPTION_COUNT, "0", NULL,
          "size of the token bucket, which is the largest burst of requests allowed; 0: the bucket "
@@ -109,23 +110,26 @@ const struct sq_option server_options[OPTION_COUNT] = {
                            "priority are rejected; 0: no load shedding"},
     [OPTION_SHED_LAW] = {"shedLaw", SQ_OPTION_CHOICE, "cubic", "cubic|linear",
                          "how load shedding grows as the number of requests in the server rises "
-                         "from `shedFrom` to `shedUntil`. `cubic` grows slowly at first and then "
-                         "steeply, as in Netflix's gateway. `linear` grows evenly, like the "
-                         "utilization thresholds in chapter 21 of Google's SRE book"},
+                         "from `shedFrom` to `shedUntil`. With `cubic`, shedding grows slowly at "
+                         "first and then steeply, as in Netflix's gateway. With `linear`, shedding "
+                         "grows evenly, like the utilization thresholds in chapter 21 of Google's "
+                         "SRE book"},
     [OPTION_ERROR_COST] = {"errorCost", SQ_OPTION_DURATION, "0s", NULL,
                            "additional time that a worker spends on each failed request"},
     [OPTION_PUSHBACK] =
         {"pushback", SQ_OPTION_CHOICE, "none", "none|wait|never|drain",
          "retry hint that the server adds to its `overloaded` responses: no hint (`none`), retry "
          "after `retryAfter` (`wait`), do not retry (`never`), or retry once the requests now in "
-         "the server are done (`drain`). Clients obey the hint if `client.retry.pushback` is set. "
-         "This option does not affect rejections by the rate limit or by a full `host.queue`"},
+         "the server are done (`drain`). Clients obey the server's retry hint if "
+         "`client.retry.pushback` is set. The `pushback` option does not apply to requests that "
+         "the rate limit or a full host queue (`host.queue`) rejects"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
                             "with `pushback: wait`, how long clients are asked to wait before they "
                             "retry"},
     [OPTION_GC_HEAP] =
         {"gcHeap", SQ_OPTION_COUNT, "0", NULL,
-         "number of requests that fill the heap and trigger a garbage collection; 0: never"},
+         "number of requests that fill the heap and trigger a garbage collection; 0 turns garbage "
+         "collection off"},
     [OPTION_GC_PAUSE] = {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
                          "base duration of a garbage collection pause"},
     [OPTION_GC_PAUSE_PER_REQUEST] = {"gcPausePerRequest", SQ_OPTION_DURATION, "0s", NULL,
@@ -139,7 +143,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "whether a garbage collection is a stop-the-world pause of fixed duration (`time`), or "
          "work on the host's CPU (`processor`) during which no request starts or completes"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "", NULL,
-                       "group that a request is forwarded to after service; empty: none"},
+                       "group of nodes to which the server forwards each request after serving it; "
+                       "if empty, requests are not forwarded"},
     [OPTION_HOLDS_WORKER] = {"holdsWorker", SQ_OPTION_BOOLEAN, "true", NULL,
                              "a worker blocks until the `target` group responds (thread per "
                              "request)"},

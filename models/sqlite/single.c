@@ -62,7 +62,7 @@ static const struct sq_option options[OPTION_COUNT] = {
                       "maximum number of requests per transaction"},
     [OPTION_QUEUE_LIMIT] =
         {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of queued requests; further ones are rejected as overloaded"},
+         "maximum number of queued requests; requests above this limit get the error `overloaded`"},
     [OPTION_CACHE_PAGES] = {"cachePages", SQ_OPTION_COUNT, "2000", NULL,
                             "size of SQLite's page cache, in pages"},
     [OPTION_PAGE_SIZE] = {"pageSize", SQ_OPTION_SIZE, "4KiB", NULL, "page size of a new database"},

@@ -46,8 +46,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; defaults to the `target` in the `client` section of this "
-                       "model's group"},
+                       "backend group; by default, the group named in this group's "
+                       "`client.target`"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how a node is selected among those that are healthy and not ejected"},

@@ -61,8 +61,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; defaults to the `target` in the `client` section of this "
-                       "model's group"},
+                       "backend group; by default, the group named in this group's "
+                       "`client.target`"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, with LRU eviction; 0: cache nothing"},
     [OPTION_LEASE] =
@@ -308,7 +308,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "flush", .description =
-     "evicts the keys numbered below `value`, or all keys if `value` is 0"},
+     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` is "
+     "0"},
 };
 
 static const struct sq_name names[] = {

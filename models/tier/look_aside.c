@@ -48,12 +48,12 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes; the application's group needs an entry for that "
-                      "group under `clients`"},
+                      "group of `memcache` nodes; the application's `clients` list needs an entry "
+                      "with that group as its target"},
     [OPTION_DATABASE] =
         {"database", SQ_OPTION_GROUP, "store", NULL,
-         "group that is queried on a cache miss; the application's group needs an entry for that "
-         "group under `clients`"},
+         "group that is queried on a cache miss; the application's `clients` list needs an entry "
+         "with that group as its target"},
     [OPTION_QUERIES_PER_MISS] = {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
                                  "sequential database queries per cache miss; at least 1"},
     [OPTION_TIME_LIMIT] = {"timeLimit", SQ_OPTION_DURATION, "0s", NULL,

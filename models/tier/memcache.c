@@ -120,7 +120,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "flush", .description =
-     "evicts the keys numbered below `value`, or all keys if `value` is 0"},
+     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` is "
+     "0"},
 };
 
 static const struct sq_name names[] = {

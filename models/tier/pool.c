@@ -44,8 +44,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group whose nodes represent the links; defaults to the `target` in the `client` section "
-         "of this model's group"},
+         "group of nodes that the pool connects to, each of which represents one network link; by "
+         "default, the group named in this group's `client.target`"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "idle connection that is used next: the least recently used (lru), the "
                           "most recently used (mru), or a random one"},

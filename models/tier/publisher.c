@@ -39,13 +39,13 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group that requests are forwarded to; defaults to the `target` in the `client` section "
-         "of this model's group"},
+         "group that requests are forwarded to; by default, the group named in this group's "
+         "`client.target`"},
     [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
                           "publish writes through one serial publisher for all subscribers; false: "
                           "writes do not wait for the publisher"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
-                            "number of streams that every write is published to"},
+                            "number of subscribers to which every write is published"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
                              "CPU time to publish a write"},
     [OPTION_SUBSCRIBER_COST] = {"subscriberCost", SQ_OPTION_DURATION, "10us", NULL,

@@ -44,8 +44,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group whose nodes are the shards; defaults to the `target` in the `client` section of "
-         "this model's group"},
+         "group whose nodes are the shards; by default, the group named in this group's "
+         "`client.target`"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "shards that a read queries: all of them (all), or only the shard that "
                         "owns the key (one)"},
@@ -262,10 +262,10 @@ const struct sq_model model_scatter = {
     .name = "scatter",
     .version = "1",
     .description =
-        "A scatter-gather frontend for a group of shards. A read queries all shards, or only the "
-        "one that owns the key. With `quorum` or `harvestMin` the frontend returns partial results "
-        "and reports the fraction of shards that responded in the gauge `harvest`. A partial "
-        "result has no value if the key's shard did not respond.",
+        "A scatter-gather frontend for a group of nodes that each hold one data shard. A read "
+        "queries all shards, or only the one that owns the key. With `quorum` or `harvestMin` the "
+        "frontend returns partial results and reports the fraction of shards that responded in the "
+        "gauge `harvest`. A partial result has no value if the key's shard did not respond.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

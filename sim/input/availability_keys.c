@@ -25,7 +25,7 @@
 static const struct schema_key placement_keys[] = {
     {.name = "name",
      .type = SCHEMA_TEXT,
-     .description = "Name of the placement in thresholds and charts. Default: the policy",
+     .description = "Name of the replica placement in thresholds and charts. Default: the policy",
      .example = "chained"},
     {.name = "policy",
      .type = SCHEMA_CHOICE,
@@ -46,8 +46,8 @@ static const struct schema_key placement_keys[] = {
     {.name = "lost",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Percentage of the nodes that fail simultaneously, rounded to whole nodes. "
-                    "The resulting number of nodes must be at least 'replicas'",
+     .description = "Percentage of the nodes that fail simultaneously, rounded to whole nodes. The "
+                    "number of nodes that fail must be at least the number of replicas per chunk",
      .example = "1%"},
     {.name = "replicas",
      .type = SCHEMA_COUNT,
@@ -61,14 +61,15 @@ static const struct schema_key placement_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 100000,
-     .description = "Number of nodes that share a chunk with any given node (window and copysets)",
+     .description = "Number of nodes that share a chunk with any given node (placement policies "
+                    "'window' and 'copysets')",
      .example = "10"},
     {.name = "chunks",
      .type = SCHEMA_COUNT,
      .initial = "8000",
      .min = 1,
      .max = 1000000,
-     .description = "Number of chunk replicas per node (random)",
+     .description = "Number of chunk replicas per node (placement policy 'random')",
      .example = "8000"},
     {.name = "trials",
      .type = SCHEMA_COUNT,
@@ -76,7 +77,8 @@ static const struct schema_key placement_keys[] = {
      .min = 1,
      .max = 10000000,
      .description =
-         "Number of failures sampled per seed. A new placement is drawn after every 100 failures",
+         "Number of simultaneous multi-node failures that each run samples. A new random replica "
+         "placement is drawn after every 100 sampled failures",
      .example = "20000"},
 };
 static const struct schema_object placement_object = OBJECT("placement", placement_keys);
@@ -86,7 +88,8 @@ static const struct schema_key group_shock_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .description = "Percentage of a machine's failures that affect all machines of its group "
-                    "simultaneously. The availability of a single machine does not change",
+                    "simultaneously. Correlating the failures does not change the availability of "
+                    "a single machine",
      .example = "1%"},
 };
 static const struct schema_object group_shock_object =
@@ -103,33 +106,37 @@ static const struct schema_key fleet_group_keys[] = {
      .is_required = true,
      .min = 1,
      .max = 16,
-     .description = "Number of failure domains of this kind. All kinds together may have at "
-                    "most 16. Machine i is in group i modulo 'count' of every kind. Racks lie "
-                    "within zones if the number of zones divides the number of racks, and "
-                    "otherwise cross them",
+     .description = "Number of failure domains of this kind. A scenario may have at most 16 "
+                    "failure domains, counted over all kinds. Machines are assigned round robin: "
+                    "machine i is in failure domain i modulo 'count'. Each rack lies within one "
+                    "zone if the number of racks is a multiple of the number of zones, and "
+                    "otherwise racks span zones",
      .example = "3"},
-    MTTF_KEY("a group", "1y"),
-    MTTR_KEY("a group", "2h"),
+    MTTF_KEY("a failure domain", "1y"),
+    MTTR_KEY("a failure domain", "2h"),
     {.name = "life",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of a group's time to failure. Prefer 'mttf': a plain duration "
-                    "here is a constant lifetime",
+     .description = "Distribution of the time to failure of a failure domain, such as a rack. A "
+                    "plain duration in 'life' is a constant lifetime, so prefer 'mttf' for random "
+                    "lifetimes",
      .example = "{mean: 10000h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
      .description =
-         "Distribution of a group's repair time. Prefer 'mttr': a plain duration here is constant",
+         "Distribution of the repair time of a failure domain, such as a rack. A plain duration in "
+         "'repair' is a constant repair time, so prefer 'mttr' for random repair times",
      .example = "{mean: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &group_shock_object,
-     .description = "Correlated failures within a group. The group stays up, its machines fail "
-                    "together, and each is repaired separately",
+     .description = "Correlated failures within a group. In a shock, all machines of a failure "
+                    "domain fail together while the domain itself stays up, and each machine is "
+                    "repaired separately",
      .example = "1%"},
 };
 static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
@@ -140,8 +147,8 @@ static const struct schema_key fleet_zones_keys[] = {
      .is_required = true,
      .min = 1,
      .max = 16,
-     .description = "Number of zones. Selectors and links name them a, b, c, and so on. Node n1 is "
-                    "in zone a, n2 in zone b, and so on, round robin",
+     .description = "Number of zones. Fault selectors and network links refer to the zones as a, "
+                    "b, c, and so on. Node n1 is in zone a, n2 in zone b, and so on, round robin",
      .example = "3"},
     MTTF_KEY("a zone", "1y"),
     MTTR_KEY("a zone", "2h"),
@@ -155,15 +162,15 @@ static const struct schema_key machine_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of this machine's time to failure. Prefer 'mttf': a plain "
-                    "duration here is a constant lifetime",
+     .description = "Distribution of this machine's time to failure. A plain duration in 'life' is "
+                    "a constant lifetime, so prefer 'mttf' for random lifetimes",
      .example = "{mean: 9999h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of this machine's repair time. Prefer 'mttr': a plain duration "
-                    "here is constant",
+     .description = "Distribution of this machine's repair time. A plain duration in 'repair' is a "
+                    "constant repair time, so prefer 'mttr' for random repair times",
      .example = "{mean: 1h}"},
 };
 static const struct schema_object machine_object = OBJECT("each", machine_keys);
@@ -173,7 +180,8 @@ static const struct schema_key shock_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .description = "Percentage of a machine's failures that affect all machines simultaneously "
-                    "(the beta factor). The availability of a single machine does not change",
+                    "(the beta factor). Correlating the failures does not change the availability "
+                    "of a single machine",
      .example = "1%"},
 };
 static const struct schema_object shock_object = OBJECT_SHORT("shocks", shock_keys, "share");
@@ -184,8 +192,9 @@ static const struct schema_key maintenance_keys[] = {
      .is_required = true,
      .min = 1,
      .max = CENTURY,
-     .description = "Interval between two maintenance windows of one machine. Windows are spread "
-                    "evenly, and one is skipped while any machine or group is down",
+     .description = "Interval between two maintenance windows of one machine. Maintenance windows "
+                    "are spread evenly over time, and a window is skipped while any machine or "
+                    "failure domain is down",
      .example = "720h"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
@@ -247,42 +256,42 @@ static const struct schema_key episode_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Time that the system gets to settle before the measured failure or repair. "
-                    "This time starts at the end of the warm-up, when squall stops the machines "
-                    "that begin as down",
+                    "The settling time starts at the end of the warm-up, when squall stops the "
+                    "machines that must already be down before the measured failure or repair",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .max = DAY,
-     .description = "Period after 'settle' in which the measured failure or repair occurs, at a "
-                    "random time",
+     .description = "Length of the period, after the settling time, within which squall injects "
+                    "the measured machine failure or repair at a random moment",
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Time for which clients are observed after the measured failure or repair. "
-                    "A system that has not recovered by then fails the check "
-                    "metastable-candidate",
+     .description = "Time for which clients are observed after the measured failure or repair. A "
+                    "system that has not recovered by the end of the observation window fails the "
+                    "check named 'metastable-candidate'",
      .example = "20s"},
     {.name = "pilot",
      .type = SCHEMA_COUNT,
      .initial = "4",
      .min = 2,
      .max = 1000,
-     .description = "Number of pilot episodes (short trial runs) per class of failure or "
-                    "repair. The pilot episodes are the same for all seeds, and decide how many "
-                    "further episodes each class gets",
+     .description = "Number of pilot episodes (short trial runs) per class of failure or repair. "
+                    "The trial runs are the same for all seeds, and their results decide how many "
+                    "further runs each class of failure or repair gets",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "40",
      .min = 2,
      .max = 10000,
-     .description = "Number of episodes (short runs around one failure or repair) per seed. "
-                    "Each class of failure or repair gets two episodes, and the rest go to the "
-                    "classes where they narrow the confidence interval most",
+     .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
+                    "class of failure or repair gets two short runs, and the remaining runs go to "
+                    "the classes where they narrow the confidence interval most",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -292,8 +301,9 @@ static const struct schema_key validate_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "MTTF of a machine in the validation run (required). Distributions keep their "
-                    "shape, and groups are accelerated by the same factor",
+     .description = "MTTF of a machine in the validation run (required). In the validation run, "
+                    "distributions keep their shape, and failure domains such as racks are "
+                    "accelerated by the same factor as machines",
      .example = "10m"},
     {.name = "mttr",
      .type = SCHEMA_DURATION,
@@ -326,15 +336,16 @@ static const struct schema_object validate_object = OBJECT("validate", validate_
 static const struct schema_key detector_keys[] = {
     {.name = "load",
      .type = SCHEMA_NAME,
-     .description = "Load whose operations are the heartbeats or health checks. Only the other "
-                    "loads then count as clients",
+     .description = "Name of the load (stream of operations) that acts as the failure detector's "
+                    "heartbeats or health checks. The operations of the health-check load do not "
+                    "count as client traffic",
      .example = "heartbeat"},
     {.name = "failures",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000,
-     .description = "Number of consecutive failed operations after which the detector reports "
-                    "down. One success reports up again. Default: 3",
+     .description = "Number of consecutive failed operations after which the failure detector "
+                    "reports an outage. One success reports up again. Default: 3",
      .example = "3"},
     {.name = "gauge",
      .type = SCHEMA_TEXT,
@@ -346,8 +357,8 @@ static const struct schema_key detector_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = INT64_MAX,
-     .description = "The detector reports down while the gauge is below this value, and reports "
-                    "up until the gauge has its first value",
+     .description = "The failure detector reports an outage while its gauge is below this value. "
+                    "Before the gauge has its first value, the detector reports no outage",
      .example = "3"},
 };
 static const struct schema_object detector_object = OBJECT("detector", detector_keys);
@@ -363,7 +374,8 @@ static const struct schema_key availability_keys[] = {
     {.name = "up",
      .type = SCHEMA_TEXT,
      .initial = "success_rate >= 99%",
-     .description = "Condition under which a window counts as up",
+     .description = "Condition under which the system counts as available during a measurement "
+                    "window",
      .example = "success_rate >= 99% and p(99) <= 500ms"},
     {.name = "idle",
      .type = SCHEMA_DURATION,
@@ -384,61 +396,65 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &placement_object,
      .description = "Estimate the probability of data loss when many nodes fail simultaneously, "
-                    "instead of downtime. Thresholds refer to this probability as "
-                    "loss{service:NAME}",
+                    "instead of downtime. Pass/fail thresholds refer to the probability of data "
+                    "loss as loss{service:NAME}",
      .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
     {.name = "machines",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 64,
-     .description = "Number of machines. The number of machines may exceed the number of nodes, "
-                    "except with 'estimator: decompose'. Default: the number of nodes of the "
-                    "first group",
+     .description = "Number of machines. The availability estimate may model more machines than "
+                    "the scenario simulates nodes, except with 'estimator: decompose'. Default: "
+                    "the number of nodes of the first group",
      .example = "5"},
-    MTTF_KEY("a machine, which turns the scenario into an estimate of downtime per year", "90d"),
+    MTTF_KEY("a machine. Setting 'mttf' makes squall estimate the downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
     {.name = "life",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of a machine's time to failure. Prefer 'mttf': a plain duration "
-                    "here is a constant lifetime",
+     .description = "Distribution of a machine's time to failure. A plain duration in 'life' is a "
+                    "constant lifetime, so prefer 'mttf' for random lifetimes",
      .example = "{mean: 99h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of a machine's repair time. Prefer 'mttr': a plain duration here "
-                    "is constant",
+     .description = "Distribution of a machine's repair time. A plain duration in 'repair' is a "
+                    "constant repair time, so prefer 'mttr' for random repair times",
      .example = "{mean: 1h}"},
     {.name = "each",
      .form = SCHEMA_LIST,
      .object = &machine_object,
      .description =
-         "MTTF and MTTR of each machine, if they differ. Use 'each' instead of 'mttf' and "
-         "'mttr'. The machines must be independent, apart from shared zones and groups "
-         "(estimators exact and decompose)",
+         "List of the mean time to failure and mean time to repair of each machine, for machines "
+         "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
+         "'mttr', which give all machines the same failure and repair times. Machines with "
+         "individual failure times must fail independently, apart from outages of a shared zone or "
+         "other failure domain (estimators exact and decompose)",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
      .word = "unlimited",
      .min = 1,
      .max = 64,
-     .description = "Number of repair crews. A machine or group stays down while it waits for a "
-                    "crew. Default: unlimited",
+     .description = "Number of repair crews. A failed machine or failure domain stays down while "
+                    "it waits for a free repair crew. Default: unlimited",
      .example = "1"},
     {.name = "zones",
      .form = SCHEMA_OBJECT,
      .object = &fleet_zones_object,
-     .description = "Zones that fail and are repaired. The replicas are spread over them "
-                    "evenly, for any number of nodes. These zones replace 'system.zones'",
+     .description = "Availability zones, each of which fails and is repaired as a whole. The "
+                    "replicas are spread evenly over the zones, for any number of nodes. These "
+                    "zones replace 'system.zones'",
      .example = "{count: 3, mttf: 1y, mttr: 2h}"},
     {.name = "groups",
      .form = SCHEMA_ONE_OR_MANY,
      .object = &fleet_group_object,
-     .description = "Other failure domains, such as racks or power feeds. An outage of a group "
-                    "takes down its machines. Use a list for several kinds of failure domain, "
-                    "at most four including 'zones'. Each machine is in one group of each kind",
+     .description = "Other failure domains, such as racks or power feeds. An outage of a failure "
+                    "domain takes down all machines in that domain. Use a list for several kinds "
+                    "of failure domain, at most four including 'zones'. Each machine belongs to "
+                    "one failure domain of each kind, such as one rack and one power feed",
      .example = "{name: rack, count: 3, mttf: 10000h, mttr: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,
@@ -448,9 +464,10 @@ static const struct schema_key availability_keys[] = {
      .example = "1%"},
     {.name = "correlation",
      .type = SCHEMA_PERCENT,
-     .description = "Correlation between the states (up or down) of any two machines. The "
-                    "number of machines that are down then has a beta-binomial distribution. "
-                    "This model is static (estimator exact only)",
+     .description = "Correlation between the states (up or down) of any two machines. With a "
+                    "correlation, the number of machines that are down has a beta-binomial "
+                    "distribution. The correlation model does not describe changes over time, and "
+                    "works only with 'estimator: exact'",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
@@ -468,16 +485,17 @@ static const struct schema_key availability_keys[] = {
      .choices = "auto|exact|crude|is|restart|decompose",
      .description = "Method of the estimate. exact: Markov chain or formula. crude: plain "
                     "simulation. is: importance sampling. restart: RESTART splitting. decompose: "
-                    "short runs of the real code (episodes) around each failure and repair. "
-                    "Default: auto, which chooses exact, is or restart",
+                    "short simulations of the system's code (episodes) around each failure and "
+                    "repair. The default, 'auto', chooses among the estimators 'exact', 'is' "
+                    "(importance sampling) and 'restart' (splitting)",
      .example = "exact"},
     {.name = "precision",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &precision_object,
-     .description = "Stop running seeds of a configuration when its estimate is this precise. "
-                    "At least 30 outages must have been observed, and no single outage may "
-                    "contribute over 5% of the estimate. Default: run all seeds",
+     .description = "Stop running seeds of a configuration when its estimate is this precise. An "
+                    "estimate counts as precise only after at least 30 observed outages, and no "
+                    "single outage may contribute over 5% of the estimate. Default: run all seeds",
      .example = "{halfWidth: 10%, confidence: 95%}"},
     {.name = "episodes",
      .form = SCHEMA_OBJECT,

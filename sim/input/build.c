@@ -54,8 +54,8 @@ static const struct schema_key time_keys[] = {
      .initial = "50000000",
      .min = 1,
      .max = 1000000000000,
-     .description = "Limit on the number of events in a run. A run that exceeds the limit has "
-                    "the result 'unknown'",
+     .description = "Maximum number of simulation events in a run. A run that exceeds the limit "
+                    "has the result 'unknown'",
      .example = "50000000"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -74,31 +74,34 @@ static const struct schema_key root_keys[] = {
      .is_required = true,
      .min = 1,
      .max = VERSION_NEWEST,
-     .description = "Version of the scenario format. It determines the meaning and the defaults of "
-                    "all other keys",
+     .description = "Version of the scenario format. The format version determines the meaning and "
+                    "the defaults of all other scenario keys",
      .example = "2"},
     {.name = "extends",
      .type = SCHEMA_TEXT,
-     .description = "Base scenario to inherit from, relative to this file. The base supplies "
-                    "the keys that this file omits. A list in this file replaces the base's "
-                    "list. Files that the base names in 'samples' and 'replay' are also read",
+     .description = "Path of a base scenario to inherit from, relative to this scenario file. The "
+                    "base scenario supplies every setting that the extending scenario omits. A "
+                    "list in the extending scenario replaces the corresponding list of the base "
+                    "scenario. Data files that the base scenario names (latency samples and access "
+                    "logs) are also read",
      .example = "base.yaml"},
     {.name = "name",
      .is_usual = true,
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "Name of the scenario. It must be unique in a results file",
+     .description = "Name of the scenario. No two scenarios in one results file may have the same "
+                    "name",
      .example = "metastable-retry-storm"},
     {.name = "formerName",
      .type = SCHEMA_NAME,
-     .description = "name of the scenario before it was renamed. A symbolic link with this name "
-                    "runs the scenario under the former name, and --baseline finds results "
-                    "stored under the former name",
+     .description = "name of the scenario before it was renamed. A symbolic link named after the "
+                    "former name runs the scenario under that name. The option --baseline finds "
+                    "results stored under the former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
-     .description = "one line for lists and reports. The default is the first sentence of "
-                    "'description'",
+     .description = "one line for lists and reports. The default summary is the first sentence of "
+                    "the scenario's description",
      .example = "Does the cluster recover from a 10 s stall?"},
     {.name = "description",
      .type = SCHEMA_TEXT,
@@ -108,7 +111,8 @@ static const struct schema_key root_keys[] = {
     {.name = "labels",
      .form = SCHEMA_MAP,
      .type = SCHEMA_TEXT,
-     .description = "Labels for selecting scenarios. Use them as in 'squall run --label tier=pr'",
+     .description = "Labels for selecting scenarios. Labels select the scenarios to run, as in "
+                    "'squall run --label tier=pr'",
      .example = "{class: metastable, tier: pr}"},
     {.name = "time",
      .is_usual = true,
@@ -128,11 +132,12 @@ static const struct schema_key root_keys[] = {
      .object = &region_object,
      .description =
          "Named locations of nodes and clients. Latency between two regions comes from "
-         "'network.links', as in {between: [virginia, ireland], latency: 34ms}. Without such a "
-         "link, the latency is twice the travel time of light in fiber along the great circle. "
-         "A configured latency must not be faster than light. If no region has coordinates or "
-         "links, all regions are at one site and can stand for racks: {rack-1: {}, rack-2: {}}. "
-         "Results are broken down by client region",
+         "'network.links', as in {between: [virginia, ireland], latency: 34ms}. If no latency is "
+         "configured between two regions, their latency is twice the travel time of light in fiber "
+         "along the great circle. A latency configured between two regions must be at least the "
+         "time that light needs for the distance. If no region has coordinates or links, all "
+         "regions are at one site and can stand for racks: {rack-1: {}, rack-2: {}}. Results are "
+         "broken down by client region",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
@@ -196,16 +201,17 @@ static const struct schema_key root_keys[] = {
     {.name = "knownDefects",
      .form = SCHEMA_LIST,
      .object = &known_object,
-     .description = "Known bugs. Check violations caused by these bugs are counted separately "
+     .description = "Known bugs. Check violations caused by the listed bugs are counted separately "
                     "and do not fail the run"},
     {.name = "accept",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .has_pairs = true,
-     .description = "Requests that squall may leave unmet. An accepted request does not make the "
-                    "result 'unknown', but the summary still lists the request. An entry is KIND "
-                    "or 'KIND: SUBJECT', and a subject may contain '*'. The kinds follow, with "
-                    "their subjects in parentheses"
+     .description = "Things that the scenario asks for but that squall is allowed not to carry "
+                    "out, such as a connection that squall refuses. A problem listed under "
+                    "'accept' does not make the result 'unknown', but the summary still shows the "
+                    "problem. Each entry of 'accept' has the form KIND or 'KIND: SUBJECT', and a "
+                    "subject may contain '*'. The kinds follow, with their subjects in parentheses"
 #define UNMET(kind, word, description) ".\n      " word ": " description
 #include "sim/spec/unmet.def"
      ,
@@ -213,10 +219,10 @@ static const struct schema_key root_keys[] = {
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
-     .description = "Recovery test for metastable failures. The test runs four variants of "
-                    "every seed to determine whether the system recovers without mitigation. A "
-                    "system that does not recover violates the check metastable, permanent, "
-                    "degraded or unstable",
+     .description = "Recovery test for metastable failures. The recovery test runs four variants "
+                    "of every seed to determine whether the system recovers without mitigation. A "
+                    "system that does not recover fails one of the checks named 'metastable', "
+                    "'permanent', 'degraded' and 'unstable'",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
@@ -246,31 +252,35 @@ static const struct schema_key root_keys[] = {
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
      .object = &baseline_object,
-     .description = "Allowed regressions from a baseline ('--baseline'). Checks may never fail "
-                    "more often than in the baseline",
+     .description = "Allowed regressions from a baseline ('--baseline'). No check may fail more "
+                    "often than it did in the earlier results that serve as the baseline",
      .example = "{latency: 5%, recovery: any}"},
     {.name = "seeds",
      .is_usual = true,
      .form = SCHEMA_EITHER,
      .type = SCHEMA_SEEDS,
      .object = &seeds_object,
-     .description = "Seeds to run. Write '42', '1..1000', '1000@1' (count@first) or a "
+     .description = "Seeds to run. Write the seeds as '42', '1..1000', '1000@1' (count@first) or a "
                     "comma-separated list. Default: 1..100",
      .example = "1..1000"},
     {.name = "sweep",
      .form = SCHEMA_SWEEP,
      .type = SCHEMA_TEXT,
      .description =
-         "Parameter sweep: key paths, each with values to try. Every combination is one "
-         "configuration (cell). A configuration's label shows the last part of each path. Write "
-         "'WORDS=PATH' to take the label from WORDS instead",
+         "Parameter sweep: a mapping from scenario settings (such as client.timeout) to the values "
+         "to try. Every combination of the swept values is one configuration to simulate. The "
+         "label of a configuration names each swept setting by the last part of its path, such as "
+         "'timeout' for client.timeout. To show a swept setting under another name in labels, "
+         "write 'WORDS=PATH', where WORDS is that name",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Named groups of sweep paths that vary together. Their first values form "
-                    "one configuration, their second values the next, and so on. If a group "
-                    "includes a key of 'labels', the values of that key name the configurations",
+     .description = "Named groups of swept settings that vary together instead of in every "
+                    "combination. The first values of all settings in a group form one "
+                    "configuration, the second values form the next, and so on. If one of the "
+                    "settings in a group is an entry of 'labels', the values of that entry become "
+                    "the names of the configurations",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

@@ -44,7 +44,8 @@ static const struct schema_key always_keys[] = {
     {.name = "equals",
      .type = SCHEMA_TEXT,
      .description = "Required value in the first column of the result of the 'sql' query. The "
-                    "query must return rows, and each must have this number or text",
+                    "query must return at least one row, and the first column of every row must "
+                    "equal the given number or text",
      .example = "0"},
     {.name = "atMost",
      .type = SCHEMA_TEXT,
@@ -74,8 +75,8 @@ static const struct schema_key always_keys[] = {
      .min = 1000,
      .max = 365 * DAY,
      .description = "Interval between queries (for a check with an 'sql' query). The query also "
-                    "runs at the end of the run. A node that does not have the table yet is "
-                    "skipped",
+                    "runs at the end of the run. The query skips a node whose database does not "
+                    "have the queried table yet",
      .example = "500ms"},
     {.name = "afterRestart",
      .type = SCHEMA_BOOLEAN,

@@ -12,13 +12,14 @@ static const struct schema_key baseline_keys[] = {
      .type = SCHEMA_RATIO,
      .initial = "0%",
      .word = "any",
-     .description = "Allowed drop in availability, in percentage points",
+     .description = "Allowed drop in availability from the baseline results, in percentage points",
      .example = "0.01%"},
     {.name = "success",
      .type = SCHEMA_RATIO,
      .initial = "0%",
      .word = "any",
-     .description = "Allowed drop in the success rate, in percentage points",
+     .description = "Allowed drop in the success rate from the baseline results, in percentage "
+                    "points",
      .example = "0.01%"},
     {.name = "goodput",
      .type = SCHEMA_RATIO,
@@ -31,8 +32,8 @@ static const struct schema_key baseline_keys[] = {
      .initial = SLIGHTLY,
      .word = "any",
      .description =
-         "Allowed rise in latency, relative to the baseline. The limit applies to the median "
-         "and to p99",
+         "Allowed rise in latency, relative to the baseline. The allowed rise applies to both the "
+         "median and the p99 latency",
      .example = "5%"},
     {.name = "recovery",
      .type = SCHEMA_RATIO,

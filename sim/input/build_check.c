@@ -38,14 +38,15 @@ static const struct schema_key eventually_keys[] = {
     {.name = "predicate",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Recovery condition, which must hold until the end. The condition compares "
-                    "the current success rate with the success rate before the first fault",
+     .description = "Recovery condition, which must keep holding until the end of the run. The "
+                    "condition compares the current success rate with the success rate before the "
+                    "first fault",
      .example = "goodput >= 0.9 * baseline"},
     {.name = "after",
      .type = SCHEMA_CHOICE,
      .choices = "last-fault",
      .initial = "last-fault",
-     .description = "Event from which the time limit 'within' is measured",
+     .description = "Event from which the time limit for recovery ('within') is measured",
      .example = "last-fault"},
     {.name = "within",
      .type = SCHEMA_DURATION,
@@ -57,14 +58,16 @@ static const struct schema_key eventually_keys[] = {
     {.name = "for",
      .type = SCHEMA_DURATION,
      .max = DAY,
-     .description = "Time for which the condition must hold. This time must not exceed "
-                    "'within'. Default: the value of 'availability.window'",
+     .description = "Time for which the condition must hold. The duration 'for' must not exceed "
+                    "the time limit for recovery ('within'). Default: the value of "
+                    "'availability.window'",
      .example = "5s"},
     {.name = "minBaseline",
      .type = SCHEMA_PERCENT,
      .initial = "90%",
-     .description = "Minimum success rate before the first fault. Below this rate the system "
-                    "was already unhealthy, and the result of the check is unknown",
+     .description = "Minimum success rate before the first fault. If the success rate before the "
+                    "first fault is below 'minBaseline', the system was already unhealthy, and the "
+                    "result of the check is unknown",
      .example = "90%"},
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -91,8 +94,8 @@ static const struct schema_key check_keys[] = {
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
      .object = &eventually_object,
-     .description = "Liveness check. The condition must hold again after the last fault, and "
-                    "keep holding until the end of the run",
+     .description = "Liveness check. The given recovery condition must hold again after the last "
+                    "fault, and keep holding until the end of the run",
      .example = "{predicate: goodput >= 0.9 * baseline, within: 10s}"},
 };
 const struct schema_object check_object = OBJECT("check", check_keys);
@@ -105,9 +108,9 @@ const struct schema_object check_object = OBJECT("check", check_keys);
 
 static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
-                  "Configurations that must recover without mitigation. Each entry selects the "
-                  "configurations whose label contains that text. 'all' matches every "
-                  "configuration that is not named here",
+                  "Configurations that must recover without mitigation. Each list entry is a piece "
+                  "of text that selects the sweep configurations whose label contains it. 'all' "
+                  "matches every configuration that is not named here",
                   "[maxAttempts=1]"),
     VERDICT_CELLS("metastable", "Configurations that must recover only with mitigation",
                   "[rate=280/s maxAttempts=2]"),
@@ -116,15 +119,16 @@ static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("permanent", "Configurations that do not recover even with mitigation",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
-                  "Configurations that recover only in part. Their goodput stays between 50% "
-                  "and 100% of the goodput of the control run, which has no trigger",
+                  "Configurations that recover only in part. The goodput of a degraded "
+                  "configuration stays between 50% and 100% of the goodput of a control run "
+                  "without the triggering fault or load",
                   "[replicas=3]"),
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Percentage of seeds that must have an expected verdict. Each configuration "
-                    "must reach this percentage separately. A configuration can be listed under "
-                    "several verdicts",
+     .description = "Percentage of seeds that must have an expected verdict. The required "
+                    "percentage of seeds applies to each configuration of a sweep separately. A "
+                    "configuration can be listed under several verdicts",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -138,36 +142,38 @@ static const struct schema_key expect_keys[] = {
     {.name = "violated",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Checks that are expected to fail. At least one seed must violate one of them, "
-                    "and no other check may fail",
+     .description = "Checks that are expected to fail. At least one run must violate one of the "
+                    "listed checks, and no other check may fail",
      .example = "[no-lost-acked-write]"},
     {.name = "cells",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Configurations in which the failure is expected. Each entry selects the "
-                    "configurations whose label contains that text. The other configurations "
-                    "must pass",
+     .description = "Configurations in which the failure is expected. Each list entry is a piece "
+                    "of text that selects the sweep configurations whose label contains it. The "
+                    "other configurations must pass",
      .example = "[maxAttempts=unlimited]"},
     {.name = "verdicts",
      .form = SCHEMA_OBJECT,
      .object = &verdicts_object,
      .description =
-         "Expected verdicts of the recovery test ('metastability'). A run with another verdict "
-         "violates the check 'verdict'. Configurations that are not named must be stable",
+         "Expected verdicts of the recovery test ('metastability'). A run whose verdict differs "
+         "from the expected one fails the check named 'verdict'. Configurations that are not "
+         "listed under any verdict must recover on their own (the verdict 'stable')",
      .example = "{metastable: [preset=naive], stable: all}"},
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Explanations shown next to the verdicts. Each key is an explanation, and "
-                    "its value lists parts of the labels of the configurations that it "
-                    "explains. The longest match wins. A configuration without a match shows "
-                    "the explanation of its retry preset",
+     .description = "Explanations that the report shows next to the verdicts of the recovery test. "
+                    "Each entry maps an explanation to the configurations that it applies to, "
+                    "which are given by parts of their labels. The longest match wins. A "
+                    "configuration that no entry matches shows the built-in explanation of its "
+                    "retry preset",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
      .description =
-         "Text that the version string of the tested model or library must contain. The "
-         "scenario is skipped for other versions",
+         "Text that the version string of the tested model or library must contain. The scenario "
+         "is skipped if the version of the tested library does not match",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -208,8 +214,9 @@ static const struct schema_key probe_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "30%",
      .description =
-         "Percentage of the load that the mitigation 'shed' keeps. Choose a load low enough for "
-         "the system to serve it even while retries multiply the work",
+         "Percentage of the offered load that remains during load shedding (the mitigation "
+         "'shed'). Choose a load low enough for the system to serve it even while retries multiply "
+         "the work",
      .example = "30%"},
     {.name = "for",
      .type = SCHEMA_DURATION,
@@ -233,8 +240,8 @@ static const struct schema_key gate_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "10%",
      .description =
-         "Unacceptable percentage of runs that do not recover. The percentage must be greater "
-         "than 'accept'",
+         "Unacceptable percentage of runs that do not recover. The percentage 'reject' must be "
+         "greater than the acceptable percentage 'accept'",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
@@ -249,9 +256,10 @@ static const struct schema_key metastability_keys[] = {
     {.name = "trigger",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Faults and loads that form the trigger, the temporary disturbance to "
-                    "recover from. A control run without them serves as the comparison. "
-                    "Default: all faults, and all loads that start and end within the run",
+     .description = "Faults and loads that form the trigger, the temporary disturbance to recover "
+                    "from. Recovery is measured against a control run without the triggering "
+                    "faults and loads. Default: all faults, and all loads that start and end "
+                    "within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",
      .form = SCHEMA_EITHER,
@@ -267,8 +275,8 @@ static const struct schema_key metastability_keys[] = {
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
      .description =
-         "Goodput condition for recovery. Goodput here counts only the operations that succeed "
-         "within one timeout",
+         "Goodput condition for recovery. For the recovery test, goodput counts only the "
+         "operations that succeed within one timeout",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,
@@ -288,16 +296,18 @@ static const struct schema_key metastability_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "Time limit for recovery after the trigger or mitigation. A run that misses "
-                    "the limit continues for twice as long before it counts as not recovered",
+     .description = "Time limit for recovery after the trigger or mitigation. A run that has not "
+                    "recovered within the time limit continues for twice as long before it counts "
+                    "as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,
      .object = &gate_object,
-     .description = "Sequential test of the non-recovery rate (Wald's SPRT). Configurations "
-                    "that must be stable are evaluated by their percentage of runs that do not "
-                    "recover, instead of run by run. The test runs more seeds until it reaches "
-                    "a decision or has used all of 'seeds'",
+     .description = "Sequential statistical test (Wald's SPRT) of the percentage of runs that do "
+                    "not recover. With 'gate', a configuration that is expected to recover passes "
+                    "or fails by the percentage of its runs that do not recover, not by any single "
+                    "run. The test runs more seeds until it reaches a decision or has used all of "
+                    "the scenario's seeds",
      .example = "{accept: 1%, reject: 10%, error: 1%}"},
 };
 const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);

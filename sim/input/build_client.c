@@ -28,8 +28,9 @@ static const struct schema_key queue_keys[] = {
      .initial = "none",
      .min = 1,
      .max = DAY,
-     .description = "Maximum time that an operation waits in the client's queue. An operation "
-                    "that waits longer fails with 'overloaded'",
+     .description = "Maximum time that an operation waits in the client's queue. An operation that "
+                    "waits in the client's queue for longer than the timeout fails with "
+                    "'overloaded'",
      .example = "200ms"},
 };
 static const struct schema_object queue_object = OBJECT("clientQueue", queue_keys);
@@ -63,10 +64,11 @@ static const struct schema_key hedging_keys[] = {
      .word = "none",
      .initial = "none",
      .description =
-         "Latency percentile after which a hedged request is sent. The percentile replaces "
-         "'hedgingDelay' and is measured over the client's last 1000 attempts (The Tail at "
-         "Scale: 95%; Finagle's backup requests). hedgingDelay applies until there are enough "
-         "samples for one to exceed the percentile (20 for 95%)",
+         "Latency percentile after which a hedged request is sent. The client measures the "
+         "percentile over its last 1000 attempts and uses it instead of the fixed 'hedgingDelay', "
+         "like Finagle's backup requests. The paper 'The Tail at Scale' hedges at the 95th "
+         "percentile. The fixed 'hedgingDelay' applies until the client has enough latency samples "
+         "to compute the percentile (20 samples for 95%)",
      .example = "95%"},
     {.name = "nonFatal",
      .form = SCHEMA_LIST,
@@ -152,8 +154,8 @@ static const struct schema_key breaker_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 100000,
-     .description = "Number of trial attempts in the half-open state. Their results decide whether "
-                    "the breaker closes or reopens",
+     .description = "Number of trial attempts in the half-open state. The results of the trial "
+                    "attempts decide whether the circuit breaker closes or reopens",
      .example = "10"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
@@ -172,10 +174,10 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Size of the connection pool. Each connection carries one in-flight "
-                    "attempt, as in HTTP/1.1, and further attempts wait for a free one. In "
-                    "contrast, the connections that 'client.connection' simulates carry any "
-                    "number of attempts",
+     .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
+                    "as in HTTP/1.1, and further attempts wait for a free one. The connection pool "
+                    "is separate from the connections configured under 'client.connection', which "
+                    "carry any number of concurrent requests",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -183,8 +185,9 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Maximum number of attempts waiting for a pooled connection. Further attempts "
-                    "fail with 'overloaded' and are not retried",
+     .description = "Maximum number of attempts waiting for a pooled connection. When the limit is "
+                    "reached, the client fails each new attempt with the error 'overloaded' and "
+                    "does not retry it",
      .example = "1024"},
     {.name = "maxRequests",
      .type = SCHEMA_COUNT,
@@ -192,8 +195,8 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Maximum number of in-flight attempts. Further attempts fail with 'overloaded' "
-                    "and are not retried",
+     .description = "Maximum number of in-flight attempts. When the limit is reached, the client "
+                    "fails each new attempt with the error 'overloaded' and does not retry it",
      .example = "1024"},
     {.name = "maxRetries",
      .type = SCHEMA_COUNT,
@@ -201,8 +204,10 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Maximum number of retries in backoff or in flight. Further retries are "
-                    "skipped. A retry budget of type concurrency overrides this limit",
+     .description = "Maximum number of retries that a client may have in flight or waiting in "
+                    "backoff at the same time. Further retries are skipped. If the client has a "
+                    "retry budget of type 'concurrency', the budget applies instead of "
+                    "'maxRetries'",
      .example = "3"},
 };
 static const struct schema_object limits_object = OBJECT("limits", limits_keys);
@@ -224,8 +229,8 @@ static const struct schema_key pacing_keys[] = {
      .initial = "2",
      .min = 1000,
      .max = 1000000,
-     .description = "Attempts allowed per accepted request (limiter type 'throttling'). The SRE "
-                    "book uses K = 2",
+     .description = "Number of attempts that the client may send for each request that the server "
+                    "accepts (limiter type 'throttling'). The SRE book uses K = 2",
      .example = "1.1"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -233,8 +238,8 @@ static const struct schema_key pacing_keys[] = {
      .min = NS_PER_S,
      .max = DAY,
      .description =
-         "Window for counting requests and accepts (limiter type 'throttling'). The SRE book "
-         "uses 2 minutes",
+         "Time window in which the client counts its requests and how many of them the server "
+         "accepted (limiter type 'throttling'). The SRE book uses 2 minutes",
      .example = "2m"},
     {.name = "beta",
      .type = SCHEMA_DECIMAL,
@@ -249,16 +254,17 @@ static const struct schema_key pacing_keys[] = {
      .initial = "0.4",
      .min = 1,
      .max = 100000,
-     .description = "CUBIC scale constant (limiter type 'adaptive'). The constant sets how fast "
-                    "the send rate recovers after throttling",
+     .description = "Scale constant of the CUBIC algorithm that adapts the client's send rate "
+                    "(limiter type 'adaptive'). The constant sets how fast the send rate recovers "
+                    "after throttling",
      .example = "0.4"},
     {.name = "smoothing",
      .type = SCHEMA_DECIMAL,
      .initial = "0.8",
      .min = 1,
      .max = 1000,
-     .description = "Weight of the last half second in the measured rate (limiter type "
-                    "'adaptive')",
+     .description = "Weight of the most recent half second in the moving average of the client's "
+                    "send rate (limiter type 'adaptive')",
      .example = "0.8"},
     {.name = "minRate",
      .type = SCHEMA_RATE,
@@ -273,8 +279,8 @@ static const struct schema_key outlier_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description = "Enable outlier detection. The client temporarily ejects a node that keeps "
-                    "failing. This key applies when 'route' is random, round-robin or "
-                    "least-requests",
+                    "failing. This setting has an effect only when the load-balancing policy "
+                    "('route') is random, round-robin or least-requests",
      .example = "true"},
     {.name = "consecutiveErrors",
      .type = SCHEMA_COUNT,
@@ -282,7 +288,7 @@ static const struct schema_key outlier_keys[] = {
      .min = 1,
      .max = 1000000,
      .description = "Number of consecutive failed attempts after which the client ejects a node "
-                    "(Envoy: consecutive_5xx, 5)",
+                    "(like Envoy's consecutive_5xx, default 5)",
      .example = "5"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
@@ -290,37 +296,41 @@ static const struct schema_key outlier_keys[] = {
      .min = 1,
      .max = DAY,
      .description =
-         "Time between ejection sweeps. A sweep ends expired ejections and decrements the ejection "
-         "count of each node that stayed in use (Envoy, gRPC A50: interval, 10s)",
+         "Time between ejection sweeps. At each interval, the client resumes using nodes whose "
+         "ejection has expired, and decrements the ejection count of each node that was not "
+         "ejected (the default interval of Envoy and gRPC is 10s)",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "Base duration of an ejection. An ejection lasts this duration times the "
-                    "node's ejection count (Envoy, gRPC A50: base_ejection_time, 30s)",
+     .description = "Base duration of an ejection. A node stays ejected for 'baseEjectionTime' "
+                    "multiplied by the number of its recent ejections (like base_ejection_time in "
+                    "Envoy and gRPC, default 30s)",
      .example = "30s"},
     {.name = "maxEjectionTime",
      .type = SCHEMA_DURATION,
      .initial = "5m",
      .min = 1,
      .max = DAY,
-     .description = "Maximum duration of an ejection. A longer baseEjectionTime takes precedence "
-                    "(Envoy, gRPC A50: max_ejection_time, 300s)",
+     .description = "Maximum duration of an ejection. If 'baseEjectionTime' is longer than "
+                    "'maxEjectionTime', an ejection lasts 'baseEjectionTime' (like "
+                    "max_ejection_time in Envoy and gRPC, default 300s)",
      .example = "5m"},
     {.name = "maxEjectionPercent",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "Maximum percentage of nodes ejected at the same time. One node can always be "
-                    "ejected (Envoy, gRPC A50: max_ejection_percent, 10%)",
+     .description = "Maximum percentage of nodes ejected at the same time. The client can always "
+                    "eject one node, even if that exceeds the percentage (like "
+                    "max_ejection_percent in Envoy and gRPC, default 10%)",
      .example = "50%"},
     {.name = "panicThreshold",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "Minimum percentage of healthy nodes. Below this percentage, or with no "
-                    "healthy node, the client also uses ejected nodes (Envoy: "
-                    "healthy_panic_threshold, 50%)",
+     .description = "Minimum percentage of healthy nodes. If the percentage of healthy nodes is "
+                    "below the threshold, or no node is healthy, the client also sends requests to "
+                    "ejected nodes (like Envoy's healthy_panic_threshold, default 50%)",
      .example = "0%"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
@@ -353,8 +363,9 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 static const struct schema_key client_keys[] = {
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description = "Group of nodes to call, when the caller is another group. A load has its "
-                    "own 'target' key",
+     .description = "Group of nodes to call, when the caller is another group. For a load "
+                    "(generated client traffic), set 'target' in the load itself, not in its "
+                    "client settings",
      .example = "store"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -371,10 +382,10 @@ static const struct schema_key client_keys[] = {
      .min = 1,
      .max = SPEC_CALLERS_MAX,
      .description =
-         "Number of independent client instances in a load. Each has its own connection, retry "
-         "budget, circuit breaker, rate limiter and limits, like an SDK client, channel or "
-         "sidecar. Operations use the instances in turn. With 'callers: count', the number of "
-         "instances is the value of the key 'count'",
+         "Number of independent client instances in a load. Each client instance has its own "
+         "connection, retry budget, circuit breaker, rate limiter and limits, like an SDK client, "
+         "channel or sidecar. Operations are assigned to the client instances round robin. With "
+         "'callers: count', the number of client instances equals the setting 'client.count'",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,
@@ -392,17 +403,19 @@ static const struct schema_key client_keys[] = {
      .min = 1,
      .max = DAY,
      .description =
-         "Timeout of one attempt. With 'none', the attempt waits until the deadline, as in gRPC",
+         "Timeout of one attempt. With 'timeout: none', an attempt waits until the deadline of the "
+         "whole operation, as in gRPC",
      .example = "300ms"},
     {.name = "priority",
      .type = SCHEMA_CHOICE,
      .choices = "inherited|critical-plus|critical|sheddable-plus|sheddable",
      .initial = "inherited",
      .description =
-         "Request priority for load shedding. Servers shed by priority (option 'shedFrom' of "
-         "the model 'server') and pass the priority on to downstream calls. 'inherited' takes "
-         "the priority of the upstream request, or is 'critical' for a request that a load "
-         "generates. See criticality in Google's SRE book, chapter 21",
+         "Request priority for load shedding. Overloaded servers reject low-priority requests "
+         "first (option 'shedFrom' of the model 'server') and pass the priority on to downstream "
+         "calls. 'inherited' takes the priority of the upstream request, or is 'critical' for a "
+         "request that a load generates. Chapter 21 of Google's SRE book calls request priority "
+         "'criticality'",
      .example = "sheddable"},
     {.name = "route",
      .type = SCHEMA_CHOICE,
@@ -410,31 +423,28 @@ static const struct schema_key client_keys[] = {
      .synonyms = "round_robin|round-robin|least_request|least-requests|pick_first|pick-first",
      .initial = "leader",
      .description =
-         "Load-balancing policy that picks the node for an attempt. Values:\n"
-         "      leader: the node that the client believes to be the leader.\n"
-         "      random: a random node.\n"
-         "      first: the first node, then the next one after a failure.\n"
-         "      round-robin: each node in turn.\n"
-         "      least-requests: of choiceCount random nodes, the one with the fewest in-flight "
-         "attempts from this client (gRPC A48, Envoy).\n"
-         "      pick-first: the first node that accepts a connection, until the connection closes "
-         "(gRPC).\n"
-         "      nearest: a node with the lowest network latency, then the next one after a failure",
+         "Load-balancing policy that picks the node for an attempt. Values:\n      leader: the "
+         "node that the client believes to be the leader.\n      random: a random node.\n      "
+         "first: the first node, then the next one after a failure.\n      round-robin: each node "
+         "in turn.\n      least-requests: of choiceCount random nodes, the one with the fewest "
+         "in-flight attempts from this client (as in gRPC and Envoy).\n      pick-first: the first "
+         "node that accepts a connection, until the connection closes (gRPC).\n      nearest: a "
+         "node with the lowest network latency, then the next one after a failure",
      .example = "random"},
     {.name = "choiceCount",
      .type = SCHEMA_COUNT,
      .initial = "2",
      .min = 2,
      .max = 10,
-     .description = "Number of nodes that 'route: least-requests' samples per attempt (gRPC "
-                    "A48, Envoy: choice_count, 2)",
+     .description = "Number of nodes that 'route: least-requests' samples per attempt (like "
+                    "Envoy's choice_count, which defaults to 2)",
      .example = "3"},
     {.name = "outlierDetection",
      .form = SCHEMA_OBJECT,
      .object = &outlier_object,
      .initial = "{}",
-     .description = "Outlier detection: the client temporarily stops using nodes that keep "
-                    "failing (Envoy, gRPC A50)"},
+     .description = "Outlier detection: the client temporarily stops using nodes that keep failing "
+                    "(as in Envoy and gRPC)"},
     {.name = "connection",
      .form = SCHEMA_OBJECT,
      .object = &connection_object,
@@ -467,7 +477,8 @@ static const struct schema_key client_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &queue_object,
      .initial = "{}",
-     .description = "Queue for operations that exceed maxConcurrency"},
+     .description = "Client-side queue in which operations wait while 'maxConcurrency' operations "
+                    "are already in progress"},
     {.name = "dropped",
      .type = SCHEMA_CHOICE,
      .choices = "failed|unsent",

@@ -19,53 +19,55 @@ static const struct schema_key connection_keys[] = {
      .min = 1,
      .max = SPEC_ROUND_TRIPS_MAX,
      .description =
-         "Handshake round trips before the first request. Use 1 for TCP (RFC 9293), 2 with TLS "
-         "1.3 (RFC 8446) and 3 with TLS 1.2 (RFC 5246). The last round trip costs the node the "
-         "CPU time 'cpu.perConnection'",
+         "Handshake round trips before the first request. A handshake takes 1 round trip with "
+         "plain TCP, 2 with TLS 1.3 and 3 with TLS 1.2. In the last round trip of the handshake, "
+         "the server spends the CPU time set by 'cpu.perConnection'",
      .example = "2"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Timeout of a connection attempt. The timeout is extended until the next "
-                    "connection attempt, if that attempt is due later (gRPC, "
-                    "connection-backoff.md: MIN_CONNECT_TIMEOUT, 20s)",
+     .description = "Timeout of a connection attempt. If the reconnect backoff is longer than the "
+                    "connect timeout, a connection attempt may last as long as the backoff (like "
+                    "gRPC's MIN_CONNECT_TIMEOUT, 20s)",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .min = 1,
      .max = HOUR,
-     .description = "Initial reconnect backoff. The backoff is measured from the start of the "
-                    "failed attempt (gRPC: INITIAL_BACKOFF, 1s)",
+     .description = "Initial reconnect backoff. The reconnect backoff is measured from the start "
+                    "of the failed connection attempt (gRPC's initial backoff is 1s)",
      .example = "100ms"},
     {.name = "backoffMultiplier",
      .type = SCHEMA_DECIMAL,
      .initial = "1.6",
      .min = 1000,
      .max = 100000,
-     .description = "Growth factor of the reconnect backoff (gRPC: MULTIPLIER, 1.6)",
+     .description = "Growth factor of the reconnect backoff (gRPC uses 1.6)",
      .example = "2"},
     {.name = "maxBackoff",
      .type = SCHEMA_DURATION,
      .initial = "2m",
      .min = 1,
      .max = DAY,
-     .description = "Maximum reconnect backoff, before jitter (gRPC: MAX_BACKOFF, 120s)",
+     .description = "Maximum reconnect backoff, before jitter (gRPC uses 120s)",
      .example = "5s"},
     {.name = "jitter",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "Maximum random deviation of the backoff (gRPC: JITTER, 0.2)",
+     .description = "Maximum random deviation of the reconnect backoff, relative to its length "
+                    "(gRPC uses 20%)",
      .example = "0%"},
     {.name = "waitForReady",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Make attempts wait for a connection (gRPC, wait-for-ready.md). With false, attempts "
-         "fail with 'temporarily-unavailable' when connecting fails, and fail immediately until "
-         "the next connection attempt. retryOn: [connection-refused] also matches these failures",
+         "Make requests wait until a connection is established instead of failing, like gRPC's "
+         "wait-for-ready. With 'waitForReady: false', requests fail with 'temporarily-unavailable' "
+         "from the moment that connecting fails until the client next tries to connect. To retry "
+         "requests that fail for lack of a connection, 'retryOn' may also list connection-refused",
      .example = "true"},
 };
 const struct schema_object connection_object = OBJECT("connection", connection_keys);

@@ -36,7 +36,8 @@
          .initial = "{median: 800us, p99: 6ms}",                                                   \
          .max = DAY,                                                                               \
          .example = "{latency: 800us, p99: 6ms}",                                                  \
-         .description = "Latency of a flush, excluding the transfer time"},                        \
+         .description = "Latency of an fsync, excluding the time to transfer the data to the "     \
+                        "disk"},                                                                   \
         {.name = "readBandwidth",                                                                  \
          .type = SCHEMA_BANDWIDTH,                                                                 \
          .word = "unlimited",                                                                      \
@@ -73,9 +74,9 @@
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
-         .description = "File system profile. The profile determines which data survives a "       \
-                        "power loss that follows a failed fsync, a rename, a file creation, or "   \
-                        "30s without fsync. See 'squall explain filesystem'",                      \
+         .description = "File system profile. The file system profile determines which data "      \
+                        "survives a power loss that follows a failed fsync, a rename, a file "     \
+                        "creation, or 30s without fsync. See 'squall explain filesystem'",         \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -124,7 +125,8 @@ static const struct schema_key disk_keys[] = {
      .form = SCHEMA_LIST,
      .object = &rule_object,
      .is_inherited = true,
-     .description = "Overrides of 'default' for some hosts. The last matching rule wins",
+     .description = "Disk settings for specific hosts, which override the default disk settings. "
+                    "The last matching rule wins",
      .example = "[{hosts: node=n3, capacity: 1GiB}]"},
 };
 const struct schema_object disk_object = OBJECT("disk", disk_keys);

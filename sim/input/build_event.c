@@ -38,9 +38,10 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = event_choices + 1,
      .description =
-         "Node event to wait for, if the model reports it. A node can become follower, candidate "
-         "or leader, store its own or a received snapshot, truncate its log, learn of a new "
-         "configuration or commit index, apply an entry, or finish recovery after a start",
+         "Event on a node that triggers the fault, provided that the simulated system reports such "
+         "events. A node can become follower, candidate or leader, store its own or a received "
+         "snapshot, truncate its log, learn of a new configuration or commit index, apply an "
+         "entry, or finish recovery after a start",
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
@@ -51,14 +52,14 @@ static const struct schema_key event_keys[] = {
     {.name = "fsync",
      .type = SCHEMA_TEXT,
      .description = "Inject the fault when an fsync starts on a file whose name matches this "
-                    "pattern. The pattern supports * and ?. An IOChaos fault without 'after' "
-                    "affects the fsync call that triggered it",
+                    "pattern. The pattern supports * and ?. A disk fault (IOChaos) without a delay "
+                    "('after') affects the fsync call that triggered it",
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,
      .description = "Inject the fault on any I/O that changes a file whose name matches this "
-                    "pattern. Such I/O includes write, truncate, create, rename, remove and the "
-                    "start of an fsync",
+                    "pattern. The I/O operations that change a file include write, truncate, "
+                    "create, rename, remove and the start of an fsync",
      .example = "'*'"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -72,7 +73,7 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = 365 * DAY,
-     .description = "Delay between the event and the injection",
+     .description = "Delay between the triggering event and the injection of the fault",
      .example = "50ms"},
     {.name = "again",
      .type = SCHEMA_BOOLEAN,

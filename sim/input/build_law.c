@@ -17,13 +17,14 @@ static const struct schema_key point_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .example = "99%",
-     .description = "Quantile: the percentage of values at or below 'value'"},
+     .description = "Percentile of this point: the percentage of samples that are at most the "
+                    "duration given in 'value'"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Duration at the quantile that the key 'at' gives"},
+     .description = "Duration of the distribution at the percentile given in 'at'"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 
@@ -32,9 +33,9 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_CHOICE,
      .example = "lognormal",
      .choices = "constant|uniform|exponential|lognormal|pareto|empirical|weibull|gamma",
-     .description = "Type of distribution. If omitted, the type follows from the other keys: "
-                    "'p99' selects lognormal, 'min' with 'max' selects uniform, 'mean' selects "
-                    "exponential, and 'points' selects empirical"},
+     .description = "Type of distribution. If 'distribution' is omitted, the parameters that are "
+                    "given select the distribution: 'p99' selects lognormal, 'min' with 'max' "
+                    "selects uniform, 'mean' selects exponential, and 'points' selects empirical"},
     {.name = "value",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -44,7 +45,8 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Another name for 'median' if 'p99' is set, and for 'value' otherwise"},
+     .description = "Median of the distribution if 'p99' is also set, and otherwise a constant "
+                    "duration"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -76,8 +78,8 @@ static const struct schema_key law_keys[] = {
      .min = 100,
      .max = 100000,
      .example = "1.5",
-     .description = "Shape parameter (pareto, weibull, gamma). For pareto it is the tail exponent "
-                    "(default: 1.5)"},
+     .description = "Shape parameter (pareto, weibull, gamma). For a Pareto distribution, the "
+                    "shape is the tail exponent (default: 1.5)"},
     {.name = "points",
      .form = SCHEMA_LIST,
      .object = &point_object,
@@ -88,13 +90,16 @@ static const struct schema_key law_keys[] = {
     {.name = "samples",
      .type = SCHEMA_TEXT,
      .example = "ping.csv",
-     .description = "CSV file of measured times, used instead of 'points'. The path is relative to "
-                    "this file. Give the unit after each value or in the header, as in 'rtt_ms'"},
+     .description = "CSV file of measured durations that define an empirical distribution, as an "
+                    "alternative to listing quantiles under 'points'. The path is relative to the "
+                    "scenario file. In the CSV file, give the time unit after each value or in the "
+                    "column header, as in 'rtt_ms'"},
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "Treat the values as round-trip times, as ping reports. Each direction "
-                    "takes half. This key is valid only for the latency of a link"},
+     .description = "Treat the values as round-trip times, as ping reports. Each direction takes "
+                    "half. 'roundTrip' is allowed only in the latency distribution of a network "
+                    "link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");

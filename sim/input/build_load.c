@@ -43,9 +43,9 @@ static const char workload_words[] =
 #include "sim/spec/workload.def"
     ;
 static const char workload_meanings[] =
-    "Workload type. Default: register. Every other type needs a model that supports the "
-    "operations of that type. An operation whose precondition fails counts as a successful "
-    "response and is not retried"
+    "Workload type. Default: register. A workload type other than 'register' needs a model that "
+    "supports the operations of that type. An operation whose precondition fails counts as a "
+    "successful response and is not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
     ".\n      " word " (check " check "): " description
 #include "sim/spec/workload.def"
@@ -68,7 +68,8 @@ static const struct schema_key workload_keys[] = {
      .initial = "1000",
      .min = 1,
      .max = 16777216,
-     .description = "Number of keys. Workload types other than 'register' default to fewer keys",
+     .description = "Number of keys. Workload types other than 'register' use fewer data keys by "
+                    "default than 'register' does",
      .example = "10000"},
     {.name = "requestDistribution",
      .type = SCHEMA_CHOICE,
@@ -88,14 +89,16 @@ static const struct schema_key workload_keys[] = {
     {.name = "scrambled",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description = "Scatter the hot keys of the zipfian distribution, as YCSB does. The hottest "
-                    "of 1000 keys then gets 4% of the operations. With false, key 0 is the hottest "
-                    "(13%), followed by key 1",
+     .description = "Scatter the hot keys of the zipfian distribution, as YCSB does. With "
+                    "scrambling, the most popular of 1000 data keys gets 4% of the operations. "
+                    "Without scrambling, data key 0 is the most popular (13% of the operations on "
+                    "1000 keys), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of operations that are reads. Default: the remainder after the "
-                    "other proportions, or 50% if none is set",
+     .description = "Percentage of operations that are reads. By default, reads take the "
+                    "percentage that the other kinds of operation leave, or 50% if no proportion "
+                    "is set",
      .example = "95%"},
     {.name = "updateProportion",
      .type = SCHEMA_PERCENT,
@@ -103,8 +106,8 @@ static const struct schema_key workload_keys[] = {
      .example = "5%"},
     {.name = "insertProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of inserts (workload type 'register'). An insert updates a new "
-                    "key after the last existing one",
+     .description = "Percentage of inserts (workload type 'register'). An insert writes a new data "
+                    "key, numbered after the last existing key",
      .example = "5%"},
     {.name = "scanProportion",
      .type = SCHEMA_PERCENT,
@@ -145,16 +148,17 @@ static const struct schema_key workload_keys[] = {
      .min = 1,
      .max = 1000000000,
      .word = "unlimited",
-     .description = "Number of writes to a key after which a fresh key replaces it. Elle calls "
-                    "this limit max-writes-per-key. The workload types 'register' and 'bank' do "
-                    "not support the limit",
+     .description = "Number of writes to a data key after which the workload stops using that key "
+                    "and switches to a new one. Jepsen's checker Elle calls this limit "
+                    "max-writes-per-key. The workload types 'register' and 'bank' do not support "
+                    "'writesPerKey'",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
      .choices = "random|update-then-read",
      .initial = "random",
      .description = "Order of operations. With update-then-read, each virtual user updates a key "
-                    "and then reads it, and the proportions are ignored",
+                    "and then reads it, and the configured read and update proportions are ignored",
      .example = "update-then-read"},
     {.name = "valueSize",
      .type = SCHEMA_SIZE,
@@ -170,18 +174,20 @@ static const struct schema_key replay_keys[] = {
     {.name = "file",
      .type = SCHEMA_TEXT,
      .description =
-         "Path of the access log, relative to this file. The log is either a CSV file or a web "
-         "server log in Common or Combined Log Format, in which each URL path becomes a key. A "
-         "CSV header names the column 'time' and optionally 'key', 'kind' (read, update or an "
-         "HTTP method) and 'size'. The log may have at most 2000000 requests. Times are "
-         "relative to the first request. If timestamps are whole seconds, requests are spread "
-         "over their second. Value sizes are capped at 1MiB",
+         "Path of the access log, relative to the scenario file. The log is either a CSV file or a "
+         "web server log in Common or Combined Log Format, in which each URL path becomes a data "
+         "key. A CSV header names the column 'time' and optionally 'key', 'kind' (read, update or "
+         "an HTTP method) and 'size'. The log may have at most 2000000 requests. Timestamps in the "
+         "access log are taken relative to the log's first request. If timestamps are whole "
+         "seconds, the requests with the same timestamp are spread over that second. Value sizes "
+         "are capped at 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
-     .description = "Inline form of the access log, generated from 'file'. Each entry has the "
-                    "microseconds since the previous request, r(ead), u(pdate) or a(ny), the key "
-                    "number and the value size in bytes",
+     .description = "Requests of the access log, written inline, which squall generates from the "
+                    "log named in 'file'. Each entry has the microseconds since the previous "
+                    "request, a letter for the operation (r for read, u for update, a for any), "
+                    "the number of the data key and the value size in bytes",
      .example = "0r0 1500u1+812 20r0"},
     {.name = "speed",
      .type = SCHEMA_FACTOR,
@@ -198,13 +204,14 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_CHOICE,
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
-     .description = "Load generator. If omitted, the generator is inferred from 'stages', "
-                    "'vus', 'operations' or 'replay'. Values:\n      constant-arrival-rate: "
-                    "open loop at a constant rate.\n      ramping-arrival-rate: open loop at a "
-                    "changing rate.\n      constant-vus: closed loop with a constant number of "
-                    "virtual users.\n      ramping-vus: closed loop with a changing number of "
-                    "virtual users.\n      burst: all operations start at the same "
-                    "instant.\n      replay: the requests of an access log",
+     .description = "Load generator. If 'executor' is omitted, squall infers the load generator "
+                    "from which of the settings 'stages', 'vus', 'operations' and 'replay' is "
+                    "present. Values:\n      constant-arrival-rate: open loop at a constant "
+                    "rate.\n      ramping-arrival-rate: open loop at a changing rate.\n      "
+                    "constant-vus: closed loop with a constant number of virtual users.\n      "
+                    "ramping-vus: closed loop with a changing number of virtual users.\n      "
+                    "burst: all operations start at the same instant.\n      replay: the requests "
+                    "of an access log",
      .example = "ramping-arrival-rate"},
     {.name = "rate",
      .type = SCHEMA_RATE,
@@ -218,13 +225,14 @@ static const struct schema_key load_keys[] = {
      .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall "
                     "measures the capacity of each configuration for this load alone, without "
                     "faults or retries. Setting or sweeping either 'rate' or 'utilization' "
-                    "removes the other key",
+                    "discards the other of the two settings",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
      .min = 1000,
      .max = DAY,
-     .description = "Time unit of rates that are plain numbers. Default: 1s",
+     .description = "Time unit of a rate that is written as a plain number, without a unit such as "
+                    "/s. Default: 1s",
      .example = "1m"},
     {.name = "arrivals",
      .type = SCHEMA_CHOICE,
@@ -255,8 +263,8 @@ static const struct schema_key load_keys[] = {
     {.name = "stages",
      .form = SCHEMA_LIST,
      .object = &stage_object,
-     .description = "Stages of the ramp. They change the rate (ramping-arrival-rate) or the number "
-                    "of virtual users (ramping-vus)",
+     .description = "Stages of the ramp. The stages change the arrival rate (ramping-arrival-rate) "
+                    "or the number of virtual users (ramping-vus)",
      .example = "[{target: 2000/s, duration: 2s}, {target: 0, duration: 1s}]"},
     {.name = "startVUs",
      .type = SCHEMA_COUNT,
@@ -280,8 +288,8 @@ static const struct schema_key load_keys[] = {
     {.name = "replay",
      .form = SCHEMA_OBJECT,
      .object = &replay_object,
-     .description = "Access log to replay. If the log lacks keys, operation kinds or sizes, "
-                    "'workload' generates them",
+     .description = "Access log to replay. If the access log lacks data keys, operation kinds or "
+                    "value sizes, squall generates them from the 'workload' settings",
      .example = "{file: access.log, speed: 2x}"},
     {.name = "thinkTime",
      .form = SCHEMA_EITHER,
@@ -293,13 +301,14 @@ static const struct schema_key load_keys[] = {
      .example = "100ms"},
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description = "Group that receives the load. Default: the first group. With 'copies', each "
-                    "operation goes to the copy that owns its key",
+     .description = "Group that receives the load. Default: the first group. If the target group "
+                    "is split into data shards ('copies'), each operation goes to the shard that "
+                    "owns its data key",
      .example = "store"},
     {.name = "region",
      .type = SCHEMA_NAME,
-     .description = "Region of the load's clients, one of 'regions'. If omitted, the clients "
-                    "reach every node over the link that 'network.clients' defines",
+     .description = "Region of the load's clients, one of 'regions'. If a load has no region, its "
+                    "clients reach every node over the link that 'network.clients' defines",
      .example = "ireland"},
     {.name = "workload",
      .form = SCHEMA_OBJECT,
@@ -312,7 +321,8 @@ static const struct schema_key load_keys[] = {
      .initial = "{}",
      .is_inherited = true,
      .description =
-         "Client policy of this load. Omitted keys are inherited from the top-level 'client'"},
+         "Client policy of this load. Client settings omitted here are inherited from the "
+         "scenario's top-level 'client' section"},
 };
 const struct schema_object load_object = OBJECT("load", load_keys);
 

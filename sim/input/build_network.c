@@ -33,17 +33,17 @@ static const struct schema_object duplicate_object =
 
 #define TRANSPORT_TEXT                                                                             \
     "Transport protocol. Values:\n      datagram: lost messages are not retransmitted.\n      "    \
-    "tcp: messages are delivered once and in order. Lost data is retransmitted after a timeout "   \
-    "that doubles from 200ms to 120s (RFC 6298, Linux limits), or after three later messages "     \
-    "(RFC 5681). Later messages wait for the lost data. The connection is dropped after 924s of "  \
-    "failed retransmissions (tcp_retries2). A process that dies closes its connections "           \
-    "immediately, but a host that loses power sends nothing. Client requests do not block each "   \
-    "other"
+    "tcp: messages are delivered once and in order. With TCP, lost data is retransmitted after a " \
+    "timeout that doubles from 200ms to 120s, as on Linux, or after three later messages (fast "   \
+    "retransmit). With TCP, later messages are held back until the lost data is retransmitted. A " \
+    "TCP connection is dropped after 924s of failed retransmissions (tcp_retries2). A process "    \
+    "that dies closes its connections immediately, but a host that loses power sends nothing. "    \
+    "With TCP, a lost client request does not delay other client requests"
 
 #define RETRIES_TEXT                                                                               \
     "Number of retransmission timeouts before TCP drops a connection. A new connection is then "   \
-    "made. As with net.ipv4.tcp_retries2, 15 means 924s, and 5 (recommended by Elasticsearch) "    \
-    "means 12.6s"
+    "made. As with net.ipv4.tcp_retries2, the value 15 drops a connection after 924s, and 5 "      \
+    "(recommended by Elasticsearch) drops it after 12.6s"
 
 #define LINK_KEYS                                                                                  \
     {.name = "latency",                                                                            \
@@ -54,26 +54,26 @@ static const struct schema_object duplicate_object =
      .initial = "500us",                                                                           \
      .max = HOUR,                                                                                  \
      .description = "One-way latency. Give a duration, optionally with 'jitter', or a "            \
-                    "distribution such as {median: 76ms, p99: 90ms, roundTrip: true}. Between "    \
-                    "two regions, 'distance' means twice the travel time of light in fiber",       \
+                    "distribution such as {median: 76ms, p99: 90ms, roundTrip: true}. For a link " \
+                    "between two regions, 'latency: distance' sets the latency to twice the time " \
+                    "that light in fiber needs between the regions",                               \
      .example = "1ms"},                                                                            \
         {.name = "jitter",                                                                         \
          .type = SCHEMA_DURATION,                                                                  \
          .initial = "0s",                                                                          \
          .max = HOUR,                                                                              \
-         .description = "Scale of the random variation in latency. The key 'distribution' sets "   \
-                        "its shape",                                                               \
+         .description = "Scale of the random variation in latency. The setting 'distribution' "    \
+                        "selects the probability distribution of the jitter",                      \
          .example = "100us"},                                                                      \
         {.name = "distribution",                                                                   \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = JITTER_DISTRIBUTIONS,                                                          \
          .initial = "uniform",                                                                     \
          .example = "lognormal",                                                                   \
-         .description = "Distribution of the jitter J. Values:\n"                                  \
-                        "      uniform: latency +- J.\n"                                           \
-                        "      exponential: latency + Exp(mean J).\n"                              \
-                        "      lognormal: latency + (median J, p99 4 J).\n"                        \
-                        "      pareto: latency + (min J/2, shape 1.5, at most 100 J)"},            \
+         .description = "Distribution of the jitter J. Values:\n      uniform: latency +- J, "     \
+                        "where J is the value of 'jitter'.\n      exponential: latency + "         \
+                        "Exp(mean J).\n      lognormal: latency + (median J, p99 4 J).\n      "    \
+                        "pareto: latency + (min J/2, shape 1.5, at most 100 J)"},                  \
         {.name = "loss",                                                                           \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_PERCENT,                                                                   \
@@ -111,8 +111,8 @@ static const struct schema_object duplicate_object =
          .example = "5"},                                                                          \
     {                                                                                              \
         .name = "order", .type = SCHEMA_CHOICE, .choices = "fifo|any", .initial = "fifo",          \
-        .description = "Message ordering between two nodes. 'fifo' keeps the order. With 'any', "  \
-                       "messages are datagrams and can be reordered",                              \
+        .description = "Message ordering between two nodes. 'fifo' keeps the order. With 'order: " \
+                       "any', messages are datagrams and can be reordered",                        \
         .example = "any"                                                                           \
     }
 
@@ -125,9 +125,9 @@ static const struct schema_key rule_keys[] = {
      .type = SCHEMA_TEXT,
      .is_required = true,
      .description =
-         "Both ends of the link. Each end is node=NAME, zone=NAME, group=NAME, region=NAME or a "
-         "plain region name. The rule applies in both directions. A rule for a region also "
-         "applies to the clients in that region",
+         "Both ends of the link. Each end of the link is written as node=NAME, zone=NAME, "
+         "group=NAME, region=NAME or a plain region name. The link settings apply to traffic in "
+         "both directions. Link settings for a region also apply to the clients in that region",
      .example = "[zone=a, zone=b]"},
     LINK_KEYS,
 };
@@ -156,12 +156,14 @@ static const struct schema_key network_keys[] = {
      .object = &link_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "Link between clients and nodes. Omitted keys are inherited from 'default'"},
+     .description = "Link between clients and nodes. Link settings omitted here are inherited from "
+                    "'network.default'"},
     {.name = "links",
      .form = SCHEMA_LIST,
      .object = &rule_object,
      .is_inherited = true,
-     .description = "Overrides of 'default' for some links. The last matching rule wins",
+     .description = "Settings for specific network links, which override the settings in "
+                    "'network.default'. The last matching rule wins",
      .example = "[{between: [zone=a, zone=b], latency: 12ms}]"},
     {.name = "queue",
      .form = SCHEMA_OBJECT,

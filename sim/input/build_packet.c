@@ -11,8 +11,8 @@
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
         .description =                                                                             \
             "Correlation between the random choices for consecutive messages on a link. As in "    \
-            "netem, affected messages come in bursts, and a low configured percentage affects "    \
-            "fewer messages than it states"                                                        \
+            "Linux netem, correlation makes affected messages come in bursts, and makes a fault "  \
+            "with a low percentage affect fewer messages than configured"                          \
     }
 
 static const struct schema_key reorder_keys[] = {
@@ -56,8 +56,9 @@ static const struct schema_key delay_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &reorder_object,
-     .description = "Percentage of messages sent without the fault's added latency (action "
-                    "delay). These messages overtake other messages on links with 'order: any'",
+     .description = "Percentage of messages sent without the fault's added latency (action delay). "
+                    "Messages that skip the added latency overtake other messages on links that "
+                    "allow reordering ('order: any')",
      .example = "{reorder: 25%, gap: 5}"},
 };
 const struct schema_object delay_object = OBJECT_SHORT("delay", delay_keys, "latency");
@@ -100,9 +101,10 @@ static const struct schema_key fault_loss_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &bursts_object,
      .description =
-         "Burst loss by the Gilbert-Elliott model, instead of 'loss'. The model matches "
-         "'loss-gemodel' of pumba and 'loss gemodel' of netem. With 'pg: 1%' and 'pb: 20%', "
-         "bursts average 5 messages",
+         "Lose messages in bursts according to the Gilbert-Elliott model, instead of at the fixed "
+         "percentage 'loss'. The model matches 'loss-gemodel' of pumba and 'loss gemodel' of "
+         "netem. With a 1% chance per message of entering a loss burst ('pg') and a 20% chance of "
+         "leaving it ('pb'), bursts average 5 messages",
      .example = "{pg: 1%, pb: 20%}"},
 };
 const struct schema_object fault_loss_object = OBJECT_SHORT("faultLoss", fault_loss_keys, "loss");

@@ -10,8 +10,8 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "never|on-failure",
      .initial = "on-failure",
-     .description = "Restart policy. Use 'never' in a group to turn off the restarts configured in "
-                    "'system.host'",
+     .description = "Restart policy. Set the restart policy 'never' in a group of nodes to turn "
+                    "off the restarts configured in 'system.host'",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,
@@ -24,9 +24,9 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = DAY,
-     .description = "Maximum restart delay. If set, the delay doubles with each restart up to this "
-                    "value, and resets once a process has run for twice this long, as in "
-                    "Kubernetes (10s to 5m). Default: a constant delay",
+     .description = "Maximum restart delay. If 'maxDelay' is set, the restart delay doubles with "
+                    "each restart up to 'maxDelay', and resets once a process has run for twice "
+                    "'maxDelay', as in Kubernetes (10s to 5m). Default: a constant delay",
      .example = "5m"},
     {.name = "limit",
      .type = SCHEMA_COUNT,
@@ -35,8 +35,9 @@ static const struct schema_key restart_keys[] = {
      .min = 1,
      .max = 1000000,
      .description =
-         "Maximum number of starts per 'interval'. The count includes the first start and "
-         "restarts after faults. Beyond the limit the process stays down (systemd: "
+         "Maximum number of times that a process may start within the time window 'interval'. The "
+         "first start of a process and its restarts after injected faults also count toward the "
+         "limit. A process that exceeds the limit on starts is not restarted (systemd: "
          "StartLimitBurst=)",
      .example = "unlimited"},
     {.name = "interval",
@@ -45,8 +46,8 @@ static const struct schema_key restart_keys[] = {
      .min = 1,
      .max = DAY,
      .description =
-         "Time window in which starts count toward 'limit'. The window opens when the process "
-         "starts (systemd: StartLimitIntervalSec=)",
+         "Time window in which the starts of a process are counted toward the maximum that 'limit' "
+         "sets. The window opens when the process starts (systemd: StartLimitIntervalSec=)",
      .example = "30s"},
 };
 const struct schema_object restart_object = OBJECT("restart", restart_keys);

@@ -27,12 +27,12 @@ static const struct schema_key budget_keys[] = {
      .choices = "none|token-bucket|grpc|concurrency|ratio",
      .initial = "none",
      .description =
-         "Type of the retry budget, which limits a client's retries and hedges. If omitted, the "
-         "type is inferred from the other keys of 'budget'. Values:\n      token-bucket: "
-         "retries cost tokens (AWS).\n      grpc: failures cost tokens and successes earn them "
-         "(gRPC's retryThrottling).\n      concurrency: a percentage of the in-flight attempts "
-         "(Envoy's retry_budget).\n      ratio: a percentage of recent calls, plus a minimum "
-         "per second (Finagle, Linkerd)",
+         "Type of the retry budget, which limits a client's retries and hedges. If 'type' is "
+         "omitted, squall infers the type of the retry budget from the budget's other settings. "
+         "Values:\n      token-bucket: retries cost tokens (AWS).\n      grpc: failures cost "
+         "tokens and successes earn them (gRPC's retryThrottling).\n      concurrency: a "
+         "percentage of the in-flight attempts (Envoy's retry_budget).\n      ratio: a percentage "
+         "of recent calls, plus a minimum per second (Finagle, Linkerd)",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
@@ -75,14 +75,14 @@ static const struct schema_key budget_keys[] = {
      .min = 0,
      .max = 1000000000,
      .description = "Tokens earned per call, whatever its result (budget type 'token-bucket'). "
-                    "This limits retries to a fraction of the calls (Google's SRE book, chapter "
-                    "21)",
+                    "Earning tokens per call limits retries to a fraction of all calls (Google's "
+                    "SRE book, chapter 21)",
      .example = "0.1"},
     {.name = "refund",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Refund the last retry's cost when it succeeds (budget type "
-                    "'token-bucket'). The refund replaces successCredit",
+     .description = "Return the tokens that a retry cost to the retry budget if that retry "
+                    "succeeds (budget type 'token-bucket'). The refund replaces successCredit",
      .example = "true"},
     {.name = "maxTokens",
      .type = SCHEMA_COUNT,
@@ -104,9 +104,9 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "20%",
      .description = "Allowed retries as a percentage. For the budget type 'concurrency', the "
-                    "percentage limits concurrent retries relative to in-flight attempts. For "
-                    "the type 'ratio', the percentage limits retries relative to the calls made "
-                    "within the last 'ttl'",
+                    "percentage limits concurrent retries relative to in-flight attempts. For the "
+                    "budget type 'ratio', retries are limited to this percentage of the recent "
+                    "calls (those within the period 'ttl')",
      .example = "20%"},
     {.name = "minRetryConcurrency",
      .type = SCHEMA_COUNT,
@@ -122,9 +122,10 @@ static const struct schema_key budget_keys[] = {
      .min = 0,
      .max = 100000,
      .description =
-         "Retries per second allowed in addition to 'percent' (budget type 'ratio'). This "
-         "allowance lets low-traffic clients retry. The allowance for a whole 'ttl' period can "
-         "be spent in one burst (Finagle, Linkerd: 10)",
+         "Number of retries per second that are allowed in addition to the percentage of calls set "
+         "by 'percent' (budget type 'ratio'). The minimum retry rate lets clients with little "
+         "traffic retry. A client may spend the minimum retries of a whole budget window ('ttl') "
+         "in one burst. Finagle and Linkerd allow 10 retries per second",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -132,16 +133,16 @@ static const struct schema_key budget_keys[] = {
      .min = NS_PER_S,
      .max = 60 * NS_PER_S,
      .description =
-         "Time for which a call counts toward the budget (budget type 'ratio'). Finagle and "
+         "Time for which a past call adds to the retry budget (budget type 'ratio'). Finagle and "
          "Linkerd use 10s",
      .example = "10s"},
     {.name = "filledBy",
      .type = SCHEMA_CHOICE,
      .choices = "calls|answers",
      .initial = "calls",
-     .description = "Events that fill the budget (budget type 'ratio'). Values:\n      calls: "
-                    "every call that starts (Finagle).\n      answers: every attempt that gets "
-                    "a response and is not retried, so failures earn nothing (Linkerd)",
+     .description = "Events that add to the retry budget (budget type 'ratio'). Values:\n      "
+                    "calls: every call that starts (Finagle).\n      answers: every attempt that "
+                    "gets a response and is not retried, so failures earn nothing (Linkerd)",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -152,19 +153,21 @@ static const struct schema_key retry_keys[] = {
      .initial = "none",
      .choices = preset_choices + 1,
      .description =
-         "Retry policy of a known client library or proxy. The preset supplies defaults for the "
-         "other 'retry' keys and for hedging, circuitBreaker, limits, rateLimiter, timeout, "
-         "deadline, lateAnswers, maxConcurrency, queue and dropped. Setting a preset in a "
-         "sweep, an override or a load discards the values that you set elsewhere for those "
-         "keys. Only timeout, deadline, lateAnswers, maxConcurrency, queue and dropped are kept "
-         "from 'client'. See 'squall explain preset'",
+         "Retry policy of a known client library or proxy. A preset supplies defaults for the "
+         "other retry settings and for these client settings: hedging, circuitBreaker, limits, "
+         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. A preset "
+         "chosen in a parameter sweep, an override or a load replaces the values that you set "
+         "elsewhere for the settings that the preset covers. When a preset replaces your settings, "
+         "only these keep their values from the 'client' section: timeout, deadline, lateAnswers, "
+         "maxConcurrency, queue and dropped. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
      .word = "unlimited",
      .min = 1,
      .max = 1000000,
-     .description = "Maximum attempts per operation, including the first and redirects",
+     .description = "Maximum attempts per operation, including the first attempt and attempts that "
+                    "follow a redirect",
      .example = "3"},
     {.name = "backoff",
      .type = SCHEMA_CHOICE,
@@ -196,12 +199,11 @@ static const struct schema_key retry_keys[] = {
     {.name = "jitter",
      .type = SCHEMA_JITTER,
      .choices = "none|full|equal|decorrelated|decorrelated-v2|proportional(20%)",
-     .description = "Randomization of the backoff c. U(a, b) is a uniform random value. Values:\n"
-                    "      full: U(0, c).\n"
-                    "      equal: c/2 + U(0, c/2).\n"
-                    "      decorrelated: U(initial, 3 x previous).\n"
-                    "      decorrelated-v2: the smoother formula of Polly and .NET.\n"
-                    "      proportional(x): c x U(1 - x, 1 + x)",
+     .description = "Randomization of the backoff c. U(a, b) is a uniform random value. "
+                    "Values:\n      full: U(0, c), a uniformly random delay between 0 and the "
+                    "computed backoff c.\n      equal: c/2 + U(0, c/2).\n      decorrelated: "
+                    "U(initial, 3 x previous).\n      decorrelated-v2: the smoother formula of "
+                    "Polly and .NET.\n      proportional(x): c x U(1 - x, 1 + x)",
      .example = "full"},
     {.name = "pushback",
      .type = SCHEMA_CHOICE,
@@ -241,13 +243,15 @@ static const struct schema_key retry_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Send a retry to a node that the operation has not tried, if one remains. This key "
-         "applies when 'route' is random, round-robin or least-requests (Envoy: previous_hosts)",
+         "Send a retry to a node that the operation has not tried, if one remains. This setting "
+         "has an effect only when the load-balancing policy ('route') is random, round-robin or "
+         "least-requests (Envoy: previous_hosts)",
      .example = "true"},
     {.name = "redirects",
      .type = SCHEMA_COUNT,
      .max = 100,
-     .description = "Maximum number of not-leader redirects followed immediately per operation",
+     .description = "Maximum number of times per operation that the client immediately follows a "
+                    "'not-leader' response to another node",
      .example = "3"},
     {.name = "budget",
      .form = SCHEMA_OBJECT,

@@ -47,15 +47,15 @@ static const struct schema_key swarm_keys[] = {
      .choices = SWARM_WORDS,
      .description = "Built-in random faults to add. Each added fault is named 'swarm-NAME', is "
                     "enabled at random for each seed, and affects one node at a time at random "
-                    "times. Loss is at most 30% and duplication at most 50%, as in "
-                    "TigerBeetle's VOPR",
+                    "times. The random faults lose at most 30% and duplicate at most 50% of the "
+                    "messages, as in TigerBeetle's simulator",
      .example = "[kill, partition, loss]"},
     {.name = "strength",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
      .description = "Maximum intensity of the random faults that 'swarm.faults' adds. Each seed "
                     "picks an intensity for each fault, and the intensity scales the fault's "
-                    "frequency and its percentage or time",
+                    "frequency and its size (a percentage or a duration)",
      .example = "50%"},
     {.name = "between",
      .form = SCHEMA_LIST,

@@ -105,7 +105,7 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "20us",
      .max = HOUR,
-     .description = "CPU time that a model charges per storage operation",
+     .description = "CPU time that a simulated node spends on each storage operation",
      .example = "100us"},
     {.name = "perTimer",
      .type = SCHEMA_DURATION,
@@ -117,9 +117,9 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "CPU time to accept a client connection. This time stands for work such as "
-                    "a TLS handshake (client.connection), and is queued with messages and "
-                    "requests",
+     .description = "CPU time to accept a client connection. Accepting a connection (see "
+                    "client.connection) stands for work such as a TLS handshake, and waits in the "
+                    "same queue as messages and requests",
      .example = "1ms"},
 };
 static const struct schema_object cpu_object = OBJECT("cpu", cpu_keys);
@@ -161,10 +161,10 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "Maximum number of client connections per node. Further connections "
-         "(client.connection) are refused after the handshake, as with PostgreSQL's "
-         "max_connections. In contrast, nginx closes connections above worker_connections "
-         "before the handshake",
+         "Maximum number of client connections per node. Client connections (see "
+         "client.connection) above the limit are refused after the handshake, as with PostgreSQL's "
+         "max_connections. The simulated limit differs from that of nginx, which closes excess "
+         "connections before the handshake",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
@@ -172,8 +172,9 @@ static const struct schema_key host_keys[] = {
      .min = INT64_C(1) << 20,
      .max = INT64_C(4) << 30,
      .description =
-         "Memory limit per process. A process that allocates more is killed, as by the OOM killer. "
-         "The gauge 'process.memory' shows usage in steps of 1/64 of the limit",
+         "Memory limit per process. A process that allocates more than the memory limit is killed, "
+         "as by the OOM killer. The gauge 'process.memory' shows memory usage in steps of 1/64 of "
+         "the memory limit",
      .example = "512MiB"},
     {.name = "outOfMemory",
      .type = SCHEMA_CHOICE,
@@ -182,8 +183,9 @@ static const struct schema_key host_keys[] = {
      .description =
          "Behavior when a process exceeds 'memory'. Values:\n      kill: the process is "
          "killed.\n      fail: malloc returns NULL (ENOMEM), as with ulimit -v or "
-         "vm.overcommit_memory=2. The allocators of libraft and SQLite also return NULL. If the "
-         "allocating code cannot handle an error, the process is killed",
+         "vm.overcommit_memory=2. With 'outOfMemory: fail', the allocators of libraft and SQLite "
+         "also return NULL at the memory limit. If the allocating code cannot handle an error, the "
+         "process is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
@@ -198,16 +200,18 @@ static const struct schema_key host_keys[] = {
     {.name = "restart",
      .form = SCHEMA_OBJECT,
      .object = &restart_object,
-     .description = "Process supervisor. It restarts a process that crashed, called exit() or "
-                    "failed to boot. Without a supervisor, such a process stays down"},
+     .description = "Process supervisor. The supervisor restarts a process that crashed, called "
+                    "exit() or failed to boot. Without a supervisor, a process that exits on its "
+                    "own stays down"},
 };
 static const struct schema_object host_object = OBJECT("host", host_keys);
 
 #define REGION_KEY                                                                                 \
     {                                                                                              \
         .name = "region", .form = SCHEMA_ONE_OR_MANY, .type = SCHEMA_NAME,                         \
-        .description = "Regions of the nodes, from 'regions'. With several regions, the nodes "    \
-                       "are split evenly among the regions, in order. Default: all regions",       \
+        .description = "Regions in which the nodes run, chosen from the names defined under "      \
+                       "'regions'. With several regions, the nodes are split evenly among the "    \
+                       "regions, in order. Default: all regions",                                  \
         .example = "[virginia, ireland]"                                                           \
     }
 
@@ -235,12 +239,14 @@ static const struct schema_key group_keys[] = {
      .min = 1,
      .max = NODE_SET_MAX,
      .description =
-         "Number of shards, each a copy of this group. The group 'store' becomes store-1 (nodes "
-         "store-1-1, store-1-2, ...), store-2, and so on. 'store' names all copies, and 'store-2' "
-         "names one. Each key belongs to one copy: with 10 copies, store-1 owns the keys 0, 10, "
-         "20, ... Loads and groups that target 'store' call the copy that owns the key. The rate "
-         "of a load is the total over all copies. A client has separate connections, retry budget, "
-         "circuit breaker and limits for each copy",
+         "Number of data shards, each of which is a separate copy of this group of nodes. With "
+         "several copies, a group named 'store' becomes the groups store-1 (nodes store-1-1, "
+         "store-1-2, ...), store-2, and so on. 'store' names all copies, and 'store-2' names one. "
+         "Each data key belongs to one copy (data shard): with 10 copies, the first copy owns the "
+         "data keys 0, 10, 20, ... A request to a sharded group goes to the copy that owns the "
+         "request's data key. The request rate of a load is the total over all copies (data "
+         "shards), not the rate per copy. A client has separate connections, retry budget, circuit "
+         "breaker and limits for each copy (data shard) of the group",
      .example = "333"},
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
@@ -259,28 +265,29 @@ static const struct schema_key group_keys[] = {
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "Functions that a plugin may call although squall does not simulate them. "
-                    "These functions run on the real machine",
+     .description = "Functions that a plugin may call although squall does not simulate them. The "
+                    "listed functions run on the real machine, outside the simulation",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,
      .initial = "{}",
      .is_inherited = true,
-     .description = "Settings of the hosts (machines) of this group. Omitted keys are "
-                    "inherited from 'system.host'"},
+     .description = "Settings of the hosts (machines) of this group. Host settings that the group "
+                    "omits are inherited from 'system.host'"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .is_inherited = true,
-     .description = "Client policy for calls to the group 'target'. Omitted keys are inherited "
-                    "from the top-level 'client'"},
+     .description = "Client settings, such as timeouts and retries, for the calls that this group "
+                    "makes to another group. Client settings omitted here are inherited from the "
+                    "scenario's top-level 'client' section"},
     {.name = "clients",
      .form = SCHEMA_LIST,
      .object = &client_object,
      .is_inherited = true,
-     .description = "Client policies for a group that calls several groups. Write one policy "
-                    "for each target group, instead of 'client'",
+     .description = "Client policies for a group that calls several groups. List one client policy "
+                    "for each group that is called, instead of a single 'client' section",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
 };
 static const struct schema_object group_object = OBJECT("group", group_keys);
@@ -295,8 +302,8 @@ static const struct schema_key zone_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "Number of nodes in the zone, assigned in node order. Zones without this key "
-                    "split the remaining nodes evenly",
+     .description = "Number of nodes in the zone, assigned in node order. Zones that do not set "
+                    "'nodes' split the remaining nodes evenly",
      .example = "2"},
 };
 static const struct schema_object zone_object = OBJECT("zone", zone_keys);
@@ -334,8 +341,8 @@ static const struct schema_key system_keys[] = {
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "Functions that a plugin may call although squall does not simulate them. "
-                    "These functions run on the real machine",
+     .description = "Functions that a plugin may call although squall does not simulate them. The "
+                    "listed functions run on the real machine, outside the simulation",
      .example = "[socket]"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
@@ -345,9 +352,10 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Named ranges of consecutive nodes, which faults can select. If a group is "
-                    "sharded with 'copies', a zone contains whole shards. To spread each shard "
-                    "over racks, use 'regions'",
+     .description = "Named ranges of consecutive nodes, which faults can select. If the setting "
+                    "'copies' splits a group of nodes into data shards, all nodes of one data "
+                    "shard are in the same zone. To spread the nodes of each data shard over "
+                    "racks, define the racks under 'regions' instead of 'zones'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
@@ -366,8 +374,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Select the nodes in these regions. A NetworkChaos fault that selects only "
-                    "by region, and affects all nodes there, also affects the region's clients",
+     .description = "Select the nodes in these regions. If a network fault selects its nodes only "
+                    "by region and affects all nodes of that region, the fault also affects the "
+                    "clients in that region",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
@@ -381,9 +390,9 @@ static const struct schema_key selector_keys[] = {
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "Name of a fault whose most recently affected nodes are selected. The "
-                    "special value 'event' selects the node whose event triggered this fault "
-                    "(see the key 'when')",
+     .description = "Select the same nodes that the named fault affected most recently. The "
+                    "special value 'event' selects the node whose event triggered this fault (see "
+                    "the key 'when')",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);

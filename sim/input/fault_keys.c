@@ -25,8 +25,8 @@ static const char fault_actions[] =
 #include "sim/spec/fault.def"
     ;
 static const char fault_actions_by_kind[] =
-    "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. A kind "
-    "with only one action defaults to that action"
+    "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. If a "
+    "kind of fault has only one action, 'action' may be omitted"
 #define FAULT_KIND(kind, name, actions, is_usual) ".\n      " name ": " actions
 #include "sim/spec/fault.def"
 #define FAULT_HELP(text) text
@@ -60,13 +60,15 @@ static const struct schema_key fault_keys[] = {
                     "batch at a time"},
     {.name = "value",
      .type = SCHEMA_SHARE,
-     .description = "Node count for the mode 'fixed', or a percentage for the percent modes. For "
-                    "AppChaos it is the value sent with the signal (default: 0)",
+     .description = "Number of nodes that the fault affects with 'mode: fixed', or percentage of "
+                    "the nodes with a mode that takes a percentage. For an AppChaos fault, which "
+                    "sends a signal to the simulated application, 'value' is the argument of the "
+                    "signal (default: 0)",
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
-     .description = "Number or percentage of nodes that an AppChaos fault affects. 'mode' "
-                    "determines which of the two is meant",
+     .description = "Number or percentage of nodes that an AppChaos fault affects. The fault's "
+                    "'mode' determines whether 'count' is a number or a percentage",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
@@ -84,8 +86,9 @@ static const struct schema_key fault_keys[] = {
      .choices = "both|to|from",
      .description =
          "Direction of the affected traffic (NetworkChaos). 'to' is from the selected nodes to the "
-         "target, and 'from' is the reverse. Default: to, as in Chaos Mesh. A partition defaults "
-         "to both, because a connection that is cut in one direction fails in both",
+         "target, and 'from' is the reverse. The default direction is 'to' (from the selected "
+         "nodes to the target), as in Chaos Mesh. For a partition the default direction is 'both', "
+         "because a connection that is cut in one direction fails in both",
      .example = "to"},
     {.name = "shape",
      .type = SCHEMA_CHOICE,
@@ -115,38 +118,40 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "start|end",
      .description =
-         "Moment from which the interval 'every' is measured. Values:\n      start: the start "
-         "of the previous injection. This is the default for a fixed interval, as in Chaos Mesh "
+         "Moment from which the interval between repeated injections of a fault ('every') is "
+         "measured. Values:\n      start: the start of the previous injection. Measuring from the "
+         "start of the previous injection is the default for a fixed interval, as in Chaos Mesh "
          "schedules. Injections that would overlap are skipped.\n      end: the end of the "
-         "previous injection. This is the default for a random interval, which is then the time "
-         "that the node stays healthy",
+         "previous injection. Measuring from the end of the previous injection is the default for "
+         "a random interval, which is then the time that the node stays healthy",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
      .object = &event_object,
-     .description = "Event that triggers the injection. By default the fault is injected only "
-                    "once, like a barrier in Turmoil",
+     .description = "Event that triggers the injection. By default, a fault that waits for an "
+                    "event is injected only once",
      .example = "{event: leader, after: 50ms}"},
     {.name = "crashAt",
      .type = SCHEMA_CHOICE,
      .choices = "every-io|every-state",
      .description =
-         "Systematic crash testing (action power-loss). Each seed cuts the power after one I/O "
-         "operation, and successive seeds cover all I/O in the time range 'between'. A table "
-         "shows how many crash points were survived. Values:\n      every-io: 4 seeds per I/O. "
-         "Unsynced data is lost, kept, or (twice) kept in part with torn sectors. Each seed has "
-         "its own execution before the crash.\n      every-state: all seeds repeat the "
+         "Systematic crash testing (action power-loss). Each run cuts the power after one I/O "
+         "operation, and successive seeds cover all I/O operations in the fault's time range "
+         "('between'). The report shows how many of the tested crash points the system survived. "
+         "Values:\n      every-io: 4 seeds per I/O. Each crash point is tested four times: "
+         "unsynced data is lost once, kept once, and partly kept with torn sectors twice. Each "
+         "seed has its own execution before the crash.\n      every-state: all seeds repeat the "
          "execution of seed 1 and enumerate the disk states in which at most one write or "
-         "directory change differs from the rest. Once all disk states are covered, further "
-         "seeds do not crash, which shows that the enumeration is complete",
+         "directory change differs from the rest. Once all disk states are covered, further seeds "
+         "do not crash, which shows that the enumeration is complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Time range of the fault. With 'every' or 'when', only injections and "
-                    "events in this range count. Without those keys, 'between' makes the fault "
-                    "last for the whole range",
+     .description = "Time range of the fault. A fault that repeats ('every') or waits for an event "
+                    "('when') counts only injections and events within the time range. A fault "
+                    "that sets neither 'every' nor 'when' lasts for the whole time range",
      .example = "[40s, 60s]"},
     {.name = "duration",
      .form = SCHEMA_EITHER,
@@ -175,7 +180,7 @@ static const struct schema_key fault_keys[] = {
      .object = &corrupt_object,
      .example = "1%",
      .description = "Percentage of messages with a flipped bit (action corrupt). A checksum "
-                    "detects it, as in TCP or UDP, so the message is lost"},
+                    "detects the flipped bit, as in TCP or UDP, so the message is lost"},
     {.name = "duplicate",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
@@ -224,7 +229,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "CLOCK_REALTIME|CLOCK_MONOTONIC",
      .description = "Clocks that jump (TimeChaos). Default: CLOCK_REALTIME, the wall clock. Timers "
-                    "and sleeps use CLOCK_MONOTONIC, and expire immediately if it jumps past them",
+                    "and sleeps use CLOCK_MONOTONIC, and expire immediately if that clock jumps "
+                    "past their expiry time",
      .example = "[CLOCK_REALTIME, CLOCK_MONOTONIC]"},
     {.name = "period",
      .type = SCHEMA_DURATION,
@@ -237,10 +243,11 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "jump|slew|none",
      .description =
-         "Wall-clock correction (actions suspend and stop). No timer runs while the clocks are "
-         "stopped, and the wall clock is behind afterwards. Values:\n      jump: the wall clock "
-         "jumps to the correct time (default).\n      slew: both clocks run 1/12 faster until "
-         "the wall clock has caught up, as with chrony.\n      none: the wall clock stays behind",
+         "How the wall clock catches up after the clocks were stopped (actions suspend and stop). "
+         "No timer runs while the clocks are stopped, and the wall clock is behind afterwards. "
+         "Values:\n      jump: the wall clock jumps to the correct time (default).\n      slew: "
+         "both clocks run 1/12 faster until the wall clock has caught up, as with chrony.\n      "
+         "none: the wall clock stays behind",
      .example = "slew"},
     {.name = "drift",
      .type = SCHEMA_PPM,
@@ -259,8 +266,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 100000000,
-     .description = "Maximum number of connections per node (action connections). Further "
-                    "connections (client.connection) are refused",
+     .description = "Maximum number of connections per node (action connections). Client "
+                    "connections (see client.connection) above the limit are refused",
      .example = "10"},
     {.name = "batch",
      .type = SCHEMA_SHARE,
@@ -275,15 +282,18 @@ static const struct schema_key fault_keys[] = {
     {.name = "factor",
      .type = SCHEMA_RATIO,
      .max = 100000000,
-     .description = "Scale factor (actions capacity and scale). For the action 'capacity', the "
-                    "factor is the remaining CPU speed, which also affects work in progress. "
-                    "For the action 'scale', the factor is the offered load relative to normal",
+     .description = "Factor by which the fault multiplies the CPU speed or the offered load "
+                    "(actions capacity and scale). For the action 'capacity', the factor is the "
+                    "fraction of the normal CPU speed that remains, and applies even to work in "
+                    "progress. For the action 'scale', the factor is the offered load relative to "
+                    "normal",
      .example = "20%"},
     {.name = "loads",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
-     .description = "Affected loads (LoadChaos, ClientChaos). Default: all loads, unless a "
-                    "ClientChaos fault sets 'groups'",
+     .description = "Affected loads (LoadChaos, ClientChaos). By default the fault affects all "
+                    "loads (streams of client operations), unless it is a ClientChaos fault that "
+                    "names node groups in 'groups'",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
@@ -305,8 +315,8 @@ static const struct schema_key fault_keys[] = {
     {.name = "swarm",
      .type = SCHEMA_BOOLEAN,
      .description =
-         "Let each seed decide at random whether this fault is enabled. Default: the top-level "
-         "'swarm' setting",
+         "Let each seed decide at random whether this fault is enabled. By default, a fault "
+         "follows the scenario's top-level 'swarm' setting",
      .example = "false"},
 };
 const struct schema_object fault_object = OBJECT("fault", fault_keys);

@@ -49,8 +49,8 @@
 #define GRPC_HEDGES "hedging: {enabled: true, maxAttempts: 4, hedgingDelay: 500ms, nonFatal: "
 #define GRPC_MOST   5
 #define GRPC_WAITING                                                                               \
-    ". The deadline covers all attempts, and there is no per-attempt timeout (A44). The "          \
-    "application chooses the deadline"
+    ". The deadline covers all attempts, and there is no per-attempt timeout. The application "    \
+    "chooses the deadline"
 
 #define AWS_RULE(cost)                                                                             \
     "timeouts are retried at a cost of " cost                                                      \
@@ -59,8 +59,8 @@
 #define AWS_PACED "; throttling errors also slow down first attempts (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
-    ". The read_timeout is 60s (endpoint.py), with no overall deadline. HTTP 500, 502, 503 and "   \
-    "504 are retried"
+    ". Each attempt times out after 60s (read_timeout in botocore's endpoint.py), and a call has " \
+    "no overall deadline. HTTP 500, 502, 503 and 504 are retried"
 #define AWS_QUOTA(costs)                                                                           \
     "budget: {type: token-bucket, capacity: 500, " costs                                           \
     ", throttlingCost: 5, successCredit: 1, refund: true}"
@@ -73,9 +73,9 @@
     "pushback: bounded, pushbackMax: 5s, " retry_on AWS_QUOTA(                                     \
         "retryCost: 14, timeoutCost: 14") "}"
 #define AWS_NUMBERS_2026                                                                           \
-    "the initial backoff is 50ms, or 1s after a throttling error. A retry costs 14 tokens, or 5 "  \
-    "after a throttling error. x-amz-retry-after is honored up to 5s beyond the "                  \
-    "backoff" AWS_WAITING
+    "the initial backoff is 50ms, or 1s after a throttling error. A retry costs 14 tokens of the " \
+    "retry budget, or 5 after a throttling error. The client obeys the header x-amz-retry-after "  \
+    "up to 5s beyond the backoff" AWS_WAITING
 #define AWS_PACING                                                                                 \
     ", rateLimiter: {type: adaptive, beta: 0.7, scaleConstant: 0.4, smoothing: 0.8, "              \
     "minRate: 0.5/s}"
@@ -142,15 +142,18 @@
                 "5s") "retry: {maxAttempts: unlimited, " NO_BACKOFF RETRY_ON_MOST NO_BUDGET "}}",  \
       NULL, 0)                                                                                     \
     X("grpc", GRPC_RULE " (proposal A6, retryableStatusCodes)",                                    \
-      "gRPC proposal A6, with the retryPolicy of its example, which retries only UNAVAILABLE. "    \
-      "Includes pushback and one transparent retry per call (retry_filter_legacy_call_data.cc of " \
-      "C-core). Attempts are capped at 5 regardless of maxAttempts. Jitter is 20%, as in the "     \
-      "implementations. gRPC has no default policy" GRPC_WAITING,                                  \
+      "The example retry policy of gRPC's retry specification (proposal A6), which retries only "  \
+      "the status UNAVAILABLE. The client obeys retry delays that the server requests, and once "  \
+      "per call resends a request that the server did not process (source: "                       \
+      "retry_filter_legacy_call_data.cc of gRPC). A call makes at most 5 attempts, even if "       \
+      "maxAttempts is higher. The backoff has 20% jitter, as in the gRPC libraries. By default, "  \
+      "gRPC has no retry policy" GRPC_WAITING,                                                     \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES NO_BUDGET "}}",                                       \
       "{retry: {" GRPC_RETRIES NO_BUDGET "}}", GRPC_MOST)                                          \
     X("grpc-throttling",                                                                           \
       GRPC_RULE                                                                                    \
-      ", and only while more than half of the tokens remain (proposal A6, retryThrottling)",       \
+      ", and only while more than half of the retry budget's tokens remain (gRPC's "               \
+      "retryThrottling)",                                                                          \
       "gRPC proposal A6, with the retryPolicy and retryThrottling of its examples. Otherwise the " \
       "same as preset.grpc",                                                                       \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES GRPC_THROTTLING "}}",                                 \
@@ -158,9 +161,10 @@
     X("grpc-hedging",                                                                              \
       "a request without a response after hedgingDelay is sent again, and slow requests cost no "  \
       "tokens (proposal A6, hedgingPolicy)",                                                       \
-      "gRPC proposal A6, with the hedgingPolicy and retryThrottling of its examples. "             \
-      "UNAVAILABLE, INTERNAL and ABORTED are non-fatal. Includes pushback and transparent "        \
-      "retry" GRPC_WAITING,                                                                        \
+      "A gRPC client that sends another copy of an unanswered request every 500ms, up to 4 "       \
+      "attempts, within a retry budget (the example values of gRPC's retry specification). The "   \
+      "statuses UNAVAILABLE, INTERNAL and ABORTED do not end a hedged call. Includes pushback "    \
+      "and transparent retry" GRPC_WAITING,                                                        \
       "{" GRPC_TIMES GRPC_NO_RETRIES GRPC_HEDGES "[" UNAVAILABLE ", EIO, abort]}}",                \
       "{" GRPC_NO_RETRIES GRPC_HEDGES "[" FAILURES "]}}", 0)                                       \
     X("aws-standard", AWS_RULE("14"),                                                              \
@@ -179,7 +183,8 @@
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) "}", NULL, 0)                                        \
     X("aws-dynamodb", AWS_RULE("14"),                                                              \
       "AWS SDKs, standard mode of DynamoDB clients since 2026 (botocore, retries/standard.py): 4 " \
-      "attempts and an initial backoff of 25ms. Otherwise the same as preset.aws-standard",        \
+      "attempts and an initial backoff of 25ms. All other settings are those of the preset "       \
+      "aws-standard",                                                                              \
       "{" AWS_TIMES AWS_2026("4", "25ms", RETRY_ON_SERVER) "}", NULL, 0)                           \
     X("aws-adaptive", AWS_RULE("14") AWS_PACED,                                                    \
       "AWS SDKs, adaptive mode (botocore, retries/adaptive.py, throttling.py and bucket.py): "     \
@@ -191,11 +196,12 @@
       "aws-standard-2020",                                                                         \
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) AWS_PACING "}", NULL, 0)                             \
     X("envoy", ENVOY_RULE "3 (circuit_breaker.proto, max_retries)",                                \
-      "Envoy with retry_on: 5xx, without which it retries nothing. Other settings are its "        \
-      "defaults: num_retries 1, base_interval 25ms, max_interval 250ms and full jitter. Each "     \
-      "limit of circuit_breaker.proto is 1024, and max_retries is 3. The route timeout of 15s "    \
-      "covers all attempts. A slow attempt is retried only with per_try_timeout, which is "        \
-      "'timeout' here",                                                                            \
+      "Envoy configured to retry 5xx responses (retry_on: 5xx). Without that setting, Envoy "      \
+      "retries nothing. The other settings are Envoy's defaults: num_retries 1, base_interval "    \
+      "25ms, max_interval 250ms and full jitter. Envoy's circuit breaker limits on connections "   \
+      "and requests are 1024 each (circuit_breaker.proto), and at most 3 retries may be in "       \
+      "progress at once. The route timeout of 15s covers all attempts. A slow attempt is retried " \
+      "only if a per-attempt timeout is set (Envoy's per_try_timeout, squall's 'client.timeout')", \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, NO_BUDGET) "}",                                       \
       "{" ENVOY(RETRY_ON_MOST, NO_BUDGET) "}", 0)                                                  \
     X("envoy-retry-budget",                                                                        \
@@ -209,11 +215,12 @@
       "refused and unavailable requests are retried on another host, but slow requests are not "   \
       "(retry.go, retryOn)",                                                                       \
       "Istio's default since 1.24 (pilot, route/retry/retry.go): 2 retries on connect-failure, "   \
-      "refused-stream, unavailable and cancelled, each on another host. It uses Envoy's backoff "  \
-      "from 25ms and no max_retries (cluster_traffic_policy.go). temporarily-unavailable stands "  \
-      "for gRPC's UNAVAILABLE. squall also uses it for a connection that breaks during a "         \
-      "request, which Istio does not retry. Istio has no timeout unless the VirtualService sets "  \
-      "one, so the 5s deadline stands for the application's own",                                  \
+      "refused-stream, unavailable and cancelled, each on another host. Istio uses Envoy's "       \
+      "backoff, starting at 25ms, and does not limit concurrent retries "                          \
+      "(cluster_traffic_policy.go). The error temporarily-unavailable stands for gRPC's "          \
+      "UNAVAILABLE. That error also stands for a connection that breaks during a request, which "  \
+      "Istio does not retry. Istio has no timeout unless the VirtualService sets one, so the "     \
+      "preset's 5s deadline represents a deadline set by the application",                         \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
       "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \
@@ -236,10 +243,11 @@
       "unsent and rejected requests are retried but slow requests are not, within a budget of "    \
       "20% of calls plus 10 per second (RetryBudget.scala)",                                       \
       "Finagle clients without an explicit policy (Retries.scala, RequeueFilter.scala, "           \
-      "RetryBudget.scala). A request that was not written, or that the server rejected (a nack), " \
-      "is retried immediately, up to 20 times (20% of the budget's reserve). The budget is 20% "   \
-      "of the calls in 10s, plus 10 per second. Finagle has no default timeout, so the 5s "        \
-      "deadline stands for the application's own",                                                 \
+      "RetryBudget.scala). A request that was never sent, or that the server rejected (a nack), "  \
+      "is retried immediately, up to 20 times (20% of the budget's reserve). The retry budget "    \
+      "allows retries for 20% of the calls in the last 10s, plus 10 retries per second. Finagle "  \
+      "has no default timeout, so the preset's 5s deadline represents a deadline set by the "      \
+      "application",                                                                               \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
                               "retryOn: [connection-refused, overloaded], redirects: 3, " RATIO(   \
                                   "calls") "}}",                                                   \
@@ -256,10 +264,10 @@
       "timeouts are retried 3 times, and the circuit breaker opens for 5s when 10% of 100 "        \
       "attempts fail (HttpCircuitBreakerStrategyOptions)",                                         \
       ".NET's AddStandardResilienceHandler (Microsoft.Extensions.Http.Resilience, built on "       \
-      "Polly). It allows 1000 concurrent calls, 30s per call and 10s per attempt. It retries "     \
-      "timeouts, 5xx, 408, 429 and refused connections 3 times, about 2s, 4s and 8s after the "    \
-      "first failure, and honors Retry-After. The circuit breaker opens for 5s when 10% of at "    \
-      "least 100 attempts in 30s fail. A blocked call is not retried",                             \
+      "Polly). The .NET handler allows 1000 concurrent calls, 30s per call and 10s per attempt. "  \
+      "The .NET handler retries timeouts, 5xx, 408, 429 and refused connections 3 times, about "   \
+      "2s, 4s and 8s after the first failure, and honors Retry-After. The circuit breaker opens "  \
+      "for 5s when 10% of at least 100 attempts in 30s fail. A blocked call is not retried",       \
       DOTNET, NULL, 0)                                                                             \
     X("hystrix",                                                                                   \
       "no retries, and the circuit breaker opens for 5s when 50% of 20 calls fail "                \

@@ -452,8 +452,8 @@ TEST(schema, explain_shows_presets_with_their_numbers_and_sources)
     check_explained("preset.aws-standard-2026", "    client.retry.budget.throttlingCost: 5\n");
     check_explained("preset.aws-adaptive", "    client.rateLimiter.beta: 0.7\n");
     check_explained("preset.grpc-hedging", "    client.hedging.hedgingDelay: 500ms\n");
-    check_explained("preset.grpc", "source: gRPC proposal A6");
-    check_explained("preset.grpc", "one transparent retry per call (retry_filter_legacy");
+    check_explained("preset.grpc", "source: The example retry policy of gRPC");
+    check_explained("preset.grpc", "once per call resends a request that the server did");
     check_explained("preset.grpc-hedging", "    client.retry.transparent: true\n");
     check_explained("preset.envoy", "    client.limits.maxRetries: 3\n");
     check_explained("preset.grpc",

@@ -51,10 +51,10 @@ enum branch_option {
                                "objects that each node caches in memory"},                         \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which commits the `squash` signal may remove from the history. `known` removes only "     \
-        "commits that every node was known to have 10 pulls ago. `any` also removes commits that " \
-        "an unreachable node needs; that node may then share no ancestor commit with the others, " \
-        "so that merges count increments twice"}
+        "which commits the `squash` signal may remove from the history. With `known`, the squash " \
+        "removes only commits that every node already had 10 pulls (synchronization rounds) ago. " \
+        "`any` also removes commits that an unreachable node needs; that node may then share no "  \
+        "ancestor commit with the others, so that merges count increments twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \

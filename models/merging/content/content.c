@@ -43,9 +43,9 @@
 static const struct sq_option options[CONTENT_OPTION_COUNT] = {
     [CONTENT_FIND_BY] =
         {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
-         "how objects are located. With `name`, objects are fetched by content hash from any node "
-         "that has them. With `place`, objects are fetched by address, from the first node only "
-         "and without verification"},
+         "how objects are located. With `findBy: name`, objects are fetched by content hash from "
+         "any node that has them. With `findBy: place`, objects are fetched by address, from the "
+         "first node only and without verification"},
     [CONTENT_HOLDERS] = {"holders", SQ_OPTION_COUNT, "0", "0..nodes",
                          "number of nodes that store each object in addition to the publisher (the "
                          "first node); 0: every node stores every object"},

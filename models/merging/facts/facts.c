@@ -53,7 +53,8 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
          "Datalog queries for the signal 'ask', with the rules that they need, such as "
          "'member(Who, staff) at 30s known 30s as ann?'. 'at' gives the time at which a fact must "
          "be valid, and 'known' the time by which the node must have learned it (default: now); "
-         "'as' names the reader. Variables begin with a capital, and rules cannot use 'not'"},
+         "'as' names the reader. Datalog variables begin with a capital letter, and rules cannot "
+         "use 'not'"},
     [FACTS_STEPS] =
         {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
          "maximum number of fact comparisons per query; a query that reaches this limit ends with "
@@ -556,8 +557,10 @@ static void ask(struct branch *branch, int64_t number)
  */
 
 static const struct sq_signal signals[] = {
-    {"say", "the node asserts statement number `value` of the option 'facts'", NULL, NULL},
-    {"ask", "the node evaluates query number `value` of the option 'questions'", NULL, NULL},
+    {"say", "the node stores one Datalog statement from the option 'facts'; the signal's `value` "
+            "is the position of that statement", NULL, NULL},
+    {"ask", "the node evaluates one Datalog query from the option 'questions'; the signal's "
+            "`value` is the position of that query", NULL, NULL},
     BRANCH_SIGNALS,
 };
 

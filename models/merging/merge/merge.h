@@ -95,7 +95,8 @@ enum merge_outcome merge_lawfully(const struct merge_type *type, struct merge_bu
 #define MERGE_LAWS_NAME                                                                            \
     {                                                                                              \
         SQ_NAME_INVARIANT, "merge.laws",                                                           \
-            "the merge function satisfies the merge laws on all reached states"                    \
+            "the merge function satisfies its algebraic laws, such as commutativity, on all "      \
+            "states that the run reached"                                                          \
     }
 
 /* Iterates over the texts of a register, set, log, queue or rope, in order. `rest` is the unread

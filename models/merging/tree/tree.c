@@ -30,9 +30,10 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
     [TREE_STRATEGY] =
         {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
          "how a transaction commits if other transactions have committed since it began. With "
-         "`set`, the transaction overwrites the tree with its own snapshot and changes. With "
-         "`test-and-set`, the transaction aborts. With `merge`, the changes are combined, but the "
-         "transaction aborts with `txn-conflict` if another transaction changed the same value"},
+         "`strategy: set`, a committing transaction overwrites the tree with its own snapshot and "
+         "changes. With `strategy: test-and-set`, a transaction aborts if another one has "
+         "committed since it began. With `merge`, the changes are combined, but the transaction "
+         "aborts with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
                    "data type of the values, as in the model `branch`; with `tree`, each value "
                    "gets the type that the first operation on it needs"},
