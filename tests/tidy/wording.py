@@ -41,6 +41,7 @@ READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*'] + [
     f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
 # Text that must stay: it is part of a run's digest, or other programs read it.
 KEPT: dict[str, str] = {
+    'docs/reference/models.md': r'processor, time|time, processor',  # the values of an option
     'scenarios/merging/bitemporal-query.yaml': r'name: everybody',  # the name of a fault
     'scenarios/metastable/osdi-garbage-collection.yaml': r'gcUses: processor',  # the value of an option
     'sim/input/build_host.c': r'uses: processor',  # the value of an option
