@@ -116,13 +116,13 @@ static void on_complete(struct check *check, const struct sq_operation *operatio
                          : mine->value == 0 ? " (no such key)"
                                             : "";
     check_violate(check, &place,
-                  "key %" PRIu64 ": update #%" PRIu64 " to %" PRIu64
-                  " was acknowledged at %s, but read #%" PRIu64
+                  "key %" PRIu64 ": update #%" PRIu64 " (value %" PRIu64
+                  ") was acknowledged at %s, but read #%" PRIu64
                   ", invoked at %s, returned %s%" PRIu64 "%s",
                   operation->key, verdict.update, update->value,
                   units_format_instant(update->completed, acknowledged, sizeof(acknowledged)),
                   operation->id, units_format_instant(operation->invoked, invoked, sizeof(invoked)),
-                  verdict.is_stale ? "the older " : "", mine->value, remark);
+                  verdict.is_stale ? "the older value " : "", mine->value, remark);
 }
 
 /* Only register writes are followed. Other workloads need a durability check of their own. */

@@ -169,8 +169,8 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!print_verdicts(results, outcome, out, err)) {
         return false;
     }
-    fputs("    Means cover the time after the trigger. Goodput is relative to a run without the "
-          "trigger.\n",
+    fputs("    Means cover the time after the triggering fault or load spike. Goodput is a\n"
+          "    percentage of the goodput in a control run, which has no such trigger.\n",
           out);
     print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);

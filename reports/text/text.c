@@ -436,7 +436,7 @@ static void print_thresholds(const struct page *page)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* "5 times for 2.00s: 812 messages lost" */
+/* "5 times, 2.00s each: 812 messages lost" */
 static void print_effects(const struct page *page)
 {
     bool is_headed = false;
@@ -454,7 +454,7 @@ static void print_effects(const struct page *page)
         fprintf(page->out, "%lld %s", (long long)fault->strikes,
                 fault->strikes == 1 ? "time" : "times");
         if (fault->mean_s >= 0.005) {
-            fprintf(page->out, " for %.2fs", fault->mean_s);
+            fprintf(page->out, fault->strikes == 1 ? " for %.2fs" : ", %.2fs each", fault->mean_s);
         }
         fprintf(page->out, ": %s\n", fault->effect);
     }

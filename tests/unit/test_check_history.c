@@ -26,7 +26,7 @@ TEST(check_history, a_key_that_is_gone_after_an_acknowledged_write_is_lost)
     const struct result_violation *first = result_first_violation(&f.result);
     REQUIRE(first != NULL);
     CHECK_TEXT(first->check, "no-lost-acked-write");
-    CHECK(strstr(first->message, "update #0 to 10 was acknowledged") != NULL);
+    CHECK(strstr(first->message, "update #0 (value 10) was acknowledged") != NULL);
     CHECK(strstr(first->message, "(no such key)") != NULL);
     CHECK(first->event == RESULT_EVENT_NONE);
     CHECK_EQUAL(first->operation_count, 2);
