@@ -345,7 +345,7 @@ static const struct sq_signal signals[] = {
          "`value` 0 suspends log truncation, as a blocked snapshot does; `value` 1 resumes "
          "truncation"},
     {.name = "compact", .description =
-     "copies the log into a new file; the signal's `value` is ignored"},
+     "compacts the Raft log by copying it into a new file; the signal's `value` is ignored"},
 };
 
 static const struct sq_name names[] = {

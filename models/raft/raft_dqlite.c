@@ -53,7 +53,7 @@ static const struct sq_option options[OPTION_COUNT] = {
      "maximum number of updates per transaction; only one transaction is in flight, so the value 1 "
      "allows only one update per replication round trip"},
     {"backlog", SQ_OPTION_COUNT, "10000", "1..",
-     "maximum number of queued updates; the leader rejects further ones as overloaded"},
+     "maximum number of queued updates; the leader rejects further updates as overloaded"},
     {"checkpointPages", SQ_OPTION_COUNT, "1000", "1..",
      "WAL size, in pages, at which a node checkpoints"},
     {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB", "size of the replicated pages"},

@@ -289,7 +289,8 @@ void replica_timer(struct sq_env *env, uint64_t tag)
 const struct sq_signal replica_signals[REPLICA_SIGNAL_COUNT] = {
     OPERATOR_SIGNALS,
     {"compact",
-     "with `logStore: bolt`, copies the log into a new file; the signal's `value` is ignored",
+     "with `logStore: bolt`, compacts the Raft log by copying it into a new file; the signal's "
+     "`value` is ignored",
      "logStore", "bolt"},
 };
 

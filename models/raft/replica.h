@@ -113,8 +113,8 @@ enum {
          "number of nodes, counted from the first, that form the initial cluster; the other "      \
          "nodes wait for the signal `add`; 0: all nodes form the initial cluster"},                \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
-         "maximum number of rounds for a member to catch up before the leader abandons its "       \
-         "promotion to voter"},                                                                    \
+         "maximum number of log replication rounds in which a node may catch up before the "       \
+         "leader abandons its promotion to voter"},                                                \
         {"catchUpRoundDuration", SQ_OPTION_DURATION, "5s", "1ms..",                                \
          "maximum duration of a catch-up round"},                                                  \
     {                                                                                              \

@@ -131,13 +131,14 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "number of requests that fill the heap and trigger a garbage collection; 0 turns garbage "
          "collection off"},
     [OPTION_GC_PAUSE] = {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
-                         "base duration of a garbage collection pause"},
+                         "duration of a garbage collection pause before `gcPausePerRequest` is "
+                         "added"},
     [OPTION_GC_PAUSE_PER_REQUEST] = {"gcPausePerRequest", SQ_OPTION_DURATION, "0s", NULL,
                                      "time added to a garbage collection pause for each request in "
                                      "the server"},
     [OPTION_GC_WAITING] = {"gcWaiting", SQ_OPTION_PERCENT, "100%", NULL,
-                           "fraction of a request's memory that is allocated while it is queued; "
-                           "the rest is allocated during service"},
+                           "fraction of a request's heap memory that is allocated while the "
+                           "request is queued; the rest is allocated during service"},
     [OPTION_GC_USES] =
         {"gcUses", SQ_OPTION_CHOICE, "time", "time|processor",
          "whether a garbage collection is a stop-the-world pause of fixed duration (`time`), or "

@@ -50,7 +50,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                        "`client.target`"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
-                       "how a node is selected among those that are healthy and not ejected"},
+                       "how the load balancer selects a node for a request among those that are "
+                       "healthy and not ejected"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
          "maximum number of in-flight requests; further requests get the error `overloaded`"},

@@ -61,8 +61,8 @@ static const struct schema_key placement_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 100000,
-     .description = "Number of nodes that share a chunk with any given node (placement policies "
-                    "'window' and 'copysets')",
+     .description = "Number of other nodes that hold replicas of any one node's data chunks "
+                    "(placement policies 'window' and 'copysets')",
      .example = "10"},
     {.name = "chunks",
      .type = SCHEMA_COUNT,
@@ -77,8 +77,8 @@ static const struct schema_key placement_keys[] = {
      .min = 1,
      .max = 10000000,
      .description =
-         "Number of simultaneous multi-node failures that each run samples. A new random replica "
-         "placement is drawn after every 100 sampled failures",
+         "Number of random multi-node failures that each run samples to estimate the probability "
+         "of data loss. A new random replica placement is drawn after every 100 sampled failures",
      .example = "20000"},
 };
 static const struct schema_object placement_object = OBJECT("placement", placement_keys);
@@ -87,9 +87,9 @@ static const struct schema_key group_shock_keys[] = {
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of a machine's failures that affect all machines of its group "
-                    "simultaneously. Correlating the failures does not change the availability of "
-                    "a single machine",
+     .description = "Percentage of a machine's failures that affect all machines of its failure "
+                    "domain, such as its rack, simultaneously. Correlating the failures does not "
+                    "change the availability of a single machine",
      .example = "1%"},
 };
 static const struct schema_object group_shock_object =
@@ -134,9 +134,9 @@ static const struct schema_key fleet_group_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &group_shock_object,
-     .description = "Correlated failures within a group. In a shock, all machines of a failure "
-                    "domain fail together while the domain itself stays up, and each machine is "
-                    "repaired separately",
+     .description = "Correlated failures within a group. A shock is one event that makes all "
+                    "machines of a failure domain, such as a rack, fail at once. Unlike an outage "
+                    "of the rack itself, a shock leaves each machine in need of its own repair",
      .example = "1%"},
 };
 static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
@@ -231,7 +231,8 @@ static const struct schema_key precision_keys[] = {
     {.name = "halfWidth",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "Half-width of the confidence interval, relative to the estimate",
+     .description = "Target half-width of the confidence interval, as a percentage of the "
+                    "estimated value",
      .example = "10%"},
     {.name = "confidence",
      .type = SCHEMA_PERCENT,
@@ -243,7 +244,8 @@ static const struct schema_key precision_keys[] = {
      .initial = "10",
      .min = 2,
      .max = 1000000,
-     .description = "Minimum number of seeds to run. 'seeds' is the maximum",
+     .description = "Minimum number of seeds to run, even if the estimate is precise sooner. The "
+                    "scenario key 'seeds' sets the maximum number of seeds",
      .example = "10"},
 };
 static const struct schema_object precision_object =
@@ -280,9 +282,10 @@ static const struct schema_key episode_keys[] = {
      .initial = "4",
      .min = 2,
      .max = 1000,
-     .description = "Number of pilot episodes (short trial runs) per class of failure or repair. "
-                    "The trial runs are the same for all seeds, and their results decide how many "
-                    "further runs each class of failure or repair gets",
+     .description = "Number of short trial runs that measure how much the downtime varies for each "
+                    "class of machine failure or repair. The trial runs are the same for all "
+                    "seeds, and their results decide how many further runs each class of failure "
+                    "or repair gets",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -301,15 +304,17 @@ static const struct schema_key validate_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "MTTF of a machine in the validation run (required). In the validation run, "
-                    "distributions keep their shape, and failure domains such as racks are "
-                    "accelerated by the same factor as machines",
+     .description = "Mean time to failure of a machine in the long run with accelerated failures "
+                    "that validates the estimate (required). In the validation run, distributions "
+                    "keep their shape, and failure domains such as racks are accelerated by the "
+                    "same factor as machines",
      .example = "10m"},
     {.name = "mttr",
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "MTTR of a machine in the validation run (required)",
+     .description = "Mean time to repair of a machine in the long run with accelerated failures "
+                    "that validates the estimate (required)",
      .example = "60s"},
     {.name = "life",
      .type = SCHEMA_DURATION,
@@ -328,7 +333,8 @@ static const struct schema_key validate_keys[] = {
      .is_required = true,
      .min = 1,
      .max = CENTURY,
-     .description = "Length of the validation run of each seed",
+     .description = "Length, for each seed, of the run with accelerated failures that validates "
+                    "the availability estimate",
      .example = "1h"},
 };
 static const struct schema_object validate_object = OBJECT("validate", validate_keys);
@@ -358,7 +364,8 @@ static const struct schema_key detector_keys[] = {
      .min = 1,
      .max = INT64_MAX,
      .description = "The failure detector reports an outage while its gauge is below this value. "
-                    "Before the gauge has its first value, the detector reports no outage",
+                    "The failure detector reports no outage until the model has reported the first "
+                    "value of the gauge",
      .example = "3"},
 };
 static const struct schema_object detector_object = OBJECT("detector", detector_keys);
@@ -403,9 +410,9 @@ static const struct schema_key availability_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 64,
-     .description = "Number of machines. The availability estimate may model more machines than "
-                    "the scenario simulates nodes, except with 'estimator: decompose'. Default: "
-                    "the number of nodes of the first group",
+     .description = "Number of machines. The number of machines in the availability estimate may "
+                    "exceed the number of simulated nodes, except with 'estimator: decompose'. "
+                    "Default: the number of nodes of the first group",
      .example = "5"},
     MTTF_KEY("a machine. Setting 'mttf' makes squall estimate the downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
@@ -429,9 +436,9 @@ static const struct schema_key availability_keys[] = {
      .description =
          "List of the mean time to failure and mean time to repair of each machine, for machines "
          "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
-         "'mttr', which give all machines the same failure and repair times. Machines with "
-         "individual failure times must fail independently, apart from outages of a shared zone or "
-         "other failure domain (estimators exact and decompose)",
+         "'mttr', which give all machines the same failure and repair times. With a per-machine "
+         "list ('each'), the only supported correlated failures are outages of a zone or other "
+         "failure domain (estimators exact and decompose)",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -466,8 +473,8 @@ static const struct schema_key availability_keys[] = {
      .type = SCHEMA_PERCENT,
      .description = "Correlation between the states (up or down) of any two machines. With a "
                     "correlation, the number of machines that are down has a beta-binomial "
-                    "distribution. The correlation model does not describe changes over time, and "
-                    "works only with 'estimator: exact'",
+                    "distribution. 'correlation' says how many machines are down at once but not "
+                    "when they fail, so it works only with 'estimator: exact'",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
@@ -493,9 +500,10 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &precision_object,
-     .description = "Stop running seeds of a configuration when its estimate is this precise. An "
-                    "estimate counts as precise only after at least 30 observed outages, and no "
-                    "single outage may contribute over 5% of the estimate. Default: run all seeds",
+     .description = "Target precision of the availability estimate, at which squall stops running "
+                    "further seeds of a configuration. An estimate counts as precise only after at "
+                    "least 30 observed outages, and no single outage may contribute over 5% of the "
+                    "estimate. Default: run all seeds",
      .example = "{halfWidth: 10%, confidence: 95%}"},
     {.name = "episodes",
      .form = SCHEMA_OBJECT,

@@ -168,8 +168,9 @@ static const struct schema_key root_keys[] = {
      .choices = "1|2",
      .initial = "2",
      .description =
-         "Version of the retry presets. In version 1, the AWS presets have their 2020 values, and "
-         "nearly all presets retry the same errors. See 'squall explain preset'",
+         "Version of the retry presets. With 'presets: 1', the AWS presets have their 2020 "
+         "values, and nearly all retry presets share one list of retryable errors. See 'squall "
+         "explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -207,11 +208,12 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .has_pairs = true,
-     .description = "Things that the scenario asks for but that squall is allowed not to carry "
-                    "out, such as a connection that squall refuses. A problem listed under "
-                    "'accept' does not make the result 'unknown', but the summary still shows the "
-                    "problem. Each entry of 'accept' has the form KIND or 'KIND: SUBJECT', and a "
-                    "subject may contain '*'. The kinds follow, with their subjects in parentheses"
+     .description = "Problems to tolerate when squall cannot do what the scenario asks, such as a "
+                    "program's connection that squall refuses. A problem listed under 'accept' "
+                    "does not make the result 'unknown', but the summary still shows the problem. "
+                    "Each entry of 'accept' names a kind of problem, optionally followed by a "
+                    "colon and the subject, such as an address, in which '*' is a wildcard. The "
+                    "kinds follow, with their subjects in parentheses"
 #define UNMET(kind, word, description) ".\n      " word ": " description
 #include "sim/spec/unmet.def"
      ,

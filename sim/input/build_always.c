@@ -30,10 +30,10 @@ static const struct schema_key always_keys[] = {
     {.name = "sql",
      .type = SCHEMA_TEXT,
      .description =
-         "SQL query to run on each node's SQLite database. The query can be SELECT, WITH, "
-         "VALUES or a read-only PRAGMA (integrity_check, foreign_key_check). The query sees "
-         "committed data, as a new process would if the node were killed at that moment. The "
-         "query does not affect the run",
+         "SQL query to run on each node's SQLite database. The query can be SELECT, WITH, VALUES "
+         "or a read-only PRAGMA (integrity_check, foreign_key_check). The query sees committed "
+         "data, as a new process would if the node were killed at that moment. Running the SQL "
+         "query does not change the simulation",
      .example = "SELECT key FROM kv WHERE value < 0"},
     {.name = "returns",
      .type = SCHEMA_CHOICE,

@@ -25,7 +25,8 @@ static const struct schema_key baseline_keys[] = {
      .type = SCHEMA_RATIO,
      .initial = SLIGHTLY,
      .word = "any",
-     .description = "Allowed drop in goodput, relative to the baseline",
+     .description = "Allowed drop in goodput, as a percentage of the goodput in the baseline "
+                    "results",
      .example = "5%"},
     {.name = "latency",
      .type = SCHEMA_RATIO,
@@ -39,7 +40,8 @@ static const struct schema_key baseline_keys[] = {
      .type = SCHEMA_RATIO,
      .initial = SLIGHTLY,
      .word = "any",
-     .description = "Allowed rise in recovery time, relative to the baseline",
+     .description = "Allowed rise in recovery time, as a percentage of the recovery time in the "
+                    "baseline results",
      .example = "20%"},
 };
 static_assert(ARRAY_COUNT(baseline_keys) == SPEC_BASELINE_COUNT, "one key for each");

@@ -53,7 +53,8 @@ static const struct schema_key eventually_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "Time limit for recovery. A system that degrades again later has not recovered",
+     .description = "Time limit for recovery. A system that meets the time limit but degrades "
+                    "again later does not count as recovered",
      .example = "10s"},
     {.name = "for",
      .type = SCHEMA_DURATION,
@@ -128,7 +129,7 @@ static const struct schema_key verdicts_keys[] = {
      .initial = "100%",
      .description = "Percentage of seeds that must have an expected verdict. The required "
                     "percentage of seeds applies to each configuration of a sweep separately. A "
-                    "configuration can be listed under several verdicts",
+                    "configuration that is listed under several verdicts may have any of them",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -240,8 +241,9 @@ static const struct schema_key gate_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "10%",
      .description =
-         "Unacceptable percentage of runs that do not recover. The percentage 'reject' must be "
-         "greater than the acceptable percentage 'accept'",
+         "Unacceptable percentage of runs that do not recover. The percentage of unrecovered runs "
+         "that should fail the test ('reject') must exceed the percentage that should pass it "
+         "('accept')",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
@@ -296,9 +298,9 @@ static const struct schema_key metastability_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "Time limit for recovery after the trigger or mitigation. A run that has not "
-                    "recovered within the time limit continues for twice as long before it counts "
-                    "as not recovered",
+     .description = "Time limit for recovery after the trigger or mitigation. To detect a late "
+                    "recovery, a run that misses the time limit continues for twice as long before "
+                    "it counts as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,

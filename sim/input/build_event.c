@@ -40,8 +40,8 @@ static const struct schema_key event_keys[] = {
      .description =
          "Event on a node that triggers the fault, provided that the simulated system reports such "
          "events. A node can become follower, candidate or leader, store its own or a received "
-         "snapshot, truncate its log, learn of a new configuration or commit index, apply an "
-         "entry, or finish recovery after a start",
+         "snapshot, truncate its log, learn of a new cluster membership or commit index, apply a "
+         "log entry, or finish recovery after a start",
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,

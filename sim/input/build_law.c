@@ -97,9 +97,9 @@ static const struct schema_key law_keys[] = {
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "Treat the values as round-trip times, as ping reports. Each direction takes "
-                    "half. 'roundTrip' is allowed only in the latency distribution of a network "
-                    "link"},
+     .description = "Treat the values as round-trip times, as ping reports. A one-way trip takes "
+                    "half the value. 'roundTrip' is allowed only in the latency distribution of a "
+                    "network link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");

@@ -106,21 +106,21 @@ static const struct schema_key workload_keys[] = {
      .example = "5%"},
     {.name = "insertProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of inserts (workload type 'register'). An insert writes a new data "
-                    "key, numbered after the last existing key",
+     .description = "Percentage of operations that insert (workload type 'register'). An insert "
+                    "writes a new data key, numbered after the last existing key",
      .example = "5%"},
     {.name = "scanProportion",
      .type = SCHEMA_PERCENT,
      .description =
-         "Percentage of scans (workload type 'register'). A scan reads up to 'maxScanLength' "
-         "consecutive keys",
+         "Percentage of operations that scan (workload type 'register'). A scan reads up to "
+         "'maxScanLength' consecutive keys",
      .example = "95%"},
     {.name = "readModifyWriteProportion",
      .type = SCHEMA_PERCENT,
      .description =
-         "Percentage of read-modify-writes (workload type 'register'). A successful read is "
-         "followed immediately by an update of the same key, which counts as a separate "
-         "operation",
+         "Percentage of operations that are read-modify-writes (workload type 'register'). A "
+         "successful read is followed immediately by an update of the same key, which counts as a "
+         "separate operation",
      .example = "50%"},
     {.name = "maxScanLength",
      .type = SCHEMA_COUNT,
@@ -149,9 +149,9 @@ static const struct schema_key workload_keys[] = {
      .max = 1000000000,
      .word = "unlimited",
      .description = "Number of writes to a data key after which the workload stops using that key "
-                    "and switches to a new one. Jepsen's checker Elle calls this limit "
-                    "max-writes-per-key. The workload types 'register' and 'bank' do not support "
-                    "'writesPerKey'",
+                    "and switches to a new one. Jepsen's checker Elle calls the limit on writes to "
+                    "one key max-writes-per-key. The workload types 'register' and 'bank' do not "
+                    "support 'writesPerKey'",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
@@ -180,7 +180,7 @@ static const struct schema_key replay_keys[] = {
          "an HTTP method) and 'size'. The log may have at most 2000000 requests. Timestamps in the "
          "access log are taken relative to the log's first request. If timestamps are whole "
          "seconds, the requests with the same timestamp are spread over that second. Value sizes "
-         "are capped at 1MiB",
+         "in the log are capped at 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,

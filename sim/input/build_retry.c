@@ -123,9 +123,10 @@ static const struct schema_key budget_keys[] = {
      .max = 100000,
      .description =
          "Number of retries per second that are allowed in addition to the percentage of calls set "
-         "by 'percent' (budget type 'ratio'). The minimum retry rate lets clients with little "
-         "traffic retry. A client may spend the minimum retries of a whole budget window ('ttl') "
-         "in one burst. Finagle and Linkerd allow 10 retries per second",
+         "by 'percent' (budget type 'ratio'). The minimum retry rate lets a client retry even if "
+         "it makes too few calls to earn retries. A client may make 'minRetriesPerSecond' times "
+         "'ttl' retries in one burst. The retry budgets of Finagle and Linkerd have a minimum of "
+         "10 retries per second",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,

@@ -67,8 +67,8 @@ static const struct schema_key swarm_keys[] = {
     {.name = "quorum",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Keep a quorum healthy. Each seed picks a majority of the nodes in each "
-                    "group, and randomly enabled faults spare those nodes",
+     .description = "Keep a quorum healthy. To preserve a quorum, each seed picks a majority of "
+                    "the nodes in each group, which randomly enabled faults spare",
      .example = "true"},
 };
 const struct schema_object swarm_object = OBJECT_SHORT("swarm", swarm_keys, "coin");

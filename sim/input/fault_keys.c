@@ -79,7 +79,8 @@ static const struct schema_key fault_keys[] = {
     {.name = "target",
      .form = SCHEMA_OBJECT,
      .object = &selector_object,
-     .description = "Other end of the affected links (NetworkChaos). Default: all other nodes",
+     .description = "Nodes at the other end of the network links that the fault affects "
+                    "(NetworkChaos). Default: all other nodes",
      .example = "{zone: c}"},
     {.name = "direction",
      .type = SCHEMA_CHOICE,
@@ -93,10 +94,11 @@ static const struct schema_key fault_keys[] = {
     {.name = "shape",
      .type = SCHEMA_CHOICE,
      .choices = "halves|bridge|majorities-ring",
-     .description = "Partition topology (action partition). The partition splits the selected "
-                    "nodes, as in Jepsen. Values:\n      halves: two halves.\n      bridge: two "
-                    "halves, with one node that reaches both.\n      majorities-ring: a ring in "
-                    "which each node reaches a different majority",
+     .description = "Partition topology (action partition). The shape determines which of the "
+                    "selected nodes can still reach each other, as in Jepsen. Values:\n      "
+                    "halves: two halves.\n      bridge: two halves, with one node that reaches "
+                    "both.\n      majorities-ring: a ring in which each node reaches a different "
+                    "majority",
      .example = "bridge"},
     {.name = "clients",
      .type = SCHEMA_BOOLEAN,
@@ -139,19 +141,21 @@ static const struct schema_key fault_keys[] = {
          "operation, and successive seeds cover all I/O operations in the fault's time range "
          "('between'). The report shows how many of the tested crash points the system survived. "
          "Values:\n      every-io: 4 seeds per I/O. Each crash point is tested four times: "
-         "unsynced data is lost once, kept once, and partly kept with torn sectors twice. Each "
-         "seed has its own execution before the crash.\n      every-state: all seeds repeat the "
-         "execution of seed 1 and enumerate the disk states in which at most one write or "
-         "directory change differs from the rest. Once all disk states are covered, further seeds "
-         "do not crash, which shows that the enumeration is complete",
+         "unsynced data is lost once, kept once, and partly kept with torn sectors twice. Runs "
+         "with different seeds differ even before the crash.\n      every-state: all seeds repeat "
+         "the execution of seed 1 and enumerate the disk states in which the unsynced writes and "
+         "directory changes are all kept or all lost, with at most one exception. Once all disk "
+         "states are covered, further seeds do not crash, which shows that the enumeration is "
+         "complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
-     .description = "Time range of the fault. A fault that repeats ('every') or waits for an event "
-                    "('when') counts only injections and events within the time range. A fault "
-                    "that sets neither 'every' nor 'when' lasts for the whole time range",
+     .description = "Time range of the fault. A repeating fault ('every') is injected only within "
+                    "this time range, and a fault that waits for an event ('when') ignores events "
+                    "outside it. A fault that sets neither 'every' nor 'when' lasts for the whole "
+                    "time range",
      .example = "[40s, 60s]"},
     {.name = "duration",
      .form = SCHEMA_EITHER,
@@ -214,9 +218,10 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of calls affected (IOChaos, action malloc). For the action "
-                    "'reset', the value is the percentage of connections closed as by a TCP RST "
-                    "(Toxiproxy: reset_peer, toxicity). Default: 100%",
+     .description = "Percentage of disk calls or memory allocations that the fault affects "
+                    "(IOChaos, action malloc). For the action 'reset', the value is the percentage "
+                    "of connections closed as by a TCP RST (Toxiproxy: reset_peer, toxicity). "
+                    "Default: 100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,

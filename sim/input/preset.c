@@ -133,7 +133,8 @@
 /* X(name, what is sent again and what stops it, source, keys, the keys in version 1 or NULL, most
  * attempts or 0) */
 #define PRESETS(X)                                                                                 \
-    X("none", "one attempt, no retries", "clients that leave retries to their callers",            \
+    X("none", "one attempt, no retries", "a client that never retries and leaves retries to its "  \
+                                         "caller",                                                 \
       "{" TIMES("500ms", "5s") "retry: {maxAttempts: 1, " NO_BACKOFF RETRY_ON_MOST NO_BUDGET "}}", \
       NULL, 0)                                                                                     \
     X("naive", "every failure is retried immediately, and only the deadline stops the retries",    \
@@ -196,7 +197,7 @@
       "aws-standard-2020",                                                                         \
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) AWS_PACING "}", NULL, 0)                             \
     X("envoy", ENVOY_RULE "3 (circuit_breaker.proto, max_retries)",                                \
-      "Envoy configured to retry 5xx responses (retry_on: 5xx). Without that setting, Envoy "      \
+      "Envoy configured to retry 5xx responses (retry_on: 5xx). Unless retry_on is set, Envoy "    \
       "retries nothing. The other settings are Envoy's defaults: num_retries 1, base_interval "    \
       "25ms, max_interval 250ms and full jitter. Envoy's circuit breaker limits on connections "   \
       "and requests are 1024 each (circuit_breaker.proto), and at most 3 retries may be in "       \
@@ -218,9 +219,10 @@
       "refused-stream, unavailable and cancelled, each on another host. Istio uses Envoy's "       \
       "backoff, starting at 25ms, and does not limit concurrent retries "                          \
       "(cluster_traffic_policy.go). The error temporarily-unavailable stands for gRPC's "          \
-      "UNAVAILABLE. That error also stands for a connection that breaks during a request, which "  \
-      "Istio does not retry. Istio has no timeout unless the VirtualService sets one, so the "     \
-      "preset's 5s deadline represents a deadline set by the application",                         \
+      "UNAVAILABLE. The error temporarily-unavailable also stands for a connection that breaks "   \
+      "during a request, which Istio does not retry. Istio has no timeout unless the "             \
+      "VirtualService sets one, so the preset's 5s deadline represents a deadline set by the "     \
+      "application",                                                                               \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
       "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \

@@ -46,13 +46,13 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "0s", "0s..<permdownPeriod",
                      "time without a message from a node after which that node's users are shown "
                      "as offline; 0s selects twice the product of `broadcastPeriod` and "
-                     "`maxSilentPeriods`, as in Phoenix"},
+                     "`maxSilentPeriods`, the default of the presence library Phoenix Tracker"},
     [OPTION_PERMDOWN] =
         {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
          "time without a message from a node after which it is removed permanently"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
-                       "broadcast periods during which a node collects its peers' clocks before it "
-                       "requests missing updates"},
+                       "broadcast periods during which a node collects its peers' version vectors, "
+                       "which show the updates that it lacks, before it requests those updates"},
     [OPTION_DELTAS] = {"maxDeltaSize", SQ_OPTION_COUNT, "10000", "0..1073741824",
                        "number of user departures that a node remembers individually; a peer that "
                        "missed older departures gets the full state"},
@@ -538,11 +538,11 @@ const struct sq_model model_presence = {
     .name = "presence",
     .version = "1",
     .description =
-        "Presence tracking with heartbeats and deltas, as in Phoenix Tracker. An update connects a "
-        "user (the key) to a node, and a read asks any node whether that user is online. While all "
-        "nodes are connected, they agree on who is online within two broadcast periods of the last "
-        "join or leave. Users of a crashed node are still shown as online until `downPeriod` has "
-        "passed.",
+        "Tracks which users are online through heartbeats and deltas, like Phoenix Tracker. An "
+        "update connects a user (the key) to a node, and a read asks any node whether that user is "
+        "online. While all nodes are connected, they agree on who is online within two broadcast "
+        "periods of the last join or leave. Users of a crashed node are still shown as online "
+        "until `downPeriod` has passed.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

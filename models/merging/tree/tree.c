@@ -234,11 +234,12 @@ const struct sq_model model_tree = {
     .name = "tree",
     .version = "1",
     .description =
-        "A configuration tree with transactions and watches, like Xen's store on Irmin. The first "
-        "node is the store, and each other node watches its own subtree. Acknowledged transactions "
-        "are durable, `strategy: merge` gives snapshot isolation, `strategy: test-and-set` gives "
-        "serializability, and watched changes are delivered at least once. Retried transactions "
-        "are not deduplicated, and a watcher may see only the newest of several changes.",
+        "A configuration tree with transactions and change notifications, like XenStore on Irmin. "
+        "The first node is the store, and each other node watches its own subtree. Acknowledged "
+        "transactions are durable, `strategy: merge` gives snapshot isolation, `strategy: "
+        "test-and-set` gives serializability, and watched changes are delivered at least once. "
+        "Retried transactions are not deduplicated, and a watcher may see only the newest of "
+        "several changes.",
     .options = options,
     .option_count = TREE_OPTION_COUNT,
     .boot = boot,
