@@ -144,6 +144,9 @@ struct causes causes_of_model(const struct spec_fleet *fleet, uint32_t service, 
     const bool has_failover = own.failover_ns > 0;
     one.services = &own;
     one.service_count = 1;
+    if (one.correlation > 0) {
+        return causes; /* a pairwise correlation belongs to no single kind of failure */
+    }
     if (!has_failover && one.groups[0].count == 0 && one.shock_share == 0 &&
         one.maintenance_every_ns == 0) {
         add(&causes, CAUSE_NODES, NULL, 1);

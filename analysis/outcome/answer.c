@@ -245,7 +245,9 @@ static void say_results(struct answering *answering, const struct outcome_claim 
         }
         return;
     }
-    if (!has_finding) {
+    if (has_finding) {
+        answer_known_bug(answering);
+    } else {
         if (!answer_passed_checks(answering) && !has_no_success) {
             say_success(answering);
         }

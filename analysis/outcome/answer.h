@@ -64,6 +64,7 @@ const struct check_phrases *check_phrases_find(const char *name);
 bool answer_availability(struct answering *answering);
 bool answer_recovery(struct answering *answering);
 bool answer_failed_checks(struct answering *answering);
+bool answer_known_bug(struct answering *answering);
 bool answer_passed_checks(struct answering *answering);
 /* answer_status.c: states a claim that did not pass. */
 void answer_claim(struct answering *answering, const struct outcome_claim *claim);

@@ -109,7 +109,8 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
     } else if (row->cause_count > 1) {
         answer_say(answering, "The largest cause is %s (%.0f%%)", cause->title, 100 * cause->share);
     }
-    if (extremes->best != row) {
+    /* A loose upper bound does not show that its row is better. */
+    if (extremes->best != row && extremes->best->seconds.value < row->seconds.value) {
         answer_say(answering, "The best case is %s: %s",
                    subject_of(arena, extremes->best, extremes->has_services),
                    amount_of(arena, extremes->best, ""));

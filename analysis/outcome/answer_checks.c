@@ -191,7 +191,7 @@ bool answer_failed_checks(struct answering *answering)
 static const struct outcome_claim *passed_claim(const struct outcome *outcome,
                                                 const struct outcome_check *check)
 {
-    const bool is_clean = check->violated + check->known + check->unknown == 0;
+    const bool is_clean = check->violated + check->known + check->unknown + check->idle == 0;
     for (uint32_t i = 0; i < outcome->claim_count && is_clean && check->runs == outcome->runs;
          i++) {
         const struct outcome_claim *claim = &outcome->claims[i];
@@ -223,7 +223,7 @@ static const char *conditions_of(struct answering *answering)
                               faults);
 }
 
-static bool say_known_bug(struct answering *answering)
+bool answer_known_bug(struct answering *answering)
 {
     const struct outcome *outcome = answering->outcome;
     for (uint32_t i = 0; i < outcome->check_count; i++) {
@@ -245,7 +245,7 @@ bool answer_passed_checks(struct answering *answering)
     const char **phrases =
         arena_alloc_array(answering->arena, outcome->check_count, sizeof(*phrases));
     uint32_t count = 0;
-    const bool has_known_bug = say_known_bug(answering);
+    const bool has_known_bug = answer_known_bug(answering);
     for (uint32_t i = 0; i < outcome->check_count; i++) {
         const struct outcome_claim *claim = passed_claim(outcome, &outcome->checks[i]);
         if (claim == NULL) {

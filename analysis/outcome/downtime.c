@@ -155,6 +155,10 @@ static struct causes find_causes(const struct judging *judging, const struct spe
         row->cause_note = "Causes are not computed where no outage was observed.";
         return (struct causes){0};
     }
+    if (fleet->correlation > 0) {
+        row->cause_note = "Causes are not computed with 'correlation'.";
+        return (struct causes){0};
+    }
     const bool is_exact = estimate_is_exact(row->sums->method);
     const struct causes causes =
         causes_of_model(fleet, service, is_exact ? row->estimate.unavailability : (double)NAN);
@@ -209,7 +213,27 @@ static bool has_downtime(const struct asked_cell *cell)
     return cell->spec->fleet.is_asked && !cell->spec->fleet.placement.is_asked;
 }
 
-/* Do cells with the same replica count differ in this axis of the sweep? */
+/* True if a setting may vary with the replica count without changing the system: it is the count,
+ * names the service, or only evaluates the result. */
+static bool follows_count(const char *set)
+{
+    static const char *const patterns[] = {"system.nodes=*",
+                                           "system.groups*.nodes=*",
+                                           "availability.machines=*",
+                                           "availability.each=*",
+                                           "availability.services*",
+                                           "thresholds*",
+                                           "expect*",
+                                           "labels*"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(patterns); i++) {
+        if (text_glob(patterns[i], set)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Does this axis of the sweep change more than the replica count? */
 static bool is_variant_axis(const struct asked *asked, uint32_t axis)
 {
     const char *first[FLEET_MACHINES + 1] = {NULL};
@@ -218,7 +242,8 @@ static bool is_variant_axis(const struct asked *asked, uint32_t axis)
         if (!has_downtime(cell) || axis >= cell->set_count) {
             continue;
         }
-        const char **known = &first[cell->spec->fleet.machines];
+        const char **known =
+            &first[follows_count(cell->sets[axis]) ? cell->spec->fleet.machines : 0];
         if (*known != NULL && strcmp(*known, cell->sets[axis]) != 0) {
             return true;
         }

@@ -56,6 +56,10 @@ expect 0 'service writes' 'best case is' -- squall run zones.yaml --out failover
     --set 'availability.services=[{name: ideal}, {name: writes, failover: 10s}]'
 holds 'failover costs its rate times its length' python3 known.py failover.json \
     'near(causes(rows[3])["failover"], (365.25 / 90 + 1) * 10, 0.01) and rows[3]["gain"]["from_cell"] == 0'
+# A setting that is zipped with the count is named, and its effect is not a gain from replicas.
+{ sed '/^sweep:/,/^[a-z]/{/^sweep:/d;/^ /d}' zones.yaml; echo 'sweep: {system.nodes: [3, 5], availability.mttr: [4h, 1h]}'
+    echo 'zip: {both: [system.nodes, availability.mttr]}'; } >zipped.yaml
+expect 0 '5 replicas \(mttr=1h\)' '!GAIN FROM' -- squall run zipped.yaml --out zipped
 # With one node, correlated failures are exactly their percentage of the failures.
 scenario one.yaml <<'END'
 system: {model: server, nodes: 1}
@@ -64,6 +68,8 @@ seeds: 1
 END
 expect 0 '1 replica: 30 minutes of downtime' '22.50 min \(75%\) +7.50 min \(25%\)' -- squall run one.yaml
 expect 0 'Causes are not computed' -- squall run one.yaml --out planned --set 'availability.maintenance={every: 1y, duration: 1h}'
+expect 0 'Causes are not computed' -- squall run one.yaml --out pairwise --set system.nodes=3 \
+    --set 'availability={mttf: 99h, mttr: 1h, correlation: 5%}'
 expect 0 '95% CI: [0-9.]+ minutes less to [0-9.]+ minutes less' 'proportions of its exact model' -- \
     squall run zones.yaml --set availability.estimator=is --seed 1..2 --out sampled --format json=sampled.json
 holds 'the interval of a sampled gain contains the exact gain' python3 known.py sampled.json \
