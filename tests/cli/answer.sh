@@ -92,4 +92,27 @@ for format in junit tap tap13 json github markdown; do
 done
 expect 2 '^::error file=typo.yaml,line=7,' -- squall run typo.yaml --format github
 
+# A known bug is named beside the recovery verdict. Runs that did not exercise a check are not counted as its passes.
+scenario known.yaml <<'END'
+time: {warmup: 2s, limit: 20s}
+system: {model: sqlite-single, nodes: 1, options: {journal: wal, synchronous: normal}}
+load: {writes: {rate: 50/s, workload: {recordCount: 500}}}
+faults: [{name: blackout, kind: NodeChaos, action: power-loss, at: 6s, duration: 1s}]
+checks: [{always: {invariant: no-lost-acked-write}}]
+knownDefects: [{check: no-lost-acked-write, library: sqlite 3, reason: no sync}]
+metastability: {probe: none, within: 8s}
+seeds: 1..4
+END
+answers 0 'The system recovered .*\. Acknowledged writes were lost in [1-4] of 4 runs, which the scenario lists as a known bug\.' known.yaml
+scenario idle.yaml <<'END'
+time: {warmup: 4s, limit: 16s}
+system: {model: raft, nodes: 3}
+load: {writes: {rate: 20/s}}
+faults: [{name: cut, kind: NetworkChaos, action: partition, mode: one, at: 7s, duration: 1s}]
+checks: [{eventually: {predicate: goodput >= 0.5 * baseline, for: 1s, within: 6s}}]
+sweep: {system.nodes: [1, 3]}
+seeds: 1..2
+END
+expect 0 'not exercised in 1 of 2' '!recovered.* in 4 runs' -- squall run idle.yaml
+
 finish
