@@ -7,7 +7,7 @@
 #include "models/process/shm.h"
 #include "tests/unit/harness.h"
 
-#include <stdlib.h>
+#include <sys/mman.h>
 
 TEST(process, values_of_a_message_are_found_behind_any_others)
 {
@@ -40,7 +40,9 @@ TEST(process, what_is_no_json_has_no_values)
 
 TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
 {
-    struct shm *shm = calloc(1, sizeof(*shm));
+    struct shm *shm =
+        mmap(NULL, sizeof(*shm), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    REQUIRE(shm != MAP_FAILED);
     uint32_t turns[5] = {0};
     shm->threads = 5;
     shm->timer_ns = SHM_NEVER;
@@ -62,7 +64,7 @@ TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
     CHECK(turns[2] > 10);
     CHECK(turns[3] > 10);
     CHECK_EQUAL(turns[0] + turns[4], 0);
-    free(shm);
+    munmap(shm, sizeof(*shm));
 }
 
 TEST(process, each_protocol_has_the_name_of_its_row)
