@@ -692,9 +692,9 @@ exceptions:
   - keys: >-
       checks[].always.{sql,equals,atMost,atLeast,selector,every,afterRestart} knownDefects[].{check,library}
       client.{priority,retry.pushback*,retry.redirects,retry.budget.refund,retry.budget.tokenRatio}
-      client.circuitBreaker.slidingWindowType disk.*.sector system.host.cpu.perTimer
+      client.circuitBreaker.slidingWindowType disk.*.sector
     kinds: programs
-    reason: The test program has no database, timers or large writes, and does not shed load or redirect.
+    reason: The test program has no database or large writes, and does not shed load or redirect.
   - keys: >-
       model.raft*.installSnapshotTimeout model.server.limitMin network.links[].tcpRetries client.connection.timeout
       client.rateLimiter.beta expect.verdicts.share availability.episodes.{count,pilot} metastability.probe.to
