@@ -39,8 +39,8 @@ def members(value: Any) -> set[str]:
 
 def json_differences(document: Any) -> Iterator[str]:
     """The page for users explains every member."""
-    page = os.path.join(os.path.dirname(__file__), '../../docs/reference/output-formats.md')
-    with open(page, encoding='utf-8') as file:
+    path = os.path.join(os.path.dirname(__file__), '../../docs/reference/output-formats.md')
+    with open(path, encoding='utf-8') as file:
         page = file.read()
     for name in sorted(members(document)):
         if f'`{name}`' not in page:
