@@ -38,7 +38,7 @@ END
     # The value that the check misses: which event took it?
     lost=$(git -C clone tag -l --format='%(contents)' failure)
     key=$(echo "$lost" | sed -n 's/.* key \([0-9]*\): .*/\1/p')
-    value=$(echo "$lost" | sed -n 's/.* to \([0-9]*\) was acknowledged .*/\1/p')
+    value=$(echo "$lost" | sed -n 's/.* (value \([0-9]*\)) was acknowledged .*/\1/p')
     cat >holds.sh <<END
 [ "\$(od -An -tu8 -j$((key * 8)) -N8 disk/store | tr -d ' ')" -ge $value ]
 END
