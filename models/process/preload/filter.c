@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * The seccomp(2) filter. It allows the calls of the stub (trap.c), the PASSED rows of
- * syscalls.def and anonymous mmap(2). Every other call raises SIGSYS, whoever makes it. A program
+ * syscalls.def and anonymous mmap(2). Every other call raises SIGSYS, from any code. A program
  * cannot remove the filter. */
 #include "kernel.h"
 

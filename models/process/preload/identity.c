@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Process ids, groups, sessions and credentials. Every program runs as the unprivileged user
- * SHM_USER, whoever runs squall. */
+ * SHM_USER, for every host user. */
 #include "kernel.h"
 
 #include <linux/capability.h>
