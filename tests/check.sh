@@ -12,12 +12,7 @@ jobs=$(nproc)
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 log=$out/log
-# The package redis-server would start a service; its program is this one under another name.
-if ! command -v redis-server >/dev/null && redis=$(command -v redis-check-rdb); then
-    ln -s "$redis" "$out/redis-server"
-    PATH=$out:$PATH
-    export PATH
-fi
+PATH=$PATH:$PWD/build/servers/bin # of `make servers`
 # Campaigns that are meant to fail would annotate the job that runs the tests.
 unset GITHUB_ACTIONS
 

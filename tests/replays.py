@@ -82,9 +82,9 @@ def has_sweep(scenario: Path) -> bool:
 
 
 def shipped_sweeps() -> list[Path]:
-    """tests/soak.sh covers the tier `soak` and downtime-by-replica-count, which is slow even when shortened."""
+    """tests/soak.sh covers the servers, the tier `soak` and downtime-by-replica-count, which is slow even when shortened."""
     scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
-    scenarios = [path for path in scenarios if not path.is_symlink()]
+    scenarios = [path for path in scenarios if not path.is_symlink() and path.parent.name != "servers"]
     return [path for path in scenarios
             if has_sweep(path) and "tier: soak" not in path.read_text() and path.stem != "downtime-by-replica-count"]
 

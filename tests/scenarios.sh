@@ -13,6 +13,7 @@ failed=0
 for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; do
     [ ! -L "$scenario" ] || continue # the former name of another file
     ! grep -q '^labels:.*tier: soak' "$scenario" || continue
+    case $scenario in scenarios/servers/*) continue ;; esac # tests/servers.sh runs them
     programs=''
     if grep -q '^ *model: process' "$scenario"; then
         programs=--allow-processes

@@ -27,6 +27,7 @@ for scenario in scenarios/*/*.yaml; do
     scenarios/start/leader-crash.yaml) ;;
     # Arms that go on from a common past are what they are alone.
     scenarios/metastable/*) campaign "$scenario" --recheck 100 ;;
+    scenarios/servers/*) campaign "$scenario" --allow-processes ;;
     *) campaign "$scenario" ;;
     esac
 done

@@ -3,7 +3,7 @@
  * Resolves a command to an executable, and checks that the library can be preloaded into it. The
  * interpreter of a script is resolved here and not by env(1), because programs may not call
  * execve(2). */
-#include "process.h"
+#include "requires.h"
 
 #include <elf.h>
 #include <fcntl.h>
@@ -14,32 +14,6 @@
 
 #define WORDS_MAX   4
 #define NOTES_BYTES 1024
-
-static bool find_below(const char *folders, const char *name, char path[PATH_SIZE])
-{
-    for (const char *folder = folders; folder != NULL && *folder != '\0';) {
-        const int size = (int)strcspn(folder, ":");
-        const int length = snprintf(path, PATH_SIZE, "%.*s/%s", size, folder, name);
-        if (folder[0] == '/' && length < PATH_SIZE && access(path, X_OK) == 0) {
-            return true;
-        }
-        folder += size + (folder[size] == ':' ? 1 : 0);
-    }
-    return false;
-}
-
-/* PATH is searched last. Its entries before the system directories often hold wrapper scripts,
- * which would need execve(2). */
-static bool find_file(const char *name, char path[PATH_SIZE])
-{
-    static const char usual[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    struct stat status;
-    const bool is_found =
-        strchr(name, '/') != NULL
-            ? snprintf(path, PATH_SIZE, "%s", name) < PATH_SIZE && access(path, X_OK) == 0
-            : find_below(usual, name, path) || find_below(getenv("PATH"), name, path);
-    return is_found && stat(path, &status) == 0 && S_ISREG(status.st_mode);
-}
 
 /* Go's linker writes an ELF note named "Go". An external linker may add other notes to the
  * segment. */
@@ -130,7 +104,7 @@ const char *executable_find(const char *name, struct executable *program)
     while (program->word_count < WORDS_MAX - 1) {
         char line[PATH_SIZE] = "";
         char *argument = line;
-        if (!find_file(wanted, program->path)) {
+        if (!requires_find_program(wanted, program->path)) {
             snprintf(reason, sizeof(reason),
                      "command: the program '%s' was not found, or is not executable", wanted);
             return reason;

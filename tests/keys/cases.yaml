@@ -663,6 +663,7 @@ contexts:
   - {keys: model.process.command, values: [[./node, more]]}
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
+  - {keys: model.process.requires, values: [{sh: dash}]}
   - {keys: model.process.files, values: [{log: more}]}
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
   - {keys: model.process.tell, values: [[PING]]}
@@ -676,6 +677,9 @@ exceptions:
     reason: The only possible value is the default.
   - keys: "baseline.*"
     reason: They apply only with --baseline, which is no key.
+  - keys: "model.process.requires"
+    kinds: anywhere
+    reason: It only refuses a scenario whose programs are missing, as tests/cli/requires.sh tests.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.
   - keys: "client.{lateAnswers,dropped}"

@@ -1,0 +1,47 @@
+#!/bin/sh
+# Provides the servers of scenarios/servers/ without starting or enabling a service.
+# Debian's server packages are unpacked into DIRECTORY, not installed. Their programs are linked in DIRECTORY/bin.
+#   servers.sh DIRECTORY
+set -eu
+deps=$(cd "$(dirname "$0")" && pwd)/deps.sh
+mkdir -p "$1/bin"
+cd "$1"
+
+# None of these packages has a daemon.
+"$deps" redis-tools etcd-client libzookeeper-java default-jre-headless openssl tzdata \
+    python3 python3-redis python3-psycopg2 python3-kazoo
+
+# unpack PACKAGE: also installs the libraries that it needs. PostgreSQL loads LLVM only to compile expensive queries.
+unpack()
+{
+    [ "$(dpkg-query -W -f '${Status}' "$1" 2>/dev/null)" != 'install ok installed' ] || return 0
+    [ ! -e "$1.unpacked" ] || return 0
+    echo "unpacking: $1"
+    if ! apt-get download -qq "$1" 2>download.log; then
+        if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo apt-get update -qq; fi
+        apt-get download -qq "$1"
+    fi
+    dpkg-deb -f "$1"_*.deb Depends | tr , '\n' | awk '$1 ~ /^(lib|zlib)/ && $1 !~ /^libllvm/ { print $1 }' | xargs "$deps"
+    dpkg-deb -x "$1"_*.deb root
+    rm "$1"_*.deb download.log
+    touch "$1.unpacked"
+}
+
+postgresql=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
+for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server; do
+    unpack "$package"
+done
+for program in root/usr/bin/* root/usr/sbin/* root/usr/lib/postgresql/*/bin/*; do
+    [ ! -f "$program" ] || ln -sf "../$program" bin/
+done
+# redis-tools contains the server under another name.
+[ -e /usr/bin/redis-server ] || ln -sf /usr/bin/redis-check-rdb bin/redis-server
+
+# Two scenarios need an etcd that is older than Debian's.
+if [ ! -e bin/etcd-3.4.16 ]; then
+    if command -v micromamba >/dev/null && micromamba create -y -q -p "$PWD/conda" -c conda-forge etcd=3.4.16 >conda.log 2>&1; then
+        ln -sf ../conda/bin/etcd bin/etcd-3.4.16
+    else
+        echo 'etcd 3.4.16 is unavailable: it needs micromamba and conda-forge'
+    fi
+fi

@@ -1,0 +1,32 @@
+#!/bin/sh
+# The option `requires` of programs.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+mkdir links tools
+printf '#!/bin/sh\n' >tools/my-server
+chmod +x tools/my-server
+ln -s ../tools/my-server links/my-server
+cat >show.py <<'END'
+import os, sys
+sys.exit("PATH is " + os.environ["PATH"].split(":/bin")[-1])
+END
+scenario needs.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 1
+  options:
+    command: [python3, ./show.py]
+    protocol: none
+    requires: {my-server: the package my-servers, /usr/lib: base-files}
+checks:
+  - always: {invariant: process.runs}
+seeds: 1
+END
+expect 2 'my-server is not installed. Install the package my-servers' -- squall run needs.yaml --allow-processes
+PATH=$PATH:$work/links
+expect 1 "PATH is :$work/links:$work/tools" -- squall run needs.yaml --allow-processes
+sed 's|/usr/lib:|/usr/lib/no-such-file:|' needs.yaml >file.yaml
+expect 2 '/usr/lib/no-such-file is not installed. Install base-files' -- squall run file.yaml --allow-processes
+finish
