@@ -8,6 +8,7 @@
 #include "sim/input/option.h"
 
 #include "sim/base/base.h"
+#include "sim/base/placeholder.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 
@@ -379,6 +380,59 @@ static void check_file_names(const struct subject *subject)
     }
 }
 
+/* ------------------------------------------------------------------------- placeholders */
+
+/* Checks the scalars in and below `node`. The YAML parser limits the depth. */
+static void check_placeholders_in(const struct subject *subject,
+                                  const struct placeholder_scope *scope,
+                                  const struct yaml_node *node)
+{
+    const char *option = subject->group->model->options[subject->option].name;
+    struct diag *diag = subject->build->diag;
+    struct placeholder_report report = {0};
+    struct text expanded;
+    for (uint32_t i = 0; node->kind != YAML_SCALAR && i < node->count; i++) {
+        if (node->kind == YAML_MAPPING) {
+            check_placeholders_in(subject, scope, node->keys[i]);
+        }
+        check_placeholders_in(subject, scope, node->items[i]);
+    }
+    text_init(&expanded);
+    placeholder_expand(node->kind == YAML_SCALAR ? node->text : "", scope, &expanded, &report);
+    text_release(&expanded);
+    if (report.error[0] != '\0') {
+        diag_error(diag, node->place, 1, "%s: %s", option, report.error);
+    } else if (report.warning[0] != '\0') {
+        diag_warn(diag, node->place, 1, "%s: %s", option, report.warning);
+    } else if (report.depends_on_node && strcmp(option, "setup") == 0) {
+        diag_error(diag, node->place, 1,
+                   "setup: this placeholder differs between nodes, but setup runs once for all "
+                   "nodes; move the step to 'command' or 'files'");
+    }
+}
+
+static void check_placeholders(const struct subject *subject)
+{
+    struct build *build = subject->build;
+    const struct run_spec *spec = build->spec;
+    const struct sq_model *model = subject->group->model;
+    const struct yaml_node *node = view_node(subject->view, model->options[subject->option].name);
+    if (node == NULL || build->diag->ignores_demands || build->catalog->is_program == NULL ||
+        !build->catalog->is_program(model)) {
+        return;
+    }
+    struct placeholder_group *groups =
+        arena_alloc_array(build->arena, spec->group_count, sizeof(*groups));
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        groups[i] = (struct placeholder_group){group->name != NULL ? group->name : "", group->first,
+                                               group->count};
+    }
+    const struct placeholder_scope scope = {groups, spec->group_count,
+                                            (uint32_t)(subject->group - spec->groups), 0};
+    check_placeholders_in(subject, &scope, node);
+}
+
 void option_check(struct build *build, struct view view, const struct spec_group *group)
 {
     const struct sq_model *model = group->model;
@@ -396,6 +450,7 @@ void option_check(struct build *build, struct view view, const struct spec_group
         check_ranges(&subject);
         check_effect(&subject);
         check_file_names(&subject);
+        check_placeholders(&subject);
         if (model->options[index].type == SQ_OPTION_GROUP) {
             check_target(&subject);
         }
