@@ -3,7 +3,9 @@
  * Reports what the library saw a program do outside the simulation: refused calls and input
  * files. Also reports host errors and failed assertions. */
 #include "process.h"
+#include "../../sim/host/program.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -23,6 +25,42 @@ static const struct {
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
 };
+
+/* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
+static sq_node find_node(const struct sq_env *env, const char *target)
+{
+    char host[SHM_NAME];
+    struct in_addr address;
+    (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target, ":"), target);
+    const bool is_numeric = inet_pton(AF_INET, host, &address) == 1;
+    for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
+        if (is_numeric ? ntohl(address.s_addr) == SHM_NODES + node
+                       : strcmp(host, program_node_name(env, node)) == 0) {
+            return node;
+        }
+    }
+    return SQ_NODE_NONE;
+}
+
+static void note_unreachable(struct sq_env *env, uint32_t reason, const char *target)
+{
+    const sq_node node = find_node(env, target);
+    const char *model = node != SQ_NODE_NONE ? program_other_model(env, node) : NULL;
+    char text[SHM_NAME + 160];
+    if (model != NULL) {
+        (void)snprintf(text, sizeof(text),
+                       "node `%s` has the model `%s`, and programs can reach only programs",
+                       program_node_name(env, node), model);
+    } else if (reason == REFUSAL_CONNECT) {
+        (void)snprintf(text, sizeof(text), "address `%s` is not a node", target);
+    } else {
+        (void)snprintf(text, sizeof(text), "host `%s` is unknown%s", target,
+                       reason == REFUSAL_RESOLVE ? " to gethostbyname" : "");
+    }
+    env->trace->note(
+        env, reason == REFUSAL_CONNECT ? SQ_NOTE_REFUSED_CONNECTION : SQ_NOTE_REFUSED_LOOKUP,
+        target, text);
+}
 
 void note_refusal(struct process *process, const struct shm_record *record, const char *data)
 {
@@ -49,13 +87,8 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     if (reason == REFUSAL_PARSE || (reason == REFUSAL_LOOKUP && argument[0] == '\0')) {
         return; /* these fail on a real machine too */
     }
-    if (reason == REFUSAL_CONNECT) {
-        (void)snprintf(text, sizeof(text), "address `%s` is not a node of its group", argument);
-        env->trace->note(env, SQ_NOTE_REFUSED_CONNECTION, argument, text);
-    } else if (reason == REFUSAL_LOOKUP || reason == REFUSAL_RESOLVE) {
-        (void)snprintf(text, sizeof(text), "host `%s` is unknown%s", argument,
-                       reason == REFUSAL_RESOLVE ? " to gethostbyname" : "");
-        env->trace->note(env, SQ_NOTE_REFUSED_LOOKUP, argument, text);
+    if (reason == REFUSAL_CONNECT || reason == REFUSAL_LOOKUP || reason == REFUSAL_RESOLVE) {
+        note_unreachable(env, reason, argument);
     } else {
         (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
         (void)snprintf(text, sizeof(text), "first for `%s`", argument);

@@ -11,5 +11,9 @@
 bool program_charge_cpu(struct sq_env *env, int64_t ns);
 /* How often the node has been paused in this run. */
 uint32_t program_pauses(struct sq_env *env);
+/* The name of any node of the system; NULL: there is no such node. */
+const char *program_node_name(const struct sq_env *env, sq_node node);
+/* The model of a node that runs no program; NULL: it runs one. */
+const char *program_other_model(const struct sq_env *env, sq_node node);
 
 #endif

@@ -292,7 +292,10 @@ void no_effect_check_groups(struct build *build)
         const struct build_entry *entry = &build->entries[index];
         struct view group = view_item(system, "groups", index);
         struct diag_thing *outer = diag_begin(build->diag, group.node->place);
-        if (spec->load_count > 0 && spec->groups[entry->first].client_count == 0 &&
+        /* Programs call each other over sockets, which the scenario does not show. */
+        const bool is_program = build->catalog->is_program != NULL &&
+                                build->catalog->is_program(spec->groups[entry->first].model);
+        if (spec->load_count > 0 && spec->groups[entry->first].client_count == 0 && !is_program &&
             !is_called(spec, entry, false)) {
             build_report(build, group, "name", diag_demand, "no load or group calls the group '%s'",
                          entry->name);

@@ -112,7 +112,7 @@ int own_getaddrinfo(const char *restrict name, const char *restrict service,
     asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
     const char *node = shm->names;
     for (uint32_t i = 0; i < shm->nodes; i++, node += strlen(node) + 1) {
-        if (strcmp(name, node) == 0) {
+        if (node[0] != '\0' && strcmp(name, node) == 0) {
             const uint32_t number = shm->first + i;
             snprintf(address, sizeof(address), "10.%u.%u.%u", number >> 16 & 255, number >> 8 & 255,
                      number & 255);

@@ -176,7 +176,7 @@ static long refuse_address(uint32_t address, uint32_t port)
 
 static bool is_node(uint32_t address)
 {
-    return address - shm->first < shm->nodes;
+    return shm_node_name(shm, address) != NULL;
 }
 
 /* Makes the socket unconnected, so that it can connect or listen again. */

@@ -11,6 +11,7 @@
  * replies to the client. That reply is routed back through the node that received the request. */
 #include "json.h"
 #include "maelstrom.h"
+#include "../../../sim/host/program.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -95,6 +96,12 @@ static void write_message(struct process *process, uint64_t id, const char *body
     write_line(process, line, (size_t)length);
 }
 
+/* Maelstrom nodes know only their own group. */
+static const char *member_name(const struct sq_env *env, uint32_t index)
+{
+    return program_node_name(env, env->group_first + index);
+}
+
 /* Maelstrom's grid is the smallest square that holds all nodes, filled row by row. */
 static bool are_neighbors(const struct process *process, uint32_t one, uint32_t other)
 {
@@ -104,7 +111,7 @@ static bool are_neighbors(const struct process *process, uint32_t one, uint32_t 
     if (process->env->options[OPTION_TOPOLOGY].number == TOPOLOGY_TOTAL) {
         return one != other;
     }
-    while (side * side < process->shm->nodes) {
+    while (side * side < process->env->group_size) {
         side++;
     }
     return high - low == side || (high - low == 1 && high % side != 0);
@@ -113,9 +120,9 @@ static bool are_neighbors(const struct process *process, uint32_t one, uint32_t 
 /* Appends the names of the neighbors of a node, or of all nodes for SQ_NODE_NONE. */
 static int add_names(const struct process *process, char *text, size_t room, sq_node node)
 {
-    const char *name = process->shm->names;
     int length = 0;
-    for (uint32_t i = 0; i < process->shm->nodes; i++, name += strlen(name) + 1) {
+    for (uint32_t i = 0; i < process->env->group_size; i++) {
+        const char *name = member_name(process->env, i);
         if ((node == SQ_NODE_NONE || are_neighbors(process, node, i)) &&
             (size_t)length + strlen(name) + 4 < room) {
             length += snprintf(text + length, room - (size_t)length, "%s\"%s\"",
@@ -152,14 +159,13 @@ void maelstrom_greet(struct process *process)
 static void tell_topology(struct process *process)
 {
     static char body[BODY_SIZE];
-    const struct shm *shm = process->shm;
-    const char *name = shm->names;
+    const struct sq_env *env = process->env;
     int at = snprintf(body, sizeof(body), "\"type\":\"topology\",\"topology\":{");
-    for (uint32_t i = 0; i < shm->nodes && (size_t)at + 256 < sizeof(body); i++) {
+    for (uint32_t i = 0; i < env->group_size && (size_t)at + 256 < sizeof(body); i++) {
+        const char *name = member_name(env, i);
         at += snprintf(body + at, sizeof(body) - (size_t)at, "%s\"%s\":[", i > 0 ? "," : "", name);
         at += add_names(process, body + at, sizeof(body) - (size_t)at - 4, i);
         at += snprintf(body + at, sizeof(body) - (size_t)at, "]");
-        name += strlen(name) + 1;
     }
     snprintf(body + at, sizeof(body) - (size_t)at, "}");
     write_message(process, TOPOLOGY_ID, body);
@@ -604,10 +610,9 @@ static void note_undelivered(struct sq_env *env, const char *to, const char *lin
 static void hear_line(struct process *process, const char *line, size_t size)
 {
     const char *to = json_find(line, "dest");
-    const char *name = process->shm->names;
     struct sq_env *env = process->env;
-    for (uint32_t i = 0; i < process->shm->nodes; i++, name += strlen(name) + 1) {
-        if (json_is(to, name)) {
+    for (uint32_t i = 0; i < env->group_size; i++) {
+        if (json_is(to, member_name(env, i))) {
             env->net->send(env, env->group_first + i, &(struct sq_buffer){line, size}, 1);
             return;
         }
