@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
- * and the console, which carries a protocol over standard input and output. */
+ * and consoles, which connect standard streams to squall. The `object` of an input is its socket.
+ * The `state` of a spawned process's output is its pid and the number of the stream. */
 #include "queue.h"
 
 #include <fcntl.h>
@@ -44,14 +45,18 @@ static long discard(struct shm_description *description, const struct fd_io *io)
 
 static long write_records(struct shm_description *description, const struct fd_io *io)
 {
-    const uint32_t kind = description->kind == FD_LOG ? RECORD_LOG : (uint32_t)RECORD_SEND;
+    struct shm_record record = {.kind = description->kind == FD_LOG ? RECORD_LOG : RECORD_OUTPUT,
+                                .socket = (uint32_t)description->state[0],
+                                .word = (uint32_t)description->state[1]};
+    if (description->kind == FD_CONSOLE && description->state[0] == 0) {
+        record.kind = RECORD_SEND;
+    }
     size_t left = io->size;
     for (int i = 0; i < io->count; i++) {
         const size_t length = io->parts[i].iov_len < left ? io->parts[i].iov_len : left;
         for (size_t done = 0; done < length; done += RECORD_MAX) {
-            const size_t size = length - done < RECORD_MAX ? length - done : RECORD_MAX;
-            outbox_add(&(struct shm_record){.kind = kind, .size = (uint32_t)size},
-                       (const char *)io->parts[i].iov_base + done);
+            record.size = length - done < RECORD_MAX ? (uint32_t)(length - done) : RECORD_MAX;
+            outbox_add(&record, (const char *)io->parts[i].iov_base + done);
         }
         left -= length;
     }
@@ -96,8 +101,9 @@ const struct fd_ops log_ops = {.read = read_nothing,
 
 static long read_console(struct shm_description *description, const struct fd_io *io)
 {
-    struct shm_queue *queue = &shm->net.socket[0].queue;
-    while (queue->size == 0 && io->size > 0) {
+    struct shm_socket *socket = &shm->net.socket[description->object];
+    struct shm_queue *queue = &socket->queue;
+    while (queue->size == 0 && io->size > 0 && !socket->is_ended) {
         const long error = fd_wait(description, fd_deadline(description, io));
         if (error != 0) {
             return error;
@@ -111,7 +117,8 @@ static uint32_t poll_console(struct shm_description *description)
     if ((description->flags & O_ACCMODE) == O_WRONLY) {
         return POLLOUT | POLLWRNORM;
     }
-    return shm_unread(&shm->net.socket[0]) > 0 ? POLLIN | POLLRDNORM : 0;
+    const struct shm_socket *socket = &shm->net.socket[description->object];
+    return (shm_unread(socket) > 0 ? POLLIN | POLLRDNORM : 0) | (socket->is_ended ? POLLHUP : 0);
 }
 
 static long stat_console(struct shm_description *description, struct stat *status)
@@ -127,13 +134,15 @@ static long ioctl_console(struct shm_description *description, const long *arg)
         return FD_UNHANDLED;
     }
     const bool is_input = (description->flags & O_ACCMODE) == O_RDONLY;
-    *POINTER(int, arg[2]) = is_input ? (int)shm_unread(&shm->net.socket[0]) : 0;
+    *POINTER(int, arg[2]) = is_input ? (int)shm_unread(&shm->net.socket[description->object]) : 0;
     return 0;
 }
 
 static void close_console(struct shm_description *description)
 {
-    if (shm->net.socket[0].description == fd_index(description)) {
+    if (description->object != 0) {
+        shm_socket_free(shm, description->object);
+    } else if (shm->net.socket[0].description == fd_index(description)) {
         shm->net.socket[0].description = 0;
     }
 }

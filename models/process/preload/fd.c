@@ -242,17 +242,33 @@ long fd_close(long file)
 
 /* ----------------------------------------------------------------------------------- processes */
 
+static void begin_output(long file, bool is_captured)
+{
+    const uint64_t pid = (uint64_t)task_pid(process_self());
+    fd_adopt(file, is_captured ? &(struct shm_description){.kind = FD_CONSOLE,
+                                                           .flags = O_WRONLY,
+                                                           .state = {pid, (uint64_t)file}}
+                               : &(struct shm_description){.kind = FD_LOG, .flags = O_RDWR});
+}
+
 void fd_begin(void)
 {
-    if (shm->has_console != 0) {
-        fd_adopt(0, &(struct shm_description){.kind = FD_CONSOLE, .flags = O_RDONLY});
-        fd_adopt(1, &(struct shm_description){.kind = FD_CONSOLE, .flags = O_WRONLY});
-        shm->net.socket[0].description = fd_index(fd_peek(0));
+    const struct shm_process *process = &shm->process[process_self()];
+    const uint32_t input = process->streams.input;
+    const bool has_console = shm->has_console != 0 && process->pid == SHM_FIRST_PID;
+    if (has_console || input != 0) {
+        fd_adopt(0,
+                 &(struct shm_description){.kind = FD_CONSOLE, .flags = O_RDONLY, .object = input});
+        shm->net.socket[input].description = fd_index(fd_peek(0));
     } else {
         fd_adopt(0, &(struct shm_description){.kind = FD_EMPTY, .flags = O_RDWR});
-        fd_adopt(1, &(struct shm_description){.kind = FD_LOG, .flags = O_RDWR});
     }
-    fd_adopt(2, &(struct shm_description){.kind = FD_LOG, .flags = O_RDWR});
+    if (has_console) {
+        fd_adopt(1, &(struct shm_description){.kind = FD_CONSOLE, .flags = O_WRONLY});
+    } else {
+        begin_output(1, process->streams.has_stdout);
+    }
+    begin_output(2, process->streams.has_stderr);
 }
 
 void fd_fork(uint32_t parent, uint32_t child)

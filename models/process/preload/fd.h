@@ -131,7 +131,7 @@ int64_t fd_deadline(const struct shm_description *description, const struct fd_i
 
 /* ----------------------------------------------------------------------------------- processes */
 
-/* Creates the table of the first process, with descriptors 0 to 2. */
+/* Creates the table of a process that squall has started, with descriptors 0 to 2. */
 void fd_begin(void);
 /* Copies a table for a new process. The arguments are process indexes (process_self). Call it
  * directly before the real fork, without passing the turn in between. */

@@ -46,7 +46,7 @@ static inline struct shm_process *own_process(void)
 /* -------------------------------------------------------------------------- trap.c and filter.c */
 
 /* Maps the stub, and installs the signal handlers of the library. False: it failed. */
-bool trap_begin(void);
+bool trap_begin(uint32_t slot);
 /* Makes a system call outside the stub, so that the filter traps it. */
 long trap_syscall(long number, const struct syscall_args *args);
 /* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
