@@ -12,31 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define WORDS_MAX   4
-#define NOTES_BYTES 1024
-
-/* Go's linker writes an ELF note named "Go". An external linker may add other notes to the
- * segment. */
-static bool is_of_go(int file, const Elf64_Phdr *segment)
-{
-    const size_t step = segment->p_align == 8 ? 8 : 4;
-    char notes[NOTES_BYTES];
-    const ssize_t size = pread(file, notes, sizeof(notes), (off_t)segment->p_offset);
-    const size_t end = size < 0                           ? 0
-                       : (size_t)size < segment->p_filesz ? (size_t)size
-                                                          : segment->p_filesz;
-    size_t at = 0;
-    while (at + sizeof(Elf64_Nhdr) + 3 <= end) {
-        Elf64_Nhdr note;
-        memcpy(&note, notes + at, sizeof(note));
-        if (note.n_namesz >= 3 && memcmp(notes + at + sizeof(note), "Go", 3) == 0) {
-            return true;
-        }
-        at = (at + sizeof(note) + note.n_namesz + step - 1) / step * step;
-        at = (at + note.n_descsz + step - 1) / step * step;
-    }
-    return false;
-}
+#define WORDS_MAX 4
 
 /* Checks the program headers. Returns NULL, or the reason why the program cannot run. */
 static const char *look_at_segments(int file, const Elf64_Ehdr *header)
@@ -49,9 +25,6 @@ static const char *look_at_segments(int file, const Elf64_Ehdr *header)
             return "is not a valid ELF executable";
         }
         has_interpreter = has_interpreter || segment.p_type == PT_INTERP;
-        if (segment.p_type == PT_NOTE && is_of_go(file, &segment)) {
-            return "is a Go program; squall does not support those, because they bypass libc";
-        }
     }
     return has_interpreter ? NULL
                            : "is linked statically, so squall cannot load its library into it";

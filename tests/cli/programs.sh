@@ -71,13 +71,7 @@ expect 0 'valid' -- squall check ticking.yaml
 expect 0 'same [0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
 expect 2 "still' is linked statically, so squall cannot load its library into it" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./still]'
-cat >going.c <<'END'
-__asm__(".section .note.go.buildid,\"a\",@note\n.long 4, 4, 4\n.asciz \"Go\"\n.balign 4\n.long 0\n.text");
-int main(void) { return 0; }
-END
-cc -o going going.c && cp "ticking$$" somebodys && chmod u+s somebodys
-expect 2 "going' is a Go program; squall does not support those" -- \
-    squall replay ticking.yaml --allow-processes --set 'system.options.command=[./going]'
+cp "ticking$$" somebodys && chmod u+s somebodys
 expect 2 "somebodys' runs as another user \(setuid\)" -- \
     squall replay ticking.yaml --allow-processes --set 'system.options.command=[./somebodys]'
 # What servers wait for besides data, and what they may learn and change.
