@@ -626,7 +626,7 @@ static void check_steps(struct build *build, struct view view, const struct spec
         uint32_t bit;
     } steps[] = {
 #define STEP(code, number, name) {name, UINT32_C(1) << (number)},
-        SQ_STEP_MAP(STEP)
+        SPEC_STEP_MAP(STEP)
 #undef STEP
     };
     const uint32_t group = load->client.target_group;

@@ -217,6 +217,8 @@ struct spec_load {
     bool is_trigger;      /* of the four arms: the control arm does without it */
     uint32_t region;      /* where its clients stand: index + 1; 0 = nowhere */
     struct spec_client client;
+    struct spec_watch watch;
+    struct spec_lock lock;
 };
 
 /* Does a user wait for an answer before the next operation? */

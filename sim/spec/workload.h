@@ -46,7 +46,9 @@ static inline const struct spec_workload_row *spec_workload_row_of(enum spec_wor
 /* The step kinds that the workload uses, as bits 1 << SQ_STEP_...; 0: only reads and updates. */
 static inline uint32_t spec_workload_steps(enum spec_workload type)
 {
-    uint32_t steps = 0;
+    uint32_t steps = type == SPEC_WORKLOAD_WATCH  ? SQ_REVISION_STEPS
+                     : type == SPEC_WORKLOAD_LOCK ? SQ_LEASE_STEPS
+                                                  : 0;
     for (uint64_t key = 0; key < SPEC_WORKLOAD_PARTS; key++) {
         const struct spec_workload_row *row = spec_workload_row_of(type, key);
         steps |= UINT32_C(1) << row->read | UINT32_C(1) << row->update | UINT32_C(1) << row->other;
@@ -59,5 +61,47 @@ static inline bool spec_workload_is_transaction(enum spec_workload type)
 {
     return type == SPEC_WORKLOAD_LIST_APPEND || type == SPEC_WORKLOAD_RW_REGISTER;
 }
+
+/* True for the workloads whose operations depend on earlier responses. */
+static inline bool spec_workload_is_coordination(enum spec_workload type)
+{
+    return type == SPEC_WORKLOAD_WATCH || type == SPEC_WORKLOAD_LOCK;
+}
+
+/* True for the steps of these workloads. */
+static inline bool spec_step_is_coordination(uint32_t kind)
+{
+    return kind < 32 && ((SQ_REVISION_STEPS | SQ_LEASE_STEPS) >> kind & 1) != 0;
+}
+
+/* Every kind of step, as in SQ_STEP_MAP. */
+#define SPEC_STEP_MAP(X) SQ_STEP_MAP(X) SQ_REVISION_STEP_MAP(X) SQ_LEASE_STEP_MAP(X)
+
+/* Settings of the workload `watch`. Proportions are out of 2^32. */
+struct spec_watch {
+    uint64_t poll_proportion;      /* of all operations: those of watchers */
+    uint64_t compact_proportion;   /* of all operations */
+    uint64_t at_delete_proportion; /* of compactions: at the revision of the latest delete */
+    uint64_t delete_proportion;    /* of changes */
+    uint64_t past_read_proportion; /* of reads */
+    uint64_t guarded_proportion;   /* of updates: they also read at a past revision */
+    uint64_t all_keys_proportion;  /* of watches, as are the next two */
+    uint64_t past_proportion;
+    uint64_t future_proportion;
+    uint64_t progress_proportion; /* of watch and poll operations */
+    int64_t duration_ns;          /* of a watch, with its resumptions */
+    uint32_t distance_max;        /* of a past or future revision from the latest */
+    uint32_t watcher_count;
+    uint32_t node; /* of the watches: index in the group + 1; 0: a random one each time */
+};
+
+/* Settings of the workload `lock`. */
+struct spec_lock {
+    int64_t ttl_ns;
+    int64_t hold_ns;
+    uint64_t pause_proportion; /* of holders, out of 2^32: they pause until the lease has expired */
+    uint32_t contender_count;
+    bool is_fenced;
+};
 
 #endif
