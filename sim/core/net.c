@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/core/rewind.h"
 #include "sim/core/tcp.h"
 
 #include <stdlib.h>
@@ -653,6 +654,21 @@ void net_renew_chance(struct net *net, uint64_t chance)
     size_t at = 0;
     for (struct link *link = next_link(net, &at); link != NULL; link = next_link(net, &at)) {
         renew_link(link, chance);
+    }
+}
+
+/* No load has started, so links to clients and the deadlines of requests need no change. */
+void net_rewind(struct net *net, int64_t ns)
+{
+    size_t at = 0;
+    for (struct link *link = next_link(net, &at); link != NULL; link = next_link(net, &at)) {
+        rewind_instant(&link->wire_free_ns, ns);
+        rewind_instant(&link->last_arrival_ns, ns);
+        for (uint32_t i = 0; i < link->departure_count; i++) {
+            const uint32_t index = (link->departure_first + i) % link->departure_capacity;
+            rewind_instant(&link->departures[index], ns);
+        }
+        tcp_rewind(link->tcp, ns);
     }
 }
 

@@ -32,6 +32,7 @@
 #include "sim/core/sched.h"
 
 #include "sim/base/base.h"
+#include "sim/core/rewind.h"
 
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -322,6 +323,28 @@ static bool key_settle(struct sched *sched, sched_key key)
     event->sequence = SEQUENCE_REARMED + rearm->sequence;
     sched_queue_push_late(sched->queue, sched_key_make(event->time_ns, rearm->sequence, slot));
     return false;
+}
+
+void sched_rewind(struct sched *sched, void (*visit)(struct sched_event *event, int64_t ns))
+{
+    const int64_t ns = sched->now_ns;
+    sched_queue_clear(sched->queue);
+    sched->now_ns = 0;
+    for (uint32_t slot = 1; slot < sched->slot_fresh; slot++) {
+        struct sched_event *event = &sched->events[slot];
+        if (event->sequence == 0) {
+            continue;
+        }
+        if (event->sequence > SEQUENCE_REARMED) {
+            rewind_instant(&sched->rearms[slot].deadline_ns, ns);
+        }
+        rewind_instant(&event->time_ns, ns);
+        ASSERT(event->time_ns >= 0);
+        sched_queue_push_late(
+            sched->queue,
+            sched_key_make(event->time_ns, event->sequence & SCHED_SEQUENCE_MAX, slot));
+        visit(event, ns);
+    }
 }
 
 const struct sched_event *sched_ahead(const struct sched *sched, uint32_t ahead)

@@ -43,6 +43,7 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
+#include "sim/core/rewind.h"
 #include "sim/core/world.h"
 
 #define TIMEOUT_FIRST_NS (1 * NS_PER_S)
@@ -639,6 +640,29 @@ void tcp_renew_chance(struct tcp *tcp, uint64_t chance)
 {
     for (; tcp != NULL; tcp = tcp->sibling) {
         rng_renew(&tcp->chance, chance);
+    }
+}
+
+void tcp_rewind(struct tcp *tcp, int64_t ns)
+{
+    for (; tcp != NULL; tcp = tcp->sibling) {
+        tcp->ticking_ns += ns;
+        rewind_instant(&tcp->timer_since_ns, ns);
+        rewind_instant(&tcp->progress_ns, ns);
+        rewind_instant(&tcp->resent_since_ns, ns);
+        rewind_instant(&tcp->timer_at_ns, ns);
+        rewind_instant(&tcp->last_ack_ns, ns);
+        for (struct packet *packet = tcp->first; packet != NULL; packet = packet->next) {
+            rewind_instant(&packet->acked_ns, ns);
+            packet->sent_ns -= packet->has_arrived ? ns : 0;
+        }
+    }
+}
+
+void tcp_rewind_event(struct sched_event *event, int64_t ns)
+{
+    if (event->fire == on_arrival) {
+        event->words[2] -= (uint64_t)ns;
     }
 }
 

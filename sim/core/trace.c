@@ -24,6 +24,7 @@ void trace_reset(struct trace *trace)
 {
     trace->digest = UINT64_C(0x5351554c); /* never 0 */
     trace->count = 0;
+    trace->is_starting = false;
 }
 
 void trace_sink_add(struct trace *trace, struct trace_sink *sink)
@@ -46,9 +47,11 @@ void trace_sink_remove(struct trace *trace, struct trace_sink *sink)
 void trace_tell(struct trace *trace, const struct trace_record *record)
 {
     const void *subject = trace->subject;
+    struct trace_record told = *record;
+    told.time_ns = trace->is_starting ? 0 : record->time_ns;
     trace->subject = NULL;
     for (struct trace_sink *sink = trace->sinks; sink != NULL; sink = sink->next) {
-        sink->on_record(sink, trace->count, record, subject);
+        sink->on_record(sink, trace->count, &told, subject);
     }
 }
 

@@ -85,6 +85,7 @@ struct trace {
     struct trace_sink *sinks;
     const void *subject; /* of the next record */
     bool is_detailed;    /* libraries are to tell what they do */
+    bool is_starting;    /* the run is in its startup phase, which sinks see at time 0 */
 };
 
 void trace_init(struct trace *trace);

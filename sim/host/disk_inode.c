@@ -362,13 +362,18 @@ struct disk_undo *disk_inode_last(const struct disk_inode *inode)
                                         inode->undo_last);
 }
 
+static const uint8_t *bytes_of(const struct disk_page *page)
+{
+    return page->shared != NULL ? page->shared : page->data;
+}
+
 void disk_inode_page_bytes(const struct disk_page *page, void *data, size_t at, size_t size)
 {
     size_t there = page == NULL ? 0 : page->there;
     there = there < at ? 0 : there - at;
     there = there < size ? there : size;
     if (there > 0) {
-        memcpy(data, page->data + at, there);
+        memcpy(data, bytes_of(page) + at, there);
     }
     memset((uint8_t *)data + there, 0, size - there);
 }
@@ -381,7 +386,7 @@ static struct disk_page *full_page(struct disk_inode_table *table, const struct 
     ASSERT(page != NULL);
     if (page->is_short) {
         struct disk_page *full = disk_pool_page(table->pool);
-        memcpy(full->data, page->data, page->there);
+        memcpy(full->data, bytes_of(page), page->there);
         full->there = page->there;
         full->epoch = page->epoch;
         pages_of(inode)[index] = full;
@@ -547,7 +552,7 @@ static void write_part(struct disk_inode_table *table, struct disk_inode *inode,
     struct disk_page *page = pages_of(inode)[part.index];
     const bool is_whole = part.size == DISK_PAGE_BYTES;
     const bool is_short = is_whole && fits_short(from);
-    if (page == NULL || (is_whole && page->is_short != is_short)) {
+    if (page == NULL || (is_whole && (page->is_short != is_short || page->shared != NULL))) {
         page = new_page(table, inode, part.index, is_short);
     } else if (page->is_short && !is_whole) {
         page = full_page(table, inode, part.index);

@@ -61,6 +61,7 @@ static struct disk_page *take_page(struct disk_pool *pool, struct disk_page **li
     page->next = NULL;
     page->epoch = 0;
     page->there = 0;
+    page->shared = NULL;
     return page;
 }
 

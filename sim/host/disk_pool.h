@@ -23,7 +23,8 @@ struct disk_page {
     uint64_t is_short;      /* there is room for DISK_SHORT_BYTES only */
     uint64_t there;         /* bytes of data that a file's page has; zeros follow, unwritten */
     uint64_t index;         /* in its file; of stale pages only, see disk_inode.h */
-    uint64_t reserved[3];
+    const uint8_t *shared;  /* of a short page: read-only bytes in place of `data`, or NULL */
+    uint64_t reserved[2];
     uint8_t data[DISK_PAGE_BYTES];
 };
 

@@ -31,7 +31,8 @@ void kernel_attach(struct sq_env *env, const struct kernel_ops *ops)
 
 int64_t kernel_now(struct sq_env *env)
 {
-    return world_now(node_of(env)->world);
+    const struct world *world = node_of(env)->world;
+    return world->startup_ns + world_now(world);
 }
 
 static void on_timer(void *context, struct sched_event *event)
@@ -40,7 +41,7 @@ static void on_timer(void *context, struct sched_event *event)
     (void)event;
     node->kernel.timer = 0;
     if (node->host->is_suspended) {
-        kernel_set_timer(&node->env, world_now(node->world) + NS_PER_S);
+        kernel_set_timer(&node->env, kernel_now(&node->env) + NS_PER_S);
         return;
     }
     struct node *before = enter(node);
@@ -56,7 +57,8 @@ void kernel_set_timer(struct sq_env *env, int64_t at_ns)
     struct node *node = node_of(env);
     struct kernel *kernel = &node->kernel;
     const int64_t now = world_now(node->world);
-    const int64_t due_ns = at_ns > now ? at_ns : now;
+    const int64_t wanted_ns = at_ns - node->world->startup_ns;
+    const int64_t due_ns = wanted_ns > now ? wanted_ns : now;
     ASSERT(kernel->ops != NULL);
     if (kernel->timer == 0) {
         struct sched_event *event = sched_push(&node->world->sched, due_ns, &kernel->timer);

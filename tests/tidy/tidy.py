@@ -39,7 +39,11 @@ LAYERS = {
     'models/process/stream': ['squall.h', './', '../../sim/host/kernel.h'],
     'models/example/': ['squall'],
     'models/process/run.c': ['./', '../../sim/host/program.h'],
-    'models/process/process.c': ['./', '../../sim/host/program.h'],
+    'models/process/process.c': ['./', '../../sim/host/program.h', '../../sim/host/program_options.h',
+                                 '../../sim/host/startup.h'],
+    'models/process/ready.c': ['./', '../../sim/host/startup.h'],
+    'models/process/setup.c': ['./', '../../sim/host/startup.h', '../../sim/host/disk_image.h',
+                               '../../sim/host/program_options.h'],
     'models/process/syscalls.c': ['./', '../models.h'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],
