@@ -412,6 +412,8 @@ static long control_description(struct shm_description *description, const long 
     case F_SETOWN:
         description->owner = (int32_t)arg[2];
         return 0;
+    case F_ADD_SEALS:
+        return (description->flags & O_ACCMODE) == O_RDONLY ? -EPERM : -EINVAL;
     case F_GETOWN:
         return description->owner;
     case F_SETOWN_EX: {

@@ -93,8 +93,9 @@ long fd_read(long file, void *data, size_t size, int64_t offset);
 long fd_write(long file, const void *data, size_t size, int64_t offset);
 /* Sets the size of `io` from its parts. Returns 0, or -errno if they are invalid. */
 long fd_io_measure(struct fd_io *io);
-/* open(2) of the FIFO with this inode number. It may block. */
-long pipe_open_fifo(uint64_t inode, long flags);
+/* open(2) of a FIFO, which may block. It takes over `node_file`, the FIFO's description in the file
+ * system, also when it fails. */
+long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags);
 
 /* Copy between a flat buffer and the parts of `io`, starting `skip` bytes into the parts. They
  * return the number of bytes copied. */

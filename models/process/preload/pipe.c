@@ -3,6 +3,7 @@
  * pipe(7), FIFOs and splice(2). As in Linux (fs/pipe.c), a pipe holds a fixed number of pages, and
  * a write joins the last page only if its remainder modulo the page size fits there. A pipe is
  * therefore full after the same writes, and a write of up to PIPE_BUF bytes is atomic. */
+#include "file.h"
 #include "queue.h"
 
 #include <fcntl.h>
@@ -15,7 +16,7 @@
 #define READABLE      (POLLIN | POLLRDNORM)
 #define WRITABLE      (POLLOUT | POLLWRNORM)
 
-/* The `state` of a description. */
+/* The `state` of a description. The `offset` of a FIFO is its description in the file system. */
 enum {
     NEXT_END,     /* the next description of the pipe */
     WRITERS_SEEN, /* a FIFO reports POLLHUP only after writers_opened has left this value */
@@ -180,7 +181,7 @@ static long fcntl_pipe(struct shm_description *description, const long *arg)
         pipe->pipe.pages_max = pages;
         notify_ends(pipe, WRITABLE);
     } else if ((int)arg[1] != F_GETPIPE_SZ) {
-        return FD_UNHANDLED;
+        return file_control(description, arg);
     }
     return (long)pipe->pipe.pages_max * SHM_PAGE;
 }
@@ -189,6 +190,9 @@ static void close_pipe(struct shm_description *description)
 {
     struct shm_socket *pipe = pipe_of(description);
     const uint32_t index = fd_index(description);
+    if (file_number(description) != FS_ROOT) {
+        file_notify(FS_CLOSE, file_number(description), process_self());
+    }
     if (pipe->description == index) {
         pipe->description = (uint32_t)description->state[NEXT_END];
     }
@@ -211,6 +215,7 @@ const struct fd_ops pipe_ops = {.read = read_pipe,
                                 .stat = stat_pipe,
                                 .ioctl = ioctl_pipe,
                                 .fcntl = fcntl_pipe,
+                                .flush = file_flush,
                                 .close = close_pipe};
 
 /* ------------------------------------------------------------------------------------ creation */
@@ -288,27 +293,36 @@ static uint32_t find_fifo(uint64_t inode)
     return 0;
 }
 
-long pipe_open_fifo(uint64_t inode, long flags)
+static long open_fifo_end(uint64_t inode, uint32_t flags)
 {
-    const long mode = flags & O_ACCMODE;
-    const bool blocks = (flags & O_NONBLOCK) == 0;
     uint32_t index = find_fifo(inode);
-    if (mode == O_WRONLY && !blocks && (index == 0 || shm->net.socket[index].pipe.readers == 0)) {
+    if ((flags & (O_ACCMODE | O_NONBLOCK)) == (O_WRONLY | O_NONBLOCK) &&
+        (index == 0 || shm->net.socket[index].pipe.readers == 0)) {
         return -ENXIO;
     }
     index = index != 0 ? index : new_pipe();
     if (index == 0) {
         return -ENFILE;
     }
-    struct shm_pipe *pipe = &shm->net.socket[index].pipe;
     shm->net.socket[index].inode = inode;
-    pipe->is_fifo = true;
-    const long file = open_end(index, (uint32_t)flags);
+    shm->net.socket[index].pipe.is_fifo = true;
+    return open_end(index, flags);
+}
+
+long pipe_open_fifo(const struct stat *status, uint32_t node_file, long flags)
+{
+    const long mode = flags & O_ACCMODE;
+    const bool blocks = (flags & O_NONBLOCK) == 0;
+    /* Each mount has its own inode numbers. */
+    const long file = open_fifo_end(status->st_ino ^ status->st_dev << 40, (uint32_t)flags);
     if (file < 0) {
+        file_notify(FS_CLOSE, node_file, process_self());
         return file;
     }
     fd_notify_kind(FD_PIPE, 0);
-    const struct shm_description *description = fd_get(file);
+    struct shm_description *description = fd_get(file);
+    const struct shm_pipe *pipe = &pipe_of(description)->pipe;
+    description->offset = node_file;
     const uint32_t *partners = mode == O_RDONLY ? &pipe->writers_opened : &pipe->readers_opened;
     const uint32_t before = *partners;
     while (blocks && (pipe->readers == 0 || pipe->writers == 0) && *partners == before) {
@@ -338,6 +352,9 @@ static long move_page(const long *arg, struct shm_socket *input)
     const long got = input != NULL ? (long)queue_peek(&page, (struct queue_span){&io, 0, io.size})
                                    : fd_read(arg[0], data, io.size, offset_of(arg[1]));
     const long moved = got > 0 ? fd_write(arg[2], data, (size_t)got, offset_of(arg[3])) : got;
+    if (got == -EISDIR) {
+        return -EINVAL;
+    }
     if (moved > 0 && input != NULL) {
         take(input, (struct queue_span){NULL, 0, (size_t)moved});
     }
@@ -380,6 +397,12 @@ static bool is_anonymous(const struct shm_description *description)
     return description != NULL && fd_ops_of(description)->stat == NULL;
 }
 
+static bool is_usable(long file)
+{
+    const struct shm_description *description = fd_peek(file);
+    return description != NULL ? (description->flags & O_PATH) == 0 : fd_is_open(file);
+}
+
 long sys_splice(const long *arg)
 {
     const struct shm_description *from = fd_get(arg[0]);
@@ -391,18 +414,20 @@ long sys_splice(const long *arg)
     if (error != 0 || arg[4] == 0) {
         return error;
     }
-    if (!fd_is_open(arg[0]) || !fd_is_open(arg[2]) || (is_from_pipe && !reads(from)) ||
-        (is_to_pipe && !writes(to))) {
+    if (!is_usable(arg[0]) || !is_usable(arg[2])) {
         return -EBADF;
     }
     if ((is_from_pipe && arg[1] != 0) || (is_to_pipe && arg[3] != 0)) {
         return -ESPIPE;
     }
+    if ((from != NULL && !reads(from)) || (to != NULL && !writes(to))) {
+        return -EBADF;
+    }
     if ((is_from_pipe && is_to_pipe ? from->object == to->object : !is_from_pipe && !is_to_pipe) ||
         (arg[1] != 0 && offset_of(arg[1]) < 0) || (arg[3] != 0 && offset_of(arg[3]) < 0)) {
         return -EINVAL;
     }
-    if (is_anonymous(to)) {
+    if (is_anonymous(to) || (to != NULL && !is_to_pipe && (to->flags & O_APPEND) != 0)) {
         return -EINVAL;
     }
     error = is_from_pipe ? await_data(from, fd_deadline(from, &mode)) : 0;

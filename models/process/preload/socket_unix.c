@@ -152,6 +152,14 @@ static void bind_automatically(struct shm_socket *socket)
     socket->local.is_bound = true;
 }
 
+/* A socket with SO_PASSCRED gets a name when it connects or sends a datagram. */
+static void bind_for_credentials(struct shm_socket *socket)
+{
+    if (socket->options.value[SOCKET_PASS_CREDENTIALS] != 0) {
+        bind_automatically(socket);
+    }
+}
+
 static long bind_unix(struct shm_socket *socket, const struct socket_address *address)
 {
     struct shm_unix_name name;
@@ -280,6 +288,9 @@ static long connect_unix(struct shm_socket *socket, const struct socket_address 
                          int64_t until_ns)
 {
     struct shm_socket *listener = NULL;
+    if (address->size > PATH_OFFSET && address->family == AF_UNIX) {
+        bind_for_credentials(socket);
+    }
     if (socket->type == SOCK_DGRAM) {
         return connect_datagrams(socket, address);
     }
@@ -544,6 +555,11 @@ static long send_unix(struct shm_socket *socket, const struct socket_call *call)
     const long error = parse_control(call, &message);
     if (error != 0) {
         return error;
+    }
+    if (socket->type == SOCK_DGRAM
+            ? call->address == NULL || call->address->size > PATH_OFFSET
+            : socket->type == SOCK_SEQPACKET && socket->state == SOCKET_OPEN && socket->error == 0) {
+        bind_for_credentials(socket);
     }
     message.pid = (int32_t)sys_getpid(NULL);
     message.sender = socket->local.name;
