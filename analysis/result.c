@@ -132,8 +132,8 @@ bool result_next_input(const struct run_result *result, uint32_t *at, struct res
 
 const char *note_kind_name(enum sq_note kind)
 {
-    static const char *const names[] = {"refused-call", "refused-connection", "refused-lookup",
-                                        "rejected-tell", "server-error"};
+    static const char *const names[] = {"refused-call",  "refused-connection", "refused-lookup",
+                                        "rejected-tell", "server-error",       "failed-command"};
     static_assert(ARRAY_COUNT(names) == SQ_NOTE_COUNT, "one name for each kind");
     ASSERT((unsigned)kind < SQ_NOTE_COUNT);
     return names[kind];

@@ -76,6 +76,7 @@ enum trace_source {
     TRACE_SAID,    /* sq_trace_ops.log */
     TRACE_PRINTED, /* to stdout or stderr */
     TRACE_DETAIL,  /* sq_trace_ops.detail */
+    TRACE_OUTPUT,  /* a line of a real program's log */
 };
 
 struct trace {

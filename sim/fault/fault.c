@@ -25,11 +25,13 @@
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/operator.h"
 
 #include <string.h>
 
 #define EARLY_RETRY_NS (100 * NS_PER_MS)
 #define EARLY_TRIES    100
+#define STOP_POLL_NS   (10 * NS_PER_MS)
 
 /* ----------------------------------------------------------------------------------------- whom */
 
@@ -84,7 +86,7 @@ static struct node_set strikeable(const struct fault_process *process,
     for (sq_node i = 0; i < world->node_count && fault->kind == SPEC_NODE_CHAOS; i++) {
         const struct node *node = &world->nodes[i];
         /* An operator's restart also reaches who has ended by himself. */
-        const bool is_down = node->state == NODE_DOWN && (fault->action != SPEC_ACTION_RESTART ||
+        const bool is_down = node->state == NODE_DOWN && (!spec_is_restart(fault->action) ||
                                                           !fault_may_start(process->set, node));
         if (fault_is_power(fault) ? node->host->is_off : is_down) {
             node_set_remove(&set, i);
@@ -361,12 +363,28 @@ static void fire_batch(void *context, struct sched_event *event)
     strike_batch(process);
 }
 
+/* A rolling restart waits for the orderly stops of a batch. */
+static bool is_batch_stopping(const struct fault_process *process)
+{
+    struct world *world = process->set->world;
+    for (sq_node i = 0; i < world->node_count && process->fault->grace_ns > 0; i++) {
+        if (node_set_has(&process->struck, i) && operator_is_stopping(&world->nodes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The batch is over; the instance ends with the last. */
 static void fire_batch_end(void *context, struct sched_event *event)
 {
     (void)event;
     struct fault_process *process = context;
     process->event = 0;
+    if (is_batch_stopping(process)) {
+        push(process, world_now(process->set->world) + STOP_POLL_NS, fire_batch_end);
+        return;
+    }
     if (node_set_is_empty(&process->waiting)) {
         end_instance(process);
         schedule_next(process);
@@ -716,6 +734,9 @@ void fault_heal(struct fault_set *set)
     fault_give_back(set, &away);
     heal_kind(set, true);
     for (sq_node i = 0; i < set->world->node_count; i++) {
-        fault_start_again(set, &set->world->nodes[i]); /* such as gave up by themselves */
+        struct node *node = &set->world->nodes[i]; /* it may have exited by itself */
+        if (!node->group->host.restart.is_never) {
+            fault_start_again(set, node);
+        }
     }
 }

@@ -11,6 +11,7 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"
+#include "sim/host/operator.h"
 
 static void jump(const struct spec_fault *fault, struct node *node, int64_t offset_ns)
 {
@@ -211,4 +212,36 @@ void strike_malloc(struct fault_process *process, struct node *node)
 void revert_malloc(struct fault_process *process, struct node *node)
 {
     set_scarcity(process->set, node);
+}
+
+/* ------------------------------------------------------------------------------- thread stalls */
+
+/* The highest probability and the longest delay of the stall faults that are active on the node. */
+static void set_stalls(const struct fault_set *set, struct node *node)
+{
+    struct operator_stalls *stalls = operator_stalls(node);
+    stalls->probability = 0;
+    stalls->max_ns = 0;
+    for (uint32_t i = 0; i < set->count; i++) {
+        const struct fault_process *process = &set->processes[i];
+        const struct spec_fault *fault = process->fault;
+        if (process->is_active && fault->action == SPEC_ACTION_STALL &&
+            node_set_has(&process->struck, node->index)) {
+            stalls->probability =
+                fault->probability > stalls->probability ? fault->probability : stalls->probability;
+            stalls->max_ns =
+                fault->stall_max_ns > stalls->max_ns ? fault->stall_max_ns : stalls->max_ns;
+        }
+    }
+}
+
+void strike_stall(struct fault_process *process, struct node *node)
+{
+    operator_stalls(node)->rng = rng_u64(&process->what);
+    set_stalls(process->set, node);
+}
+
+void revert_stall(struct fault_process *process, struct node *node)
+{
+    set_stalls(process->set, node);
 }

@@ -7,6 +7,7 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
+#include "sim/host/operator.h"
 
 /* A jump is seen by who asks for the time of day, another speed by whoever uses the clock. */
 static void read_clock(const struct fault_process *process, const struct node *node,
@@ -96,6 +97,10 @@ void fault_read_meter(const struct fault_process *process, struct fault_count *s
         } else if (action == SPEC_ACTION_MALLOC) {
             sum->passed += world->nodes[i].scarcity.asked;
             sum->changed += world->nodes[i].scarcity.failed;
+        } else if (action == SPEC_ACTION_STALL) {
+            const struct operator_stalls *stalls = operator_stalls(&world->nodes[i]);
+            sum->passed += stalls->calls;
+            sum->changed += stalls->stalled;
         } else if (process->fault->kind == SPEC_TIME_CHAOS) {
             read_clock(process, &world->nodes[i], sum);
         } else if (action == SPEC_ACTION_CPU || action == SPEC_ACTION_CAPACITY) {

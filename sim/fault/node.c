@@ -10,7 +10,9 @@
 
 #include "sim/base/base.h"
 #include "sim/host/node.h"
+#include "sim/host/operator.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 
 /* The nodes of a host follow each other. */
 struct node_set fault_host(const struct world *world, sq_node node)
@@ -152,7 +154,11 @@ static bool is_stopped(const struct fault_set *set, const struct node *node)
 void strike_kill(struct fault_process *process, struct node *node)
 {
     fault_pass(process, node->state != NODE_DOWN);
-    node_crash(node, SQ_LIFE_CRASH);
+    if (process->fault->grace_ns > 0) {
+        operator_stop(node, process->fault->grace_ns);
+    } else {
+        node_crash(node, SQ_LIFE_CRASH);
+    }
 }
 
 void revert_kill(struct fault_process *process, struct node *node)
@@ -163,8 +169,21 @@ void revert_kill(struct fault_process *process, struct node *node)
 void strike_restart(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
-    node_crash(node, SQ_LIFE_CRASH);
-    node_boot(node);
+    if (process->fault->grace_ns > 0) {
+        operator_stop(node, process->fault->grace_ns);
+    } else {
+        node_crash(node, SQ_LIFE_CRASH);
+        node_boot(node);
+    }
+}
+
+void strike_upgrade(struct fault_process *process, struct node *node)
+{
+    if (operator_set_upgraded(node, process->fault->action == SPEC_ACTION_UPGRADE)) {
+        strike_restart(process, node);
+    } else {
+        fault_pass(process, false);
+    }
 }
 
 void revert_nothing(struct fault_process *process, struct node *node)
@@ -269,7 +288,10 @@ void revert_power(struct fault_process *process, struct node *node)
 static void tell_signal(struct fault_process *process, struct node *node, int64_t value)
 {
     const char *name = process->fault->signal;
-    if (node->state == NODE_UP) {
+    if (node->state == NODE_UP && spec_has_command(node->group, name)) {
+        fault_pass(process, true);
+        operator_run(node, name, process->fault->name);
+    } else if (node->state == NODE_UP) {
         fault_pass(process, spec_takes_signal(node->group->model, node->group->options, name));
         node_signal(node, name, value);
     }

@@ -4,6 +4,8 @@
 #include "sim/base/base.h"
 #include "sim/host/node.h"
 
+#include <string.h>
+
 bool program_charge_cpu(struct sq_env *env, int64_t ns)
 {
     struct world *world = node_of(env)->world;
@@ -32,4 +34,41 @@ const char *program_other_model(const struct sq_env *env, sq_node node)
     ASSERT(node < own->world->node_count);
     const struct sq_model *model = own->world->nodes[node].model;
     return model != own->model ? model->name : NULL;
+}
+
+/* Bytes of the printable character that starts the data; 0: there is none. */
+static size_t printable_size(const char *data, size_t size)
+{
+    const unsigned char lead = (unsigned char)data[0];
+    char character[5] = "";
+    if (lead < 0x80) {
+        return (lead >= ' ' && lead != 0x7f) || lead == '\t' ? 1 : 0;
+    }
+    memcpy(character, data, size < 4 ? size : 4);
+    const bool is_control = lead == 0xc2 && (unsigned char)character[1] < 0xa0;
+    return is_control ? 0 : text_character(character);
+}
+
+void program_escape(const char *data, size_t size, char *out)
+{
+    for (size_t at = 0; at < size;) {
+        size_t length = printable_size(data + at, size - at);
+        if (length == 0) {
+            out += snprintf(out, PROGRAM_ESCAPED_SIZE(1), "\\x%02x", (unsigned char)data[at++]);
+        }
+        for (; length > 0; length--) {
+            *out++ = data[at++];
+        }
+    }
+    *out = '\0';
+}
+
+void program_print(struct sq_env *env, const char *line)
+{
+    struct world *world = node_of(env)->world;
+    if (world->trace.sinks != NULL) {
+        trace_about(&world->trace, line);
+        trace_tell(&world->trace,
+                   &(struct trace_record){world_now(world), TRACE_LOG, env->self, TRACE_OUTPUT, 0});
+    }
 }

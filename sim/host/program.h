@@ -16,4 +16,11 @@ const char *program_node_name(const struct sq_env *env, sq_node node);
 /* The model of a node that runs no program; NULL: it runs one. */
 const char *program_other_model(const struct sq_env *env, sq_node node);
 
+#define PROGRAM_ESCAPED_SIZE(size) (4 * (size) + 1)
+/* Copies a program's output as a string that is safe on a terminal: control characters other than
+ * tabs, and malformed UTF-8, become \xNN. `out` has PROGRAM_ESCAPED_SIZE(size) bytes. */
+void program_escape(const char *data, size_t size, char *out);
+/* Adds an escaped line to the node's log. */
+void program_print(struct sq_env *env, const char *line);
+
 #endif

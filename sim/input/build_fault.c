@@ -10,6 +10,7 @@
 
 #include "sim/input/language.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -27,7 +28,8 @@ struct kind_row {
     bool is_usual; /* its first action is meant where none is written */
 };
 
-#define RATIO_ONE 1000000
+#define RATIO_ONE        1000000
+#define UPGRADE_GRACE_NS (30 * NS_PER_S) /* as in Kubernetes */
 
 static const struct action_row action_rows[] = {
 #define FAULT(action, kind, word, needed, allowed, strike, revert)                                 \
@@ -318,13 +320,12 @@ static void read_when(struct build *build, struct view view, const struct action
         build_law(build, view, "duration", 0, &fault->duration);
     }
     const bool is_reset = row != NULL && row->action == SPEC_ACTION_RESET;
-    bool is_instant = is_reset || (row != NULL && row->action == SPEC_ACTION_RESTART);
+    bool is_instant = is_reset || (row != NULL && spec_is_restart(row->action));
     bool may_last = row == NULL || row->action != SPEC_ACTION_SIGNAL;
     if (is_instant && (duration != NULL || is_span(view))) {
         build_complain(build, view, duration != NULL ? "duration" : "between",
-                       is_reset
-                           ? "the action 'reset' has no duration: write 'every' to repeat it"
-                           : "the action 'restart' has no duration: use 'kill' with a duration");
+                       "the action '%s' has no duration: %s", row->name,
+                       is_reset ? "write 'every' to repeat it" : "use 'kill' with a duration");
     } else if (!is_instant && may_last && duration == NULL && !is_span(view)) {
         build_complain(
             build, view, NULL,
@@ -481,6 +482,13 @@ static void check_listener(struct build *build, struct view view, const struct s
     if (signal == NULL || spec_takes_signal(model, group->options, signal)) {
         return;
     }
+    if (spec_has_command(group, signal)) {
+        if (view_has(view, "value") || view_has(view, "endValue")) {
+            build_complain(build, view, view_has(view, "value") ? "value" : "endValue",
+                           "the command '%s' takes no value", signal);
+        }
+        return;
+    }
     const struct sq_signal *idle = spec_signal(model, signal);
     if (idle != NULL) {
         build_report(build, view, "signal", diag_demand,
@@ -492,6 +500,11 @@ static void check_listener(struct build *build, struct view view, const struct s
     for (uint32_t i = 0; i < spec_signal_count(model); i++) {
         known = arena_printf(build->arena, "%s%s'%s'", known, i == 0 ? "" : ", ",
                              model->signals[i].name);
+    }
+    const struct sq_value commands = spec_program_option(group, "commands");
+    const char *text = commands.text;
+    for (int64_t i = 0; i < commands.number; i++, text += strlen(text) + 1) {
+        known = i % 2 == 0 ? arena_printf(build->arena, "%s, '%s'", known, text) : known;
     }
     build_report(build, view, "signal", diag_demand, "the model '%s' has no signal '%s': it has %s",
                  group->model_name, signal, known);
@@ -522,9 +535,39 @@ static void read_signal(struct build *build, struct view view, struct spec_fault
     }
 }
 
+/* Checks the faults that apply only to real programs. */
+static void read_program_fault(struct build *build, struct view view, struct spec_fault *fault)
+{
+    const bool is_upgrade = spec_is_restart(fault->action) && fault->action != SPEC_ACTION_RESTART;
+    const char *key = is_upgrade || fault->action == SPEC_ACTION_STALL ? "action" : "gracePeriod";
+    if (is_upgrade && !view_has(view, "gracePeriod")) {
+        fault->grace_ns = UPGRADE_GRACE_NS;
+    }
+    for (uint32_t i = 0; i < build->spec->group_count && view_has(view, key); i++) {
+        const struct spec_group *group = &build->spec->groups[i];
+        if (!build_is_selected(&fault->selector, group) || group->model == NULL) {
+            continue;
+        }
+        const char *advice =
+            build->spec->group_count > 1 ? ", or select another group with 'selector'" : "";
+        if (!spec_runs_programs(group)) {
+            build_complain(build, view, key,
+                           "'%s: %s' needs real programs, but the model is '%s': write "
+                           "'model: process'%s",
+                           key, view_text(view, key), group->model_name, advice);
+        } else if (is_upgrade && spec_program_option(group, "upgrade").number == 0) {
+            build_complain(build, view, key,
+                           "the group '%s' has no second command: write the option 'upgrade: "
+                           "[PROGRAM, ARGUMENT]'%s",
+                           group->name, advice);
+        }
+    }
+}
+
 static void read_others(struct build *build, struct view view, struct spec_fault *fault)
 {
     fault->factor = (uint32_t)view_number(view, "factor", RATIO_ONE);
+    read_program_fault(build, view, fault);
     if (fault->kind == SPEC_TIME_CHAOS || fault->action == SPEC_ACTION_CPU) {
         build_host_fault(build, view, fault);
     } else if (fault->action == SPEC_ACTION_SIGNAL) {

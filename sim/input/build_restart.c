@@ -58,6 +58,7 @@ void build_restart(struct build *build, struct view view, struct spec_restart *r
     const int64_t delay_ns = view_number(view, "delay", 1);
     *restart = (struct spec_restart){
         .is_on = view.node != NULL && view_number(view, "policy", 0) != 0,
+        .is_never = view.node != NULL && view_number(view, "policy", 0) == 0,
         .delay_ns = delay_ns,
         .delay_max_ns = view_number(view, "maxDelay", delay_ns),
         .limit = limit == SCHEMA_WORD ? 0 : (uint32_t)limit,

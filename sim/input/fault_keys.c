@@ -218,8 +218,9 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of disk calls or memory allocations that the fault affects "
-                    "(IOChaos, action malloc). For the action 'reset', the value is the percentage "
+     .description = "Percentage of disk calls, memory allocations or system calls that the fault "
+                    "affects (IOChaos, actions malloc and stall). For the action 'reset', the "
+                    "value is the percentage "
                     "of connections closed as by a TCP RST (Toxiproxy: reset_peer, toxicity). "
                     "Default: 100%",
      .example = "0.1%"},

@@ -20,6 +20,13 @@ enum spec_fault_action {
 #include "sim/spec/fault.def"
 };
 
+/* True for the actions that stop a process and start it again without a duration. */
+static inline bool spec_is_restart(enum spec_fault_action action)
+{
+    return action == SPEC_ACTION_RESTART || action == SPEC_ACTION_UPGRADE ||
+           action == SPEC_ACTION_DOWNGRADE;
+}
+
 enum spec_mode {
     SPEC_MODE_ONE,
     SPEC_MODE_ALL,   /* all selected nodes together */

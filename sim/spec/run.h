@@ -36,6 +36,7 @@ enum spec_full {
 /* What starts a process again that has ended by itself. */
 struct spec_restart {
     bool is_on;       /* false: nothing does, and the rest is meaningless */
+    bool is_never;    /* `policy: never`: the end of the run does not start it either */
     int64_t delay_ns; /* before the first restart in a row; each further one waits twice as ... */
     int64_t delay_max_ns; /* ... long, up to this */
     uint32_t limit;       /* starts in an interval, then it gives up; 0 = none */

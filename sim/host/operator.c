@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/host/operator.h"
+
+#include "sim/base/base.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/fault/fault.h"
+#include "sim/host/node.h"
+#include "sim/host/operator_compare.h"
+#include "sim/spec/program.h"
+
+struct operator_node {
+    const struct operator_ops *ops; /* NULL: it is of another model, or has never booted */
+    uint32_t stopping_life;         /* the life that got the stop signal; 0: none */
+    bool is_upgraded;
+    bool is_swapped; /* its options are those of an upgraded node */
+    struct operator_stalls stalls;
+};
+
+struct operator_state {
+    struct operator_node *nodes;
+    struct operator_job *jobs;       /* of faults, the latest first */
+    struct comparison **comparisons; /* by group; NULL before the closing, or for no `compare` */
+};
+
+static struct operator_node *state_of(struct node *node)
+{
+    struct world *world = node->world;
+    if (world->operator_state == NULL) {
+        struct operator_state *state = arena_alloc(&world->arena, sizeof(*state));
+        state->nodes = arena_alloc_array(&world->arena, world->node_count, sizeof(*state->nodes));
+        state->comparisons =
+            arena_alloc_array(&world->arena, world->spec->group_count, sizeof(struct comparison *));
+        world->operator_state = state;
+    }
+    return &world->operator_state->nodes[node->index];
+}
+
+struct operator_stalls *operator_attach(struct sq_env *env, const struct operator_ops *ops,
+                                        uint32_t command_option, uint32_t upgrade_option)
+{
+    struct node *node = node_of(env);
+    struct operator_node *own = state_of(node);
+    own->ops = ops;
+    if (own->is_swapped != own->is_upgraded) {
+        struct sq_value *values = arena_memdup(&node->world->arena, env->options,
+                                               node->model->option_count * sizeof(*values));
+        values[command_option] = env->options[upgrade_option];
+        values[upgrade_option] = env->options[command_option];
+        env->options = values;
+        own->is_swapped = own->is_upgraded;
+    }
+    return &own->stalls;
+}
+
+bool operator_set_upgraded(struct node *node, bool is_upgraded)
+{
+    struct operator_node *own = state_of(node);
+    const bool is_new = own->is_upgraded != is_upgraded;
+    own->is_upgraded = is_upgraded;
+    return is_new;
+}
+
+struct operator_stalls *operator_stalls(struct node *node)
+{
+    return &state_of(node)->stalls;
+}
+
+/* ------------------------------------------------------------------------------------ commands */
+
+struct operator_job *operator_run(struct node *node, const char *command, const char *fault)
+{
+    const struct operator_node *own = state_of(node);
+    struct operator_state *state = node->world->operator_state;
+    struct operator_job *job = arena_alloc(&node->world->arena, sizeof(*job));
+    ASSERT(node->state == NODE_UP && own->ops != NULL);
+    *job =
+        (struct operator_job){.node = node, .life = node->life, .command = command, .fault = fault};
+    if (fault != NULL) {
+        job->next = state->jobs;
+        state->jobs = job;
+    }
+    node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->run, .argument = job});
+    return job;
+}
+
+bool operator_job_is_running(const struct operator_job *job)
+{
+    return !job->is_done && job->life == job->node->life;
+}
+
+static void note_failure(const struct operator_job *job, const char *failure)
+{
+    struct world *world = job->node->world;
+    notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, job->node->index, job->fault,
+              arena_printf(&world->arena, "the command `%s` %s", job->command, failure));
+}
+
+void operator_job_done(struct operator_job *job, const char *failure, const char *output,
+                       size_t size)
+{
+    struct arena *arena = &job->node->world->arena;
+    ASSERT(!job->is_done);
+    job->is_done = true;
+    job->failure = failure != NULL ? arena_strdup(arena, failure) : NULL;
+    if (job->fault == NULL) {
+        char *copy = arena_alloc(arena, size + 1);
+        job->output = size > 0 ? memcpy(copy, output, size) : copy;
+        job->size = size;
+    } else if (failure != NULL) {
+        note_failure(job, failure);
+    }
+}
+
+/* --------------------------------------------------------------------------------------- stops */
+
+static void kill_now(struct node *node)
+{
+    node_crash(node, SQ_LIFE_CRASH);
+    fault_start_again(node->world->faults, node);
+}
+
+static void end_grace_period(void *context, struct sched_event *event)
+{
+    struct node *node = context;
+    if (node->life == event->words[0]) {
+        node->env.trace->log(&node->env, "the grace period has ended: sending SIGKILL");
+        world_probe(node->world, node->index, "process.stop-timed-out");
+        kill_now(node);
+    }
+}
+
+void operator_stop(struct node *node, int64_t grace_ns)
+{
+    struct operator_node *own = state_of(node);
+    if (node->state != NODE_UP || own->ops == NULL) {
+        kill_now(node);
+        return;
+    }
+    struct sched_event *event =
+        sched_push(&node->world->sched, time_add(world_now(node->world), grace_ns), NULL);
+    event->fire = end_grace_period;
+    event->context = node;
+    event->kind = TRACE_LIFE;
+    event->words[0] = node->life;
+    if (own->stopping_life != node->life) {
+        own->stopping_life = node->life;
+        node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->stop});
+    }
+}
+
+bool operator_is_stopping(struct node *node)
+{
+    return node->state == NODE_UP && node->world->operator_state != NULL &&
+           state_of(node)->stopping_life == node->life;
+}
+
+void operator_expected_exit(struct sq_env *env)
+{
+    struct node *node = node_of(env);
+    node->is_doomed = true;
+    task_block(node->running);
+    UNREACHABLE();
+}
+
+/* ------------------------------------------------------------------------- the end of the run */
+
+bool operator_has_closed(const struct world *world)
+{
+    const struct operator_state *state = world->operator_state;
+    for (uint32_t i = 0; i < world->spec->group_count; i++) {
+        if (state->comparisons[i] != NULL && !comparison_is_over(state->comparisons[i])) {
+            return false;
+        }
+    }
+    const struct operator_job *job = state->jobs;
+    while (job != NULL && !operator_job_is_running(job)) {
+        job = job->next;
+    }
+    return job == NULL;
+}
+
+bool operator_begin_closing(struct world *world)
+{
+    struct operator_state *state = world->operator_state;
+    const struct run_spec *spec = world->spec;
+    if (state == NULL || world->closing_ns != 0) {
+        return false;
+    }
+    const int64_t start_ns = world_now(world) > spec->limit_ns ? world_now(world) : spec->limit_ns;
+    int64_t longest_ns = 0;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        const int64_t timeout_ns = spec_program_option(group, "commandTimeout").number;
+        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
+        if (spec_program_option(group, "compare").text[0] != '\0') {
+            state->comparisons[i] = comparison_new(world, group, start_ns);
+        }
+    }
+    if (operator_has_closed(world)) {
+        return false;
+    }
+    /* The last round of a comparison starts within one timeout, and ends within another. */
+    world->closing_ns = time_add(start_ns, time_add(time_add(longest_ns, longest_ns), NS_PER_S));
+    return true;
+}
+
+void operator_finish(struct world *world)
+{
+    struct operator_state *state = world->operator_state;
+    if (state == NULL) {
+        return;
+    }
+    for (const struct operator_job *job = state->jobs; job != NULL; job = job->next) {
+        if (!job->is_done) {
+            note_failure(job, operator_job_is_running(job)
+                                  ? "did not finish before the end of the run"
+                                  : "did not finish, because its node went down");
+        }
+    }
+    state->jobs = NULL;
+    for (uint32_t i = 0; i < world->spec->group_count; i++) {
+        if (state->comparisons[i] != NULL) {
+            comparison_give_up(state->comparisons[i]);
+        }
+    }
+}

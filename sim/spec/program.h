@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The options of the model `process` that faults and the end of a run depend on. */
+#ifndef SQUALL_SPEC_PROGRAM_H
+#define SQUALL_SPEC_PROGRAM_H
+
+#include "sim/spec/run.h"
+
+#include <string.h>
+
+static inline bool spec_runs_programs(const struct spec_group *group)
+{
+    return group->model != NULL && strcmp(group->model_name, "process") == 0;
+}
+
+/* The value of an option. It is empty for a group of another model. */
+static inline struct sq_value spec_program_option(const struct spec_group *group, const char *name)
+{
+    const bool has_options = spec_runs_programs(group) && group->options != NULL;
+    for (uint32_t i = 0; has_options && i < group->model->option_count; i++) {
+        if (strcmp(group->model->options[i].name, name) == 0 && group->options[i].text != NULL) {
+            return group->options[i];
+        }
+    }
+    return (struct sq_value){0, ""};
+}
+
+/* True if the option `commands` has this name. */
+static inline bool spec_has_command(const struct spec_group *group, const char *name)
+{
+    const struct sq_value commands = spec_program_option(group, "commands");
+    const char *text = commands.text;
+    for (int64_t i = 0; i < commands.number; i++, text += strlen(text) + 1) {
+        if (i % 2 == 0 && strcmp(text, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+#endif
