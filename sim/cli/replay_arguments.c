@@ -38,6 +38,7 @@ enum {
     KEY_BISECT,
     KEY_LOG,
     KEY_NO_SYSCALLS,
+    KEY_PROGRAM_LOG,
     KEY_GIT,
     KEY_ORDER
 };
@@ -78,6 +79,10 @@ static const struct argp_option options[] = {
      0},
     {"no-syscalls", KEY_NO_SYSCALLS, NULL, 0,
      "with --log: omit the system calls of real programs and print only their output", 0},
+    {"program-log", KEY_PROGRAM_LOG, "NODE,...", OPTION_ARG_OPTIONAL,
+     "print what real programs write to stdout and stderr, with virtual time and without system "
+     "calls. Node names may contain *. Default: all nodes",
+     0},
     {"git", KEY_GIT, "DIR", 0,
      "write the disk contents to new git repositories (DIR/n1.git, ...), with a commit per event "
      "that changed a disk. Files may have up to 256 MiB",
@@ -156,8 +161,12 @@ static void parse_episode(struct argp_state *state, const char *text)
 /* A trajectory is one of clocks alone: it has none of the parts of a run. */
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
 {
-    if (arguments->hides_syscalls && (arguments->logged == NULL || arguments->is_traced)) {
-        argp_error(state, "--no-syscalls needs --log, such as --log all, and no --trace");
+    if (arguments->hides_syscalls && arguments->logged == NULL) {
+        argp_error(state, "--no-syscalls needs --log, such as --log all");
+    }
+    if (arguments->hides_syscalls && arguments->is_traced) {
+        argp_error(state,
+                   "--trace prints every event; omit it with --program-log or --no-syscalls");
     }
     const char *other = arguments->has_episode      ? "--episode"
                         : arguments->has_arm        ? "--arm"
@@ -203,6 +212,10 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
         arguments->git = argument;
         return 0;
     case KEY_NO_SYSCALLS:
+        arguments->hides_syscalls = true;
+        return 0;
+    case KEY_PROGRAM_LOG:
+        arguments->logged = argument != NULL ? argument : "*";
         arguments->hides_syscalls = true;
         return 0;
     case KEY_HALT:

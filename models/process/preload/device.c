@@ -3,6 +3,7 @@
  * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
  * and consoles, which connect standard streams to squall. The `object` of an input is its socket.
  * The `state` of a spawned process's output is its pid and the number of the stream. */
+#include "kernel.h"
 #include "queue.h"
 
 #include <fcntl.h>
@@ -50,6 +51,9 @@ static long write_records(struct shm_description *description, const struct fd_i
                                 .word = (uint32_t)description->state[1]};
     if (description->kind == FD_CONSOLE && description->state[0] == 0) {
         record.kind = RECORD_SEND;
+    } else {
+        record.address = (uint32_t)own_process()->pid;
+        record.port = fd_index(description);
     }
     size_t left = io->size;
     for (int i = 0; i < io->count; i++) {

@@ -99,6 +99,7 @@ long syscall_run(long number, const struct syscall_args *args)
         const bool is_address = (number == SYS_mmap || number == SYS_mremap) && result > 0;
         const uint64_t word = (uint64_t)number << 48 ^ (is_address ? 0 : (uint64_t)result);
         shm->history = (shm->history ^ word) * 0x9e3779b97f4a7c15;
+        shm->call = (uint32_t)number; /* other threads have run if the call blocked */
         /* Another thread must not take the signal that has interrupted this call. */
         scheduler_account(result != -EINTR && result != RESTART_CALL);
     }

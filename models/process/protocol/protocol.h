@@ -34,10 +34,12 @@ struct protocol_ops {
                       size_t size);
     /* The program closed the connection. Its pending requests have already failed. */
     void (*closed)(struct process *process, struct connection *connection);
-    /* A timer of the protocol expired. Its tag must not be TIMER_PROGRAM. */
+    /* A timer of the protocol expired. Its tag must differ from the TIMER_ constants. */
     void (*timer)(struct process *process, uint64_t tag);
     /* A signal from the scenario. NULL: the first protocol of protocols.def handles it. */
     void (*signal)(struct process *process, int64_t value);
+    /* A line of the program's log, which may show its role (roles_suggest). */
+    void (*read_log)(struct process *process, const char *line);
 };
 
 #define PROTOCOL(name) extern const struct protocol_ops protocol_##name;

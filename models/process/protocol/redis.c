@@ -8,6 +8,7 @@
  * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
  * precedes each read in the same write to the socket, and a replica's response is discarded. */
 #include "protocol.h"
+#include "../roles.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -563,12 +564,23 @@ static size_t write_results(const struct awaited *awaited, const struct answer *
 
 static void set_role(struct process *process, const struct awaited *awaited, enum sq_status status)
 {
-    struct sq_env *env = process->env;
     if (status == SQ_E_NOT_LEADER) {
-        env->trace->role(env, SQ_ROLE_FOLLOWER);
+        roles_suggest(process, SQ_ROLE_FOLLOWER);
     } else if (status == SQ_OK &&
                (awaited->expected == EXPECT_DONE || awaited->expected == EXPECT_STEP_DONE)) {
-        env->trace->role(env, SQ_ROLE_LEADER);
+        roles_suggest(process, SQ_ROLE_LEADER);
+    }
+}
+
+/* Redis starts each log line with its pid and role, such as "1000:M ". M is a primary and S a
+ * replica. Sentinel (X) and child processes (C) have no role. */
+static void redis_read_log(struct process *process, const char *line)
+{
+    const char *mark = line + strspn(line, "0123456789");
+    if (mark > line && strncmp(mark, ":M ", 3) == 0) {
+        roles_suggest(process, SQ_ROLE_LEADER);
+    } else if (mark > line && strncmp(mark, ":S ", 3) == 0) {
+        roles_suggest(process, SQ_ROLE_FOLLOWER);
     }
 }
 
@@ -714,4 +726,5 @@ const struct protocol_ops protocol_redis = {
     .receive = redis_receive,
     .closed = redis_closed,
     .signal = redis_tell,
+    .read_log = redis_read_log,
 };
