@@ -21,7 +21,7 @@ static const struct {
     [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
-    [REFUSAL_HIDDEN] = {"to read", "/proc and /sys are hidden", false},
+    [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
 };

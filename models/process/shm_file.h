@@ -10,6 +10,7 @@
 #define SHM_CHUNK       (1U << 16) /* bytes of data in a request */
 #define SHM_STAGE_MAX   (1U << 24) /* bytes of a staged write */
 #define SHM_HOST_INODES (1U << 16)
+#define SHM_SEGMENTS    256
 
 /* Outbox records that disk_record handles. */
 enum shm_file_record {
@@ -45,12 +46,31 @@ struct shm_host_inode {
     uint64_t number; /* 0: the entry is free */
 };
 
+/* A segment of System V shared memory. */
+struct shm_segment {
+    uint32_t file; /* a description of the file system; 0: the entry is free */
+    int32_t id;    /* modulo SHM_SEGMENTS, it is the index of the entry */
+    int32_t key;
+    uint32_t mode; /* with SHM_DEST after IPC_RMID */
+    int32_t creator;
+    int32_t last_user;
+    uint64_t inode;
+    uint64_t size;
+    int64_t attached_s;
+    int64_t detached_s;
+    int64_t changed_s;
+};
+
 struct shm_files {
+    uint64_t boot_id;
+    uint32_t cpus; /* the option `cpus` */
+    uint32_t segments_made;
     uint32_t has_record_locks; /* each of these three stays set until the node boots again */
     uint32_t has_lock_waiters;
     uint32_t has_shared_mappings;
     uint32_t host_inodes;
     struct shm_directory directory[SHM_PROCESSES];
+    struct shm_segment segment[SHM_SEGMENTS];
     struct shm_host_inode host_inode[SHM_HOST_INODES]; /* a hash table */
     struct shm_disk disk[SHM_THREADS];
 };

@@ -98,11 +98,8 @@ struct disk *disk_new(struct disk_pool *shared)
     return disk;
 }
 
-void disk_free(struct disk *disk)
+static void release(struct disk *disk)
 {
-    if (disk == NULL) {
-        return;
-    }
     vec_release(&disk->flights);
     vec_release(&disk->handles);
     disk_power_release(&disk->power);
@@ -112,9 +109,28 @@ void disk_free(struct disk *disk)
     disk_pool_release(&own);
 }
 
+static void lose_memories(struct disk *disk)
+{
+    for (uint32_t i = 0; i < DISK_MEMORIES; i++) {
+        if (disk->memories[i] != NULL) {
+            release(disk->memories[i]);
+            disk->memories[i] = NULL;
+        }
+    }
+}
+
+void disk_free(struct disk *disk)
+{
+    if (disk != NULL) {
+        lose_memories(disk);
+        release(disk);
+    }
+}
+
 /* Everything on the disk and in memory goes; the numbers of files start again. */
 static void make_empty(struct disk *disk)
 {
+    lose_memories(disk);
     disk_directory_reset(&disk->directory);
     disk_inode_table_reset(&disk->inodes);
     vec_clear(&disk->flights);
@@ -737,6 +753,7 @@ void disk_power_loss_of(struct disk *disk, int64_t now_ns, enum spec_survival su
 {
     ASSERT(disk->spec != NULL);
     disk_crash(disk);
+    lose_memories(disk);
     write_back(disk, now_ns);
     disk->power.state = state;
     disk_power_lose(&disk->power, &disk->inodes, &disk->directory, disk->spec, survival,

@@ -10,6 +10,7 @@
 
 /* How often the kernel looks for old data. */
 #define DISK_WRITE_BACK_NS (5 * NS_PER_S)
+#define DISK_MEMORIES      2
 
 /* What every call needs comes first, on as few lines of the processor's cache as possible. */
 struct disk {
@@ -29,6 +30,8 @@ struct disk {
     struct disk_directory directory;
     struct rng rng;
     struct disk_power power;
+    /* The in-memory file systems of the same machine (fs/fs_memory.c), or NULL. */
+    struct disk *memories[DISK_MEMORIES];
 };
 
 /* Data of this age, or older, have been written back; -1: none have. */

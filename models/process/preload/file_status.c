@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Calls that read metadata, of the node's files and of the host's. */
-#include "file.h"
+#include "system_file.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -13,6 +13,7 @@
 
 #define LOOKUP_FLAGS    (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)
 #define STAT_FLAGS      (LOOKUP_FLAGS | AT_NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)
+#define LINK_INODE      2         /* system files have odd numbers */
 #define HOST_BLOCKS     (1 << 20) /* free blocks that statfs(2) reports for the host */
 #define FLAGS_ARE_VALID 0x20      /* ST_VALID of the kernel */
 
@@ -47,7 +48,9 @@ long sys_newfstatat(const long *arg)
                      : path_at(&path, arg[0], POINTER(const char, arg[1]), arg[3]);
     error = error != 0 ? error : stat_path(&path, arg[3], status);
     if (error == 0 && (arg[3] & AT_SYMLINK_NOFOLLOW) != 0 && is_descriptor_link(&path) &&
-        path.place == PATH_NODE) {
+        (path.place == PATH_NODE || status->st_dev == SYSTEM_DEVICE)) {
+        status->st_dev = SYSTEM_DEVICE;
+        status->st_ino = LINK_INODE;
         status->st_mode = S_IFLNK | S_IRWXU;
     }
     return error;
@@ -108,7 +111,8 @@ static long stat_file_system(struct path *path, struct statfs *result)
     if (error == 0) {
         memcpy(result, file_data(), sizeof(*result));
     } else if (error == FS_OUTSIDE && (error = stat_path(path, 0, &status)) == 0) {
-        *result = (struct statfs){.f_type = EXT4_SUPER_MAGIC,
+        *result = (struct statfs){.f_type = status.st_dev == SYSTEM_DEVICE ? PROC_SUPER_MAGIC
+                                                                           : EXT4_SUPER_MAGIC,
                                   .f_bsize = SHM_PAGE,
                                   .f_frsize = SHM_PAGE,
                                   .f_blocks = 2UL * HOST_BLOCKS,
@@ -138,12 +142,15 @@ long sys_fstatfs(const long *arg)
 
 /* -------------------------------------------------------------------------------------- access */
 
-static long access_host(const struct path *path, uint32_t mode, long flags)
+static long access_host(struct path *path, uint32_t mode, long flags)
 {
     struct stat status;
     const long error = host_stat(path, flags, &status);
     if (error != 0 || ((mode & W_OK) != 0 && !S_ISCHR(status.st_mode))) {
         return error != 0 ? error : -EACCES;
+    }
+    if (status.st_dev == SYSTEM_DEVICE) {
+        return (mode & ~status.st_mode & X_OK) != 0 ? -EACCES : 0;
     }
     return path->text == NULL || mode == F_OK
                ? 0
@@ -177,15 +184,22 @@ long sys_access(const long *arg)
 
 /* ------------------------------------------------------------------------------------ readlink */
 
-/* The target of /proc/self/fd/N. Returns its length. */
-static long name_descriptor(const struct path *path, char name[FS_PATH_SIZE])
+static long name_file(uint32_t file, char name[FS_PATH_SIZE])
+{
+    const long size = path_name(file, name);
+    return size < 0 ? size : size - 1;
+}
+
+long file_link_target(struct shm_description *description, char name[FS_PATH_SIZE])
 {
     struct stat status;
-    if (path->place == PATH_NODE) {
-        const long size = path_name(path->file, name);
-        return size < 0 ? size : size - 1;
+    if (description->kind == FD_DISK) {
+        return name_file(description->object, name);
     }
-    fd_stat(fd_peek(path->descriptor), &status);
+    if (description->kind == FD_SYSTEM) {
+        return system_path(description, name);
+    }
+    fd_stat(description, &status);
     char *end = stpcpy(name, S_ISSOCK(status.st_mode)   ? "socket:["
                              : S_ISFIFO(status.st_mode) ? "pipe:["
                                                         : "anon_inode:[");
@@ -203,7 +217,8 @@ long sys_readlinkat(const long *arg)
     }
     const char *target = file_data();
     if (is_descriptor_link(&path)) {
-        size = name_descriptor(&path, path.buffer);
+        size = path.place == PATH_NODE ? name_file(path.file, path.buffer)
+                                       : file_link_target(fd_peek(path.descriptor), path.buffer);
         target = path.buffer;
     } else if (strcmp(path.given, "/proc/self") == 0) {
         size = path_append_number(path.buffer, (uint64_t)task_pid(process_self())) - path.buffer;
@@ -213,8 +228,12 @@ long sys_readlinkat(const long *arg)
         size = path_call(&path, (struct fs_call){.op = FS_READLINK, .size = room});
     }
     if (size == FS_OUTSIDE && path.text != NULL) {
-        host_report_input(path.text, false);
         syscall_uncounted();
+        size = system_readlink(&path);
+        target = path.buffer;
+    }
+    if (size == SYSTEM_NOT_MINE) {
+        host_report_input(path.text, false);
         return REAL(SYS_readlinkat, AT_FDCWD, ARG(path.text), arg[2], room);
     }
     if (size == FS_OUTSIDE) {
@@ -241,6 +260,8 @@ long sys_getdents64(const long *arg)
     long size = -ENOTDIR;
     if (description == NULL) {
         size = host_list(arg[0], file_data(), room);
+    } else if (description->kind == FD_SYSTEM) {
+        size = system_list(fd_peek(arg[0]), file_data(), room);
     } else if (description->kind == FD_DISK) {
         size =
             file_call(&(struct fs_call){.op = FS_LIST, .file = description->object, .size = room});

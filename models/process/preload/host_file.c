@@ -3,7 +3,7 @@
  * Files of the host. A program may read them, and squall records which ones it depends on. Their
  * owners, times, inode numbers and order in a directory differ between machines, so they are
  * replaced. */
-#include "file.h"
+#include "system_file.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -37,27 +37,13 @@ long host_path_of(long descriptor, char name[FS_PATH_SIZE])
     return length == -ENOENT ? -EBADF : length;
 }
 
-/* /proc and /sys differ between runs, and programs work without them. Some files that describe
- * the process itself are allowed. */
-static bool is_hidden(const char *path)
-{
-    static const char *const own[] = {"/proc/self/maps",    "/proc/self/exe",  "/proc/self/fd",
-                                      "/proc/self/cmdline", "/proc/self/comm", "/proc/self/auxv"};
-    if (!path_begins(path, "/proc/")) {
-        return path_begins(path, "/sys/");
-    }
-    uint32_t i = 0;
-    while (i < sizeof(own) / sizeof(own[0]) && !path_begins(path, own[i])) {
-        i++;
-    }
-    return i == sizeof(own) / sizeof(own[0]);
-}
-
-long host_open(const struct path *path, long flags)
+long host_open(struct path *path, long flags)
 {
     struct stat status;
-    if (is_hidden(path->text)) {
-        return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
+    const long system = system_open(path, flags);
+    if (system != SYSTEM_NOT_MINE) {
+        syscall_uncounted();
+        return system;
     }
     if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
         return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
@@ -124,11 +110,14 @@ static void normalize(const char *path, struct stat *status)
     status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
 }
 
-long host_stat(const struct path *path, long flags, struct stat *status)
+long host_stat(struct path *path, long flags, struct stat *status)
 {
     char name[FS_PATH_SIZE];
-    long error = 0;
+    long error = path->text != NULL ? system_stat(path, flags, status) : SYSTEM_NOT_MINE;
     syscall_uncounted();
+    if (error != SYSTEM_NOT_MINE) {
+        return error;
+    }
     if (path->text != NULL) {
         error = REAL(SYS_newfstatat, AT_FDCWD, ARG(path->text), ARG(status),
                      flags & AT_SYMLINK_NOFOLLOW);

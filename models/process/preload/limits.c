@@ -152,7 +152,6 @@ long sys_sched_interval(const long *arg)
     return result;
 }
 
-/* The node has one CPU. */
 long sys_sched_getaffinity(const long *arg)
 {
     if ((uint32_t)arg[1] < sizeof(long) || (uint32_t)arg[1] % sizeof(long) != 0) {
@@ -161,6 +160,6 @@ long sys_sched_getaffinity(const long *arg)
     if (task_find_process(arg[0]) == SHM_PROCESSES) {
         return -ESRCH;
     }
-    *POINTER(long, arg[2]) = 1;
+    *POINTER(uint64_t, arg[2]) = UINT64_MAX >> (64 - shm->files.cpus);
     return sizeof(long);
 }

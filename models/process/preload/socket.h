@@ -51,6 +51,7 @@ struct socket_family {
 };
 extern const struct socket_family tcp_family;
 extern const struct socket_family unix_family;
+extern const struct socket_family netlink_family;
 
 static inline struct shm_socket *socket_at(uint32_t index)
 {
@@ -80,6 +81,8 @@ void socket_options_init(struct shm_socket *socket);
 void unix_pair(struct shm_socket *first, struct shm_socket *second);
 /* SO_PEERCRED. */
 struct ucred unix_peer_credentials(const struct shm_socket *socket);
+/* The requests of ioctl(2) about network interfaces. FD_UNHANDLED: it is another request. */
+long interface_ioctl(const long *arg);
 /* Tells squall that an option of a TCP socket has changed. */
 void tcp_options_changed(const struct shm_socket *socket);
 

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The simulated machine as programs query it: one CPU, one NUMA node and a fixed memory size. */
+ * The simulated machine as programs query it: one NUMA node and a fixed memory size. */
 #include "kernel.h"
+#include "system_file.h"
 
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 #include <sys/utsname.h>
-
-#define MEMORY  (UINT64_C(4) << 30)
-#define TICK_NS (NS_PER_S / 100)
 
 long sys_getcpu(const long *arg)
 {
@@ -62,8 +60,8 @@ long sys_sysinfo(const long *arg)
 {
     struct sysinfo *info = memset(POINTER(void, arg[0]), 0, sizeof(*info));
     info->uptime = shm->now_ns / NS_PER_S;
-    info->totalram = MEMORY;
-    info->freeram = MEMORY / 2;
+    info->totalram = SYSTEM_MEMORY;
+    info->freeram = SYSTEM_MEMORY / 2;
     info->procs = 1;
     info->mem_unit = 1;
     return 0;
@@ -72,14 +70,11 @@ long sys_sysinfo(const long *arg)
 long sys_uname(const long *arg)
 {
     struct utsname *name = POINTER(struct utsname, arg[0]);
-    const char *own = shm->names;
-    for (uint32_t i = 0; i < shm->address - shm->first; i++) {
-        own += strlen(own) + 1;
-    }
+    const char *own = system_host_name();
     memset(name, 0, sizeof(*name));
     memcpy(name->sysname, "Linux", 6);
     memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));
-    memcpy(name->release, "6.1.0", 6);
+    memcpy(name->release, SYSTEM_RELEASE, sizeof(SYSTEM_RELEASE));
     memcpy(name->version, "#1 SMP", 7);
     memcpy(name->machine, "x86_64", 7);
     return 0;
@@ -89,10 +84,10 @@ long sys_times(const long *arg)
 {
     if (arg[0] != 0) {
         *POINTER(struct tms, arg[0]) =
-            (struct tms){.tms_utime = own_process()->cpu_ns / TICK_NS,
-                         .tms_cutime = own_process()->children_cpu_ns / TICK_NS};
+            (struct tms){.tms_utime = own_process()->cpu_ns / SYSTEM_TICK_NS,
+                         .tms_cutime = own_process()->children_cpu_ns / SYSTEM_TICK_NS};
     }
-    return shm->now_ns / TICK_NS;
+    return shm->now_ns / SYSTEM_TICK_NS;
 }
 
 long sys_getrusage(const long *arg)

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The storage below a file system. The node's disk takes time, meets faults and is traced. An
+ * in-memory file system uses a separate disk without latency or faults, which a power loss
+ * empties. */
+#include "sim/host/fs/fs_state.h"
+
+#include "sim/host/disk_state.h"
+
+_Static_assert(FS_MOUNTS - 1 == DISK_MEMORIES, "each in-memory mount has a disk");
+
+static const struct spec_disk memory_spec = {.read.kind = DIST_CONSTANT,
+                                             .write.kind = DIST_CONSTANT,
+                                             .sync.kind = DIST_CONSTANT,
+                                             .capacity_bytes = INT64_C(2) << 30,
+                                             .sector_bytes = DISK_PAGE_BYTES};
+
+const struct spec_disk *fs_spec(const struct fs *fs)
+{
+    return fs->disk->spec;
+}
+
+struct disk *fs_memory_disk(const struct node *node, uint32_t mount)
+{
+    struct disk **memory = &node->disk->memories[mount - 1];
+    if (*memory == NULL) {
+        *memory = disk_new(NULL);
+        disk_reset(*memory, &memory_spec, (struct rng){0});
+        (*memory)->inodes.serial += fs_root_of(mount); /* inode numbers are unique in a node */
+    }
+    return *memory;
+}
+
+uint64_t fs_disk_begin(struct fs *fs, struct disk_call *call)
+{
+    if (fs->mount == FS_MOUNT_DISK) {
+        return env_disk_begin(fs->env, call);
+    }
+    fs_map_before_call(fs, call);
+    disk_begin(fs->disk, world_now(fs->node->world), call);
+    fs_map_after_call(fs, call);
+    return 0;
+}
+
+enum sq_status fs_disk_end(struct fs *fs, struct disk_call *call, uint64_t content)
+{
+    if (fs->mount == FS_MOUNT_DISK) {
+        return env_disk_end(fs->env, call, content);
+    }
+    disk_end(fs->disk, call);
+    /* Nothing is ever rolled back, so the old contents and names need not be kept. */
+    if (call->inode != NULL && !disk_inode_is_directory(call->inode)) {
+        disk_inode_settle(fs->tree->inodes, call->inode, call->inode->sequence);
+    }
+    disk_directory_write_back(fs->tree, world_now(fs->node->world));
+    return call->status;
+}
+
+enum sq_status fs_disk_do(struct fs *fs, struct disk_call *call)
+{
+    const uint64_t content = fs_disk_begin(fs, call);
+    return fs_disk_end(fs, call, content);
+}

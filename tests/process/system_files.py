@@ -1,0 +1,191 @@
+"""Checks what a program sees of its machine. The argument names one function, whose assertions must hold."""
+import ctypes
+import errno
+import fcntl
+import grp
+import mmap
+import multiprocessing
+import os
+import pwd
+import signal
+import socket
+import struct
+import sys
+import tempfile
+import time
+import zoneinfo
+
+libc = ctypes.CDLL(None, use_errno=True)
+libc.shmat.restype = ctypes.c_long
+IPC_CREAT, IPC_EXCL, IPC_RMID, IPC_STAT = 0o1000, 0o2000, 0, 2
+
+
+def read(path):
+    with open(path) as file:
+        return file.read()
+
+
+def write(path, text):
+    with open(path, 'w') as file:
+        file.write(text)
+
+
+def error_of(function, *arguments):
+    try:
+        function(*arguments)
+    except OSError as error:
+        return error.errno
+    return 0
+
+
+def start_child(function=lambda: time.sleep(100)):
+    pid = os.fork()
+    if pid == 0:
+        function()
+        os._exit(0)
+    return pid
+
+
+def end_child(pid):
+    os.kill(pid, signal.SIGKILL)
+    os.waitpid(pid, 0)
+
+
+def etc():
+    name = socket.gethostname()
+    assert read('/etc/hosts') == '127.0.0.1\tlocalhost\n10.0.0.1\tn1\n10.0.0.2\tn2\n'
+    assert read('//etc/../etc/./hostname') == name + '\n' == read('/proc/sys/kernel/hostname')
+    assert os.stat('/etc/hostname').st_size == 3
+    assert socket.gethostbyaddr('10.0.0.2')[0] == 'n2'
+    assert pwd.getpwuid(os.getuid()).pw_name == 'nobody' and len(pwd.getpwall()) == 2
+    assert grp.getgrgid(os.getgid()).gr_name == 'nogroup'
+    assert len(bytes.fromhex(read('/etc/machine-id'))) == 16
+    assert 'nameserver' not in read('/etc/resolv.conf') and 'dns' not in read('/etc/nsswitch.conf')
+    with open('/etc/localtime', 'rb') as file:
+        assert zoneinfo.ZoneInfo.from_file(file).tzname(None) == 'UTC'
+
+
+def proc():
+    cpus = int(os.environ.get('CPUS', 1))
+    assert os.cpu_count() == len(os.sched_getaffinity(0)) == read('/proc/cpuinfo').count('processor') == cpus
+    assert sum(name[3:].isdigit() for name in os.listdir('/sys/devices/system/cpu')) == cpus
+    assert len(read('/proc/self/stat').split()) == 52
+    with open('/proc/uptime', 'rb', buffering=0) as file:
+        before = float(file.read().split()[0])
+        time.sleep(0.25)
+        file.seek(0)
+        assert 0.24 < float(file.read().split()[0]) - before < 0.27
+    assert 'squall-node.so' not in read('/proc/self/maps') and '[stack]' in read('/proc/self/maps')
+    for path in '/sys/fs/cgroup/cpu.max', '/proc/1/stat', '/proc/self/smaps':
+        assert error_of(read, path) == errno.ENOENT and not os.path.exists(path)
+    for directory, directories, names, descriptor in [*os.fwalk('/proc'), *os.fwalk('/sys')]:
+        assert len({*directories, *names}) == len(directories) + len(names) > 0
+        for name in names if not directory.endswith('/fd') else []:
+            with open(os.path.join(directory, name), 'rb') as file:
+                assert file.read(), (directory, name)
+
+
+def psutil():
+    import psutil
+    file = open('data', 'w')
+    child = psutil.Process(start_child())
+    own = psutil.Process()
+    assert psutil.pids() == [own.pid, child.pid] and own.children() == [child]
+    assert (own.status(), child.status(), child.ppid()) == ('running', 'sleeping', own.pid)
+    assert child.name().startswith('python3') and child.cmdline()[-1] == 'psutil'
+    assert (child.username(), child.cwd(), child.num_threads()) == ('nobody', '/squall-node', 1)
+    assert os.path.samefile(child.exe(), sys.executable)
+    assert f'{file.fileno()}' in os.listdir(f'/proc/{child.pid}/fd') and child.num_fds() == 4
+    assert os.readlink(f'/proc/{child.pid}/fd/{file.fileno()}') == '/squall-node/data'
+    assert own.memory_info().rss > 0 and [thread.id for thread in own.threads()] == [own.pid]
+    assert psutil.virtual_memory().total == os.sysconf('SC_PHYS_PAGES') * 4096
+    assert psutil.cpu_count() == psutil.cpu_count(logical=False) == len(psutil.cpu_times(percpu=True))
+    assert abs(time.time() - psutil.boot_time() - time.monotonic()) < 1
+    assert '/squall-node' in [partition.mountpoint for partition in psutil.disk_partitions()]
+    addresses = {name: found[0].address for name, found in psutil.net_if_addrs().items()}
+    assert addresses == {'lo': '127.0.0.1', 'eth0': socket.gethostbyname(socket.gethostname())}
+    child.kill()
+    time.sleep(0.01)
+    assert child.status() == 'zombie'
+    child.wait()
+    assert not child.is_running()
+
+
+def interfaces():
+    assert socket.if_nameindex() == [(1, 'lo'), (2, 'eth0')]
+    assert socket.if_nametoindex('eth0') == 2 and socket.if_indextoname(1) == 'lo'
+    with socket.socket() as probe:
+        address = fcntl.ioctl(probe, 0x8915, struct.pack('40s', b'eth0'))[20:24]  # SIOCGIFADDR
+        assert socket.inet_ntoa(address) == socket.gethostbyname(socket.gethostname())
+        assert error_of(fcntl.ioctl, probe, 0x8915, struct.pack('40s', b'eth1')) == errno.ENODEV
+
+
+def attachments(segment):
+    status = ctypes.create_string_buffer(112)
+    return struct.unpack_from('Q', status, 88)[0] if libc.shmctl(segment, IPC_STAT, status) == 0 else None
+
+
+def system_v():
+    """It also passes on Linux."""
+    key = 0x5a000000 + os.getpid()
+    segment = libc.shmget(key, 56, IPC_CREAT | IPC_EXCL | 0o600)
+    assert segment >= 0 and libc.shmget(key, 0, 0) == segment and attachments(segment) == 0
+    assert libc.shmget(key, 56, IPC_CREAT | IPC_EXCL | 0o600) == -1 and ctypes.get_errno() == errno.EEXIST
+    assert libc.shmget(key, 57, 0) == -1 and ctypes.get_errno() == errno.EINVAL
+    address = libc.shmat(segment, None, 0)
+    child = start_child()
+    assert attachments(segment) == 2
+    end_child(child)
+    assert attachments(segment) == 1
+    os.waitpid(start_child(lambda: ctypes.memmove(libc.shmat(segment, None, 0), b'child', 5)), 0)
+    assert ctypes.string_at(address) == b'child'
+    assert libc.shmctl(segment, IPC_RMID, None) == 0 and attachments(segment) == 1
+    assert libc.shmget(key, 0, 0) == -1 and ctypes.get_errno() == errno.ENOENT
+    assert libc.shmdt(ctypes.c_long(address)) == 0 and attachments(segment) is None
+    assert libc.shmdt(ctypes.c_long(address)) == -1
+
+
+def memory():
+    descriptor = libc.shm_open(b'/region', os.O_RDWR | os.O_CREAT, 0o600)
+    os.posix_fallocate(descriptor, 0, 8192)
+    region = mmap.mmap(descriptor, 8192)
+    assert os.listdir('/dev/shm') == ['region']
+    done = multiprocessing.Semaphore(0)
+    start_child(lambda: (time.sleep(0.1), region.write(b'child'), done.release()))
+    assert done.acquire(timeout=0.5) and region[:5] == b'child' == os.pread(descriptor, 5, 0)
+    assert os.listdir('/tmp') == [] and tempfile.gettempdir() == '/tmp'
+    with tempfile.TemporaryDirectory() as directory, socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(directory + '/socket')
+        listener.listen()
+        socket.socket(socket.AF_UNIX).connect(directory + '/socket')
+        os.chdir(directory)
+        assert os.getcwd() == directory
+        write('a', 'x')
+        os.rename('a', '/tmp/b')
+        os.chdir('/squall-node')
+    assert error_of(os.rename, '/tmp/b', 'b') == errno.EXDEV
+    os.symlink('/tmp', 'link')
+    os.rename('link/b', '/tmp/c')
+    assert os.listdir('/tmp') == ['c'] and read('link/c') == 'x'
+
+
+def restart():
+    """Each boot prints what the last one left."""
+    left = [path for path in ('/tmp/mark', '/dev/shm/mark') if os.path.exists(path) and read(path) == 'x']
+    left += ['segment'] if libc.shmget(1, 0, 0) >= 0 else []
+    if os.path.exists('booted'):
+        sys.exit(f'left: {left}')
+    for path in 'booted', '/tmp/mark', '/dev/shm/mark':
+        write(path, 'x')
+    assert libc.shmget(1, 8, IPC_CREAT | 0o600) >= 0
+    os.sync()
+
+
+def unsimulated():
+    assert error_of(read, '/proc/interrupts') == errno.ENOENT
+    assert error_of(write, '/etc/hosts', '') == errno.EACCES
+
+
+globals()[sys.argv[1]]()
+if not sys.argv[2:]:
+    time.sleep(100)
