@@ -25,7 +25,6 @@ pid_t own_getpid(void) AS(getpid);
 int own_clock_gettime(clockid_t clock, struct timespec *result) AS(clock_gettime);
 int own_gettimeofday(struct timeval *restrict result, void *restrict zone) AS(gettimeofday);
 time_t own_time(time_t *result) AS(time);
-long own_sysconf(int name) AS(sysconf);
 int own_sched_getcpu(void) AS(sched_getcpu);
 int own_getcpu(unsigned *processor, unsigned *memory) AS(getcpu);
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
@@ -107,12 +106,6 @@ unsigned own_sleep(unsigned wanted_s)
 }
 
 /* ------------------------------------------------------------------------------------ the host */
-
-long own_sysconf(int name)
-{
-    const bool is_count = name == _SC_NPROCESSORS_CONF || name == _SC_NPROCESSORS_ONLN;
-    return shm != NULL && is_count ? 1 : REAL_OF(own_sysconf, "sysconf")(name);
-}
 
 int own_sched_getcpu(void)
 {
