@@ -57,6 +57,36 @@ expect 0 -- run_program "python3, -S, ./host.py, \"$work/inputs\"" --set 'system
 expect 1 "cannot create 'a/b' on the disk: Not a directory" -- \
     run_program ./files --set 'system.options.files={a: x, a/b: y}'
 
+# ---------------------------------------------------------------------------------------------- page cache
+# Overwrites a synced page at 0.5 s, syncs, and reports what it reads back.
+cat >cache.py <<'END'
+import contextlib, os, sys, time
+file = os.open('data', os.O_RDWR | os.O_CREAT | (os.O_DIRECT if 'direct' in sys.argv else 0))
+for letter in b'o', b'n':
+    os.pwrite(file, letter * 4096, 0)
+    with contextlib.suppress(OSError):
+        if letter == b'o' or 'dirty' not in sys.argv:
+            os.fsync(file)
+    time.sleep(0.5)
+if 'evict' in sys.argv:
+    os.posix_fadvise(file, 0, 0, os.POSIX_FADV_DONTNEED)
+data = os.pread(file, 4096, 0)
+sys.exit('data is ' + {b'o' * 4096: 'old', b'n' * 4096: 'new'}.get(data, 'corrupt'))
+END
+
+# read_back ARGUMENTS ACTION
+read_back()
+{
+    run_program "python3, -S, ./cache.py, $1" --set "faults=[{name: disk, kind: IOChaos, action: $2, at: 0.4s, duration: 1s}]"
+}
+expect 1 'data is new' -- read_back cached 'fault, methods: [fsync]'
+expect 1 'data is old' -- read_back evict 'fault, methods: [fsync]'
+expect 1 'data is old' -- read_back direct 'fault, methods: [fsync]'
+expect 1 'data is new' -- read_back cached bitRot
+expect 1 'data is corrupt' -- read_back evict bitRot
+expect 1 'data is corrupt' -- read_back direct bitRot
+expect 1 'data is new' -- read_back 'evict, dirty' bitRot
+
 # ---------------------------------------------------------------------------------------------- databases
 cat >wal.py <<'END'
 import os, sqlite3, sys, time

@@ -360,10 +360,13 @@ int call_posix_fallocate(int descriptor, off_t offset, off_t size)
 
 int call_posix_fadvise(int descriptor, off_t offset, off_t size, int advice)
 {
-    if (posix_files_has(descriptor)) {
-        return 0;
+    struct sq_env *env = posix_files_has(descriptor) ? node_hosted() : NULL;
+    if (env == NULL) {
+        return syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0 ? 0 : errno;
     }
-    return syscall(SYS_fadvise64, descriptor, offset, size, advice) == 0 ? 0 : errno;
+    const struct fs_call call = {
+        .op = FS_ADVISE, .flags = (uint32_t)advice, .offset = offset, .size = size};
+    return advice == POSIX_FADV_DONTNEED ? (int)-posix_files_call(env, descriptor, call) : 0;
 }
 
 ssize_t call_copy_file_range(int from, off_t *offset, int to, off_t *to_offset, size_t size,

@@ -281,7 +281,7 @@ static ssize_t transfer(struct sq_env *env, const struct open_file *file, struct
 {
     if (file->kind == KIND_DISK) {
         call->file = file->file;
-        call->flags |= (uint32_t)file->flags & (O_APPEND | O_DSYNC);
+        call->flags |= (uint32_t)file->flags & (O_APPEND | O_DSYNC | O_DIRECT);
         return fs_call(env, call);
     }
     if ((file->flags & O_ACCMODE) == (call->op == FS_READ ? O_WRONLY : O_RDONLY)) {
