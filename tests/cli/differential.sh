@@ -19,27 +19,33 @@ batch=1000
 
 expect 0 -- "${CC:-cc}" -O2 -D_GNU_SOURCE -o differential "$root"/tests/process/differential/*.c
 
-# compare FAMILY SEED COUNT: prints the first differing call and the sequence before it.
-compare()
+# replay FAMILY SEED COUNT squall|digest OPTION...
+replay()
 {
     cat >differential.yaml <<END
 squall: 2
 name: differential
-time: {warmup: 0s, limit: 600s, window: 10s}
+time: {warmup: 0s, limit: 3600s, window: 600s}
 system:
   model: process
   nodes: 1
   host: {restart: {policy: never}}
-  options: {command: [./differential, $1, "$2", "$3"], protocol: none}
+  options: {command: [./differential, $1, "$2", "$3", $4], protocol: none}
 checks:
   - always: {invariant: process.runs}
 END
+    shift 4
+    squall replay differential.yaml --seed 1 --allow-processes "$@" 2>&1
+}
+
+# compare FAMILY SEED COUNT: prints the first differing call and the sequence before it.
+compare()
+{
     rm -rf native && mkdir native || return
-    (cd native && exec ../differential "$@") >linux.txt || { tail -n 20 linux.txt; return 1; }
-    awk '/ = / && !seen[$3]++ { print $3 }' linux.txt >>generated.txt
-    squall replay differential.yaml --seed 1 --allow-processes --log node=n1 2>&1 |
+    (cd native && exec ../differential "$@" linux) >linux.txt 2>>coverage.txt || { tail -n 20 linux.txt; return 1; }
+    replay "$@" digest | grep -qF "$(tail -n 1 linux.txt)" && return
+    replay "$@" squall --log node=n1 |
         awk '$2 == "n1" && $3 == "@" { print substr($0, index($0, "@")); if ($5 == "end") exit }' >squall.txt
-    cmp -s linux.txt squall.txt && return
     awk '$2 != seed { seed = $2; before = "" }
          (getline other <"squall.txt") <= 0 { other = "(no output)" }
          other != $0 { printf "%sseed %s differs\nLinux:  %s\nsquall: %s\n", before, seed, $0, other; exit }
@@ -64,16 +70,16 @@ for family in $families; do
     fi
 done
 
-# generates_all TABLE: each simulated call of the table was made.
+# Prints the simulated calls and flags that no family has generated.
 generates_all()
 {
-    sed -n 's/^SIMULATED(\([a-z0-9_]*\),.*/\1/p' "$root/models/process/preload/$1" >simulated.txt
-    [ -s simulated.txt ] && ! grep -vxFf generated.txt simulated.txt
+    awk '{ is_covered[$2] += $1 == "covered" }
+         END { for (name in is_covered) if (!is_covered[name]) { print name; status = 1 }
+               exit status || NR == 0 }' coverage.txt
 }
 
-if [ -z "${DIFFERENTIAL_FAMILIES:-}" ] && [ "$sequences" -ge 100 ]; then
-    holds 'these calls are not generated' generates_all syscalls_net.def
-    holds 'these file calls are not generated' generates_all syscalls_file.def
+if [ "$families" = 'pipe unix tcp file' ] && [ "$sequences" -ge 100 ]; then
+    holds 'these calls and flags are not generated' generates_all
 fi
 
 finish

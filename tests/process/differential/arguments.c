@@ -4,10 +4,12 @@
  * the sizes and link counts of directories, and the order of listings. */
 #include "differential.h"
 
+#include <net/if.h>
 #include <sys/un.h>
 
 #define BYTES 70000
 
+unsigned picked;
 static unsigned char bytes[BYTES];
 static struct iovec parts[2][1025];
 static union {
@@ -21,11 +23,13 @@ static union {
     struct stat status;
     struct statx extended;
     struct flock lock;
+    struct ifconf list;
 } memory[ARGUMENTS];
 static _Alignas(struct cmsghdr) char controls[2][CMSG_SPACE(sizeof(int))];
 static socklen_t name_size;
+static struct ifreq interface;
 
-static long pick_file(enum kind kind, bool is_invalid)
+static long draw_file(enum kind kind, bool is_invalid)
 {
     for (int i = 0; i < 100 && !is_invalid; i++) {
         const unsigned file = FIRST_FILE + below(END_FILE - FIRST_FILE);
@@ -34,6 +38,22 @@ static long pick_file(enum kind kind, bool is_invalid)
         }
     }
     return is_invalid ? FIRST_FILE + below(END_FILE - FIRST_FILE) : END_FILE;
+}
+
+static long pick_file(enum kind kind, bool is_invalid)
+{
+    const long file = draw_file(kind, is_invalid);
+    picked |= 1U << file;
+    return file;
+}
+
+static void make_data(void)
+{
+    static unsigned char pattern[BYTES + 256];
+    for (unsigned i = pattern[1] == 0 ? 0 : sizeof(pattern); i < sizeof(pattern); i++) {
+        pattern[i] = (unsigned char)(i + (i >> 8));
+    }
+    memcpy(bytes, pattern + below(256), family == PIPE ? BYTES : 12000);
 }
 
 static long make_number(const struct argument *argument, bool is_invalid)
@@ -52,7 +72,7 @@ static long make_number(const struct argument *argument, bool is_invalid)
 /* No path has "..", so none leaves the directory of the sequence. */
 static const char *make_path(bool is_invalid)
 {
-    static const char *const usual[] = {"a", "a", "b", "b", "d", "d", "d/a", "d/d"};
+    static const char *const usual[] = {"a", "a", "b", "b", "d", "d", "d/a", "d/d", "p", "p"};
     static const char *const odd[] = {"", ".", "a/", "d/", "d/.", "./d//a", "x/y"};
     const char *path = is_invalid ? odd[below(COUNT(odd))] : usual[below(COUNT(usual))];
     printf(" \"%s\"", path);
@@ -75,7 +95,7 @@ static void make_messages(struct mmsghdr *messages, bool sends)
         struct msghdr *header = &messages[i].msg_hdr;
         make_vector(i);
         *header = (struct msghdr){.msg_iov = parts[i], .msg_iovlen = 2};
-        const int file = (int)pick_file(A_PIPE, false);
+        const int file = (int)draw_file(A_PIPE, false);
         if (family == UNIX && file != END_FILE && below(3) < (sends ? 1 : 2)) {
             header->msg_control = controls[i];
             header->msg_controllen = sizeof(controls[i]);
@@ -87,18 +107,25 @@ static void make_messages(struct mmsghdr *messages, bool sends)
     }
 }
 
-/* A TCP address is port 0, or a port that a socket of this process holds. */
+/* A TCP address is port 0, or a port that a socket of this process holds. An abstract name has the
+ * process id, because Linux shares these names between all processes. */
 static long make_address(long number, int index, bool is_invalid)
 {
     if (family == UNIX) {
         memory[index].local.sun_family = AF_UNIX;
-        memory[index].local.sun_path[0] = (char)('r' + below(3));
-        printf(" \"%s\"%s", memory[index].local.sun_path, is_invalid ? ":short" : "");
+        char *name = memory[index].local.sun_path;
+        name[0] = (char)('r' + below(3));
+        printf(" \"%s\"%s", name, is_invalid ? ":short" : "");
+        if (name[0] == 't' && below(2) == 0) {
+            name[0] = '\0';
+            sprintf(name + 1, "squall-differential-%d", getpid());
+            printf(":abstract");
+        }
         return is_invalid ? 1 : sizeof(struct sockaddr_un);
     }
     long owner = REFUSER;
     for (int i = below(8) == 0 ? 0 : 8; i > 0; i--) {
-        const long file = pick_file(A_SOCKET, false);
+        const long file = draw_file(A_SOCKET, false);
         owner = option_of(file, SOL_SOCKET, SO_ACCEPTCONN) == 1 ? file : owner;
     }
     getsockname((int)owner, (struct sockaddr *)&memory[index].inet,
@@ -153,6 +180,10 @@ static void make_structure(const struct argument *argument, long *arg, int index
         lock->l_start = 5L * below(3);
         lock->l_len = 5L * below(3);
         printf(" {%d %ld %ld}", lock->l_type, lock->l_start, lock->l_len);
+    } else if (argument->type == INTERFACE) {
+        interface = (struct ifreq){.ifr_name = "lo", .ifr_ifindex = arg[1] == SIOCGIFNAME};
+        memory[index].list = (struct ifconf){sizeof(interface), {.ifcu_req = &interface}};
+        arg[index] = arg[1] == SIOCGIFCONF ? arg[index] : (long)&interface;
     } else if (argument->type == NAME_ROOM) {
         name_size = sizeof(struct sockaddr_un);
         arg[index + 1] = (long)&name_size;
@@ -169,10 +200,7 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
     arg[index] = (long)&memory[index];
     if (argument->type == DATA || argument->type == DATA_VECTOR ||
         argument->type == DATA_MESSAGES) {
-        const unsigned first = below(256);
-        for (unsigned i = 0; i < (family == PIPE ? BYTES : 12000); i++) {
-            bytes[i] = (unsigned char)(first + i + (i >> 8));
-        }
+        make_data();
     }
     switch (argument->type) {
     case NUMBER:
@@ -232,11 +260,18 @@ static uint32_t hash(const unsigned char *data, size_t size)
 static void show_message(const struct msghdr *header, size_t size)
 {
     printf(" %zu:%x flags:%#x", size, hash(header->msg_iov->iov_base, size), header->msg_flags);
-    if (header->msg_controllen >= CMSG_LEN(sizeof(int))) {
+    const struct cmsghdr *control = CMSG_FIRSTHDR(header);
+    if (control != NULL && control->cmsg_type == SCM_CREDENTIALS) {
+        printf(" credentials:%zu", control->cmsg_len);
+    } else if (header->msg_controllen >= CMSG_LEN(sizeof(int))) {
         int file = -1;
         memcpy(&file, (const char *)header->msg_control + CMSG_LEN(0), sizeof(file));
         printf(" rights:%d", file);
-        adopt(file, A_PIPE);
+        if (file < END_FILE) {
+            kinds[file] = A_PIPE;
+        } else {
+            close(file);
+        }
     }
 }
 
@@ -244,7 +279,9 @@ static void show_message(const struct msghdr *header, size_t size)
 static void show_status(unsigned mode, unsigned long links, long size, long modified)
 {
     printf(" mode:%o", mode & ~(unsigned)S_ISGID);
-    if (!S_ISDIR(mode)) {
+    if (S_ISFIFO(mode)) { /* limit: a write does not change its time */
+        printf(" links:%lu", links);
+    } else if (!S_ISDIR(mode)) {
         printf(" links:%lu size:%ld modified:%ld", links, size, modified <= 3000 ? modified : -1);
     }
 }
@@ -294,11 +331,23 @@ static void show_structure(enum type type, int index)
         printf(" interval:%ld armed:%d", words[0], words[2] != 0);
     } else if (type == LOCK) {
         printf(" unlocked:%d", memory[index].lock.l_type == F_UNLCK);
+    } else if (type == INTERFACE) {
+        printf(" %s:%x", interface.ifr_name, hash((const void *)&interface.ifr_addr, 8));
+    } else if (type == PROCESS_ROOM) {
+        printf(" process:%d", memory[index].integers[0] != 0);
+    } else if (type == WORDS_ROOM) {
+        printf(" {%ld %ld}", words[0], words[1]);
     } else if (type == INTEGER) {
         printf(" {%d}", memory[index].integers[0]);
     } else if (type == OFFSET || type == SELECT_SET) {
         printf(" {%#lx}", words[0]);
     }
+}
+
+/* With MSG_TRUNC, the result may exceed what was copied. */
+static bool truncates(const struct call *call, const long *arg)
+{
+    return call->number == SYS_recvfrom && (arg[3] & MSG_TRUNC) != 0;
 }
 
 void show_argument(const struct call *call, const long *arg, int index, long result)
@@ -307,7 +356,7 @@ void show_argument(const struct call *call, const long *arg, int index, long res
     switch (call->arguments[index].type) {
     case ROOM:
     case ROOM_VECTOR:
-        printf(" data:%x", hash(bytes, (size_t)result));
+        printf(" data:%x", truncates(call, arg) ? 0 : hash(bytes, (size_t)result));
         break;
     case ROOM_MESSAGES:
         for (long i = 0; i < (call->number == SYS_recvmsg ? 1 : result); i++) {

@@ -1,19 +1,17 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The generated calls and the values of their arguments. No call can block. Modes keep the owner's
- * permissions, so that the results are the same for root and for other users. */
+ * The generated calls and the values of their arguments. Only the calls of the peer can block. Modes
+ * keep the owner's permissions, so that the results are the same for root and for other users. */
 #include "differential.h"
 
 #include <linux/sockios.h>
+#include <signal.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <time.h>
-
-#ifndef SYS_fchmodat2
-#define SYS_fchmodat2 452
-#endif
 
 /* clang-format off */
 #define VALUES(type, invalid, ...) \
@@ -41,9 +39,10 @@
 #define RECEIVING FLAGS(MSG_OOB, 0, MSG_DONTWAIT, MSG_PEEK, MSG_WAITALL, MSG_CMSG_CLOEXEC)
 #define UNIX_TYPE OR(UNKNOWN, SOCK_STREAM, SOCK_STREAM | SOCK_CLOEXEC, SOCK_DGRAM, SOCK_SEQPACKET)
 #define MODE      OF(0700, 0755, 0777, 0741)
-#define OPENING   OF(O_RDONLY, O_RDWR, O_WRONLY | O_APPEND, O_RDWR | O_CREAT, O_RDWR | O_CREAT, \
-                     O_RDWR | O_CREAT | O_EXCL, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, \
-                     O_RDWR | O_CREAT | O_APPEND, O_DIRECTORY, O_NOFOLLOW, O_PATH)
+#define OPENING   OF(O_RDONLY | O_NONBLOCK, O_RDWR, O_WRONLY | O_APPEND | O_NONBLOCK, \
+                     O_RDWR | O_CREAT, O_RDWR | O_CREAT, O_RDWR | O_CREAT | O_EXCL, \
+                     O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NONBLOCK, \
+                     O_RDWR | O_CREAT | O_APPEND, O_DIRECTORY, O_NOFOLLOW | O_NONBLOCK, O_PATH)
 #define NOFOLLOW  FLAGS(UNKNOWN, 0, AT_SYMLINK_NOFOLLOW)
 #define ACCESS    OR(8, F_OK, R_OK, W_OK, X_OK)
 #define SAME      OF(-1)
@@ -53,6 +52,13 @@
 #define SOCKET    FD(A_SOCKET)
 #define OPTION    OF(SO_REUSEADDR, SO_KEEPALIVE, SO_BROADCAST)
 #define KEEPALIVE OF(TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT, TCP_SYNCNT)
+#define TIMEOUT   OF(SO_RCVTIMEO, SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW)
+#define SIGNAL    TO(1 << (SIGURG - 1))
+#define FOREVER   OF(-1)
+/* A call with the level and the name of an integer option, and one that reads it back. */
+#define INTEGER_OPTION(families, level, names, ...) \
+    CALL(setsockopt, families, 6, CLOSED, SOCKET, OF(level), names, INT(__VA_ARGS__), OR(-1, 4)), \
+    CALL(getsockopt, families, 4, CLOSED, SOCKET, OF(level), names, INT(9), INT(4))
 
 const struct call calls[] = {
     CALL(read, ALL, 80, CLOSED, FD(ANY), A(ROOM), SIZE),
@@ -67,6 +73,9 @@ const struct call calls[] = {
     CALL(preadv2, ALL, 10, CLOSED, FD(ANY), A(ROOM_VECTOR), OF(1, 2), OR(-2, -1, -1, 5)),
     CALL(pwritev2, ALL, 10, CLOSED, FD(ANY), A(DATA_VECTOR), OF(1, 2), OR(-2, -1, -1, 5), ZERO,
          OF(0, RWF_APPEND)),
+    CALL(pwritev2, ALL, 1, CLOSED, FD(ANY), A(DATA_VECTOR), OF(2), SAME, ZERO,
+         OF(RWF_DSYNC, RWF_SYNC)),
+    CALL(preadv2, SOCKETS, 5, CLOSED, SOCKET, A(ROOM_VECTOR), OF(2), SAME, ZERO, OF(RWF_NOWAIT)),
     CALL(lseek, ALL, 10, CLOSED, FD(ANY), OF(0, 7, -7, 5000), OR(9, SEEK_SET, SEEK_CUR, SEEK_END)),
     CALL(close, ALL, 40, CLOSED, FD(ANY)),
     CALL(close_range, ALL, 5, CLOSED, OF(6, 9), OR(5, 9, 12), OR(64, 0, 4)),
@@ -79,20 +88,33 @@ const struct call calls[] = {
     CALL(fcntl, PIPE, 15, CLOSED, FD(A_PIPE), OF(F_GETPIPE_SZ, F_SETPIPE_SZ), OF(0, 5000, 65536)),
     CALL(ioctl, ALL, 20, CLOSED, FD(ANY), OF(FIONREAD, FIONREAD, FIONBIO, FIOCLEX, FIONCLEX),
          INT(1)),
+    CALL(fcntl, PIPE | SOCKETS, 3, CLOSED, FD(ANY), OF(F_GET_SEALS, F_ADD_SEALS, F_GETOWN), ZERO),
+    CALL(fcntl, ALL, 2, CLOSED, FD(ANY), OF(F_GETOWN_EX), A(OPAQUE)),
+    CALL(ioctl, PIPE, 3, CLOSED, FD(A_PIPE), OF(FIOASYNC), INT(0, 1)),
+    CALL(ioctl, TCP, 5, CLOSED, SOCKET, OF(SIOCOUTQ, SIOCOUTQNSD, SIOCATMARK), INT(9)),
+    CALL(ioctl, TCP, 5, CLOSED, SOCKET,
+         OF(SIOCGIFCONF, SIOCGIFADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK, SIOCGIFFLAGS, SIOCGIFHWADDR,
+            SIOCGIFINDEX, SIOCGIFMTU, SIOCGIFNAME), A(INTERFACE)),
+    CALL(ioctl, PIPE, 10, CLOSED, FD(A_PIPE),
+         OF(TCGETS, TCSETS, TCSETSW, TCSETSF, TCFLSH, TIOCGWINSZ, TIOCSWINSZ, TIOCGPGRP, TIOCSPGRP,
+            TIOCSCTTY, TIOCNOTTY, TIOCGPTN), A(OPAQUE)),
 
     CALL(pipe, PIPE, 15, A_PIPE, A(PAIR)),
     CALL(pipe2, PIPE, 40, A_PIPE, A(PAIR), FLAGS(UNKNOWN, 0, O_CLOEXEC, O_NONBLOCK, O_DIRECT)),
     CALL(splice, PIPE, 30, CLOSED, FD(A_PIPE), ZERO, FD(A_PIPE), ZERO, SIZE,
          FLAGS(UNKNOWN, 0, SPLICE_F_NONBLOCK, SPLICE_F_MOVE)),
     CALL(eventfd, PIPE, 5, A_COUNTER, OF(0, 3)),
-    CALL(eventfd2, PIPE, 10, A_COUNTER, OF(0, 3), FLAGS(UNKNOWN, 0, EFD_CLOEXEC, EFD_SEMAPHORE)),
+    CALL(eventfd2, PIPE, 10, A_COUNTER, OF(0, 3),
+         FLAGS(UNKNOWN, 0, EFD_CLOEXEC, EFD_NONBLOCK, EFD_SEMAPHORE)),
     CALL(timerfd_create, PIPE, 10, A_TIMER, OR(99, CLOCK_MONOTONIC, CLOCK_REALTIME), CREATION),
     CALL(timerfd_settime, PIPE, 10, CLOSED, FD(A_TIMER), OR(8, 0), TO(7, 0, 90000, 0),
          A(TIMER_ROOM)),
     CALL(timerfd_settime, PIPE, 5, CLOSED, FD(A_TIMER), ZERO, TO(0, 0, 0, 0), A(TIMER_ROOM)),
+    CALL(timerfd_settime, PIPE, 3, CLOSED, FD(A_TIMER), OF(TFD_TIMER_ABSTIME),
+         TO(0, 0, 8000000000, 0), A(TIMER_ROOM)),
     CALL(timerfd_gettime, PIPE, 10, CLOSED, FD(A_TIMER), A(TIMER_ROOM)),
-    CALL(signalfd, PIPE, 3, OTHER, SAME, TO(512), OR(4, 8)),
-    CALL(signalfd4, PIPE, 3, OTHER, SAME, TO(512), OR(4, 8), CREATION),
+    CALL(signalfd, PIPE, 3, OTHER, SAME, SIGNAL, OR(4, 8)),
+    CALL(signalfd4, PIPE, 3, OTHER, SAME, SIGNAL, OR(4, 8), CREATION),
 
     CALL(poll, ALL, 10, CLOSED, A(POLL_SET), OF(0, 3, 3), ZERO),
     CALL(ppoll, ALL, 5, CLOSED, A(POLL_SET), OF(3), NO_WAIT, ZERO, OF(8)),
@@ -126,6 +148,23 @@ const struct call calls[] = {
     CALL(getsockopt, SOCKETS, 10, CLOSED, SOCKET, OF(SOL_SOCKET), OPTION, INT(9), INT(4, 8, -1)),
     CALL(getsockopt, SOCKETS, 25, CLOSED, SOCKET, OF(SOL_SOCKET),
          OF(SO_ERROR, SO_ERROR, SO_TYPE, SO_DOMAIN, SO_PROTOCOL, SO_ACCEPTCONN), INT(9), INT(4)),
+    INTEGER_OPTION(SOCKETS, SOL_SOCKET, OF(SO_RCVLOWAT), 0, 1, 10),
+    INTEGER_OPTION(SOCKETS, SOL_SOCKET, OF(SO_SNDBUF), SEND_BUFFER / 2),
+    INTEGER_OPTION(SOCKETS, SOL_SOCKET, OF(SO_SNDLOWAT, SO_INCOMING_NAPI_ID), 1),
+    INTEGER_OPTION(UNIX, SOL_SOCKET, OF(SO_PASSCRED), 0, 1),
+    INTEGER_OPTION(TCP, SOL_SOCKET, OF(SO_REUSEPORT), 0, 1),
+    INTEGER_OPTION(TCP, SOL_TCP, OF(TCP_USER_TIMEOUT), -1, 0, 900000),
+    INTEGER_OPTION(TCP, SOL_IP, OF(IP_FREEBIND), 0, 1),
+    CALL(setsockopt, SOCKETS, 15, CLOSED, SOCKET, OF(SOL_SOCKET), TIMEOUT, TO(1000, 0), OR(8, 16)),
+    CALL(getsockopt, SOCKETS, 8, CLOSED, SOCKET, OF(SOL_SOCKET), TIMEOUT, A(WORDS_ROOM), INT(16)),
+    CALL(getsockopt, SOCKETS, 3, CLOSED, SOCKET, OF(SOL_SOCKET), OF(SO_LINGER), A(WORDS_ROOM),
+         INT(4, 8, 16)),
+    CALL(getsockopt, SOCKETS, 5, CLOSED, SOCKET, OF(SOL_SOCKET), OF(SO_PEERCRED), A(PROCESS_ROOM),
+         INT(12)),
+    CALL(getsockopt, TCP, 8, CLOSED, SOCKET, OF(SOL_TCP), KEEPALIVE, INT(9), INT(4)),
+    CALL(getsockopt, TCP, 10, CLOSED, SOCKET, OF(SOL_TCP), OF(TCP_INFO), INT(0), INT(1)),
+    CALL(recvfrom, SOCKETS, 8, CLOSED, SOCKET, A(ROOM), SMALL, OF(MSG_TRUNC)),
+    CALL(recvfrom, TCP, 2, CLOSED, SOCKET, A(ROOM), SMALL, OF(MSG_ERRQUEUE)),
     CALL(sendto, SOCKETS, 40, CLOSED, SOCKET, A(DATA), SIZE, SENDING),
     CALL(sendto, UNIX, 30, CLOSED, SOCKET, A(DATA), SMALL, SENDING, A(ADDRESS)),
     CALL(recvfrom, SOCKETS, 50, CLOSED, SOCKET, A(ROOM), SIZE, RECEIVING, A(NAME_ROOM)),
@@ -133,9 +172,17 @@ const struct call calls[] = {
     CALL(recvmsg, SOCKETS, 30, CLOSED, SOCKET, A(ROOM_MESSAGES), RECEIVING),
     CALL(sendmmsg, SOCKETS, 10, CLOSED, SOCKET, A(DATA_MESSAGES), OF(0, 1, 2, 2), SENDING),
     CALL(recvmmsg, SOCKETS, 10, CLOSED, SOCKET, A(ROOM_MESSAGES), OF(1, 2), RECEIVING),
+    CALL(recvmmsg, SOCKETS, 3, CLOSED, SOCKET, A(ROOM_MESSAGES), OF(2), OF(MSG_WAITFORONE)),
 
     CALL(open, FILES, 100, A_FILE, A(PATH), OPENING, MODE),
     CALL(openat, FILES, 60, A_FILE, DIR_PATH, OPENING, MODE),
+    CALL(open, FILES, 3, A_FILE, A(PATH), FLAGS(0, O_RDWR | O_CREAT, O_DSYNC, O_SYNC), MODE),
+    CALL(open, FILES, 3, A_FILE, A(PATH), OF(O_RDWR | O_TMPFILE), MODE),
+    CALL(open, FILES, 0, A_FILE, A(PATH), OF(O_RDWR | O_CREAT | O_DIRECT), MODE),
+    CALL(fadvise64, FILES, 15, CLOSED, FD(ANY), OF(0, 100), OR(-1, 0, 5000),
+         OR(99, POSIX_FADV_DONTNEED, POSIX_FADV_DONTNEED, POSIX_FADV_WILLNEED)),
+    CALL(splice, FILES, 10, CLOSED, FD(ANY), A(OFFSET), FD(ANY), A(OFFSET), SMALL,
+         OF(SPLICE_F_NONBLOCK)),
     CALL(creat, FILES, 20, A_FILE, A(PATH), MODE),
     CALL(sendfile, FILES, 15, CLOSED, FD(A_FILE), FD(A_FILE), A(OFFSET), SMALL),
     CALL(copy_file_range, FILES, 15, CLOSED, FD(A_FILE), A(OFFSET), FD(A_FILE), A(OFFSET), SMALL,
@@ -164,8 +211,9 @@ const struct call calls[] = {
     CALL(linkat, FILES, 10, CLOSED, DIR_PATH, DIR_PATH, OR(1, 0, AT_SYMLINK_FOLLOW)),
     CALL(symlink, FILES, 20, CLOSED, A(PATH), A(PATH)),
     CALL(symlinkat, FILES, 10, CLOSED, A(PATH), DIR_PATH),
-    CALL(mknod, FILES, 5, CLOSED, A(PATH), OF(S_IFREG | 0700, S_IFSOCK | 0700)),
-    CALL(mknodat, FILES, 5, CLOSED, DIR_PATH, OF(S_IFREG | 0700)),
+    CALL(mknod, FILES, 5, CLOSED, A(PATH),
+         OF(S_IFIFO | 0700, S_IFIFO | 0700, S_IFREG | 0700, S_IFSOCK | 0700)),
+    CALL(mknodat, FILES, 5, CLOSED, DIR_PATH, OF(S_IFREG | 0700, S_IFIFO | 0700)),
     CALL(getcwd, FILES, 5, CLOSED, A(OPAQUE), OR(1, 4096)),
     CALL(chdir, FILES, 5, CLOSED, A(PATH)),
     CALL(fchdir, FILES, 5, CLOSED, FD(ANY)),
@@ -204,6 +252,22 @@ const struct call calls[] = {
     CALL(utimensat, FILES, 5, CLOSED, DIR_PATH, TIMES, NOFOLLOW),
     CALL(mmap, FILES, 15, CLOSED, ZERO, OF(0, 4096, 4096), FLAGS(0, PROT_READ, PROT_WRITE),
          OF(MAP_SHARED, MAP_PRIVATE), FD(ANY), OR(1, 0)),
+
+    CALL(read, BLOCKS | ALL, 100, CLOSED, FD(ANY), A(ROOM), SIZE),
+    CALL(readv, BLOCKS | ALL, 20, CLOSED, FD(ANY), A(ROOM_VECTOR), OF(2)),
+    CALL(write, BLOCKS | PIPE, 100, CLOSED, FD(A_PIPE), A(DATA), OF(100, 4096, 65536, 70000)),
+    CALL(splice, BLOCKS | PIPE, 30, CLOSED, FD(A_PIPE), ZERO, FD(A_PIPE), ZERO, SIZE),
+    CALL(poll, BLOCKS | PIPE | SOCKETS, 30, CLOSED, A(POLL_SET), OF(1, 3), FOREVER),
+    CALL(select, BLOCKS | PIPE | SOCKETS, 30, CLOSED, OF(END_FILE), A(SELECT_SET)),
+    CALL(epoll_wait, BLOCKS | PIPE | SOCKETS, 30, CLOSED, FD(AN_EPOLL), A(EVENT_ROOM), OF(64),
+         FOREVER),
+    CALL(accept, BLOCKS | SOCKETS, 60, A_SOCKET, SOCKET, A(NAME_ROOM)),
+    CALL(connect, BLOCKS | UNIX, 60, CLOSED, SOCKET, A(ADDRESS)),
+    CALL(recvfrom, BLOCKS | SOCKETS, 100, CLOSED, SOCKET, A(ROOM), SIZE,
+         OF(0, MSG_WAITALL, MSG_PEEK)),
+    CALL(open, BLOCKS | FILES, 100, A_FILE, A(PATH), OF(O_RDONLY, O_WRONLY)),
+    CALL(flock, BLOCKS | FILES, 100, CLOSED, FD(ANY), OF(LOCK_SH, LOCK_EX)),
+    CALL(fcntl, BLOCKS | FILES, 100, CLOSED, FD(ANY), OF(F_SETLKW, F_OFD_SETLKW), A(LOCK)),
 };
 /* clang-format on */
 const size_t call_count = COUNT(calls);

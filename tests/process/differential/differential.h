@@ -2,7 +2,8 @@
  *
  * A generator of random system calls whose output is the same on Linux and under squall.
  * calls.c describes the calls, arguments.c builds their arguments and prints what they return,
- * exclusions.c lists what is not compared, and main.c runs the sequences. */
+ * exclusions.c lists what is not compared, peer.c makes the blocking calls, coverage.c tells what
+ * was not generated, and main.c runs the sequences. */
 #ifndef SQUALL_TESTS_DIFFERENTIAL_H
 #define SQUALL_TESTS_DIFFERENTIAL_H
 
@@ -23,14 +24,20 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#ifndef SYS_fchmodat2
+#define SYS_fchmodat2 452
+#endif
+
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define FIRST_FILE   3 /* sequences use the descriptors from here to END_FILE - 1 */
 #define END_FILE     15
 #define REFUSER      40 /* a bound TCP socket that never listens */
 #define TOP          41 /* the directory in which the program started */
 #define ARGUMENTS    6
+#define SEND_BUFFER  200000 /* SO_SNDBUF, once a sequence has set it */
 
-enum family { PIPE = 1, UNIX = 2, TCP = 4, FILES = 8, SOCKETS = UNIX | TCP, ALL = 15 };
+/* BLOCKS marks the calls that the peer makes, in sequences that have one. */
+enum family { PIPE = 1, UNIX = 2, TCP = 4, FILES = 8, SOCKETS = UNIX | TCP, ALL = 15, BLOCKS = 16 };
 
 /* What a descriptor refers to. COPY: what the first argument refers to. */
 enum kind { CLOSED, A_PIPE, A_SOCKET, A_FILE, AN_EPOLL, A_TIMER, A_COUNTER, OTHER, COPY, ANY };
@@ -63,6 +70,9 @@ enum type {
     STATX_ROOM,
     LIST_ROOM, /* for directory entries */
     LOCK,
+    INTERFACE,    /* a query about the loopback interface */
+    PROCESS_ROOM, /* for a result that begins with a process id */
+    WORDS_ROOM,   /* for two 64-bit words */
     OPAQUE, /* room for a result that describes the host */
 };
 
@@ -87,7 +97,12 @@ extern const struct call calls[];
 extern const size_t call_count;
 extern enum family family;
 extern enum kind kinds[END_FILE];
+extern unsigned picked; /* a bit for each descriptor in the arguments of the current call */
+extern bool is_simulated;
+extern bool is_peer;
 
+/* Ends the program unless the condition holds. */
+void require(bool holds, const char *text);
 /* A random number below `bound`. */
 unsigned below(size_t bound);
 /* An integer option of a socket; -1: there is none. */
@@ -100,6 +115,21 @@ void make_argument(const struct call *call, long *arg, int index, bool is_invali
 /* Prints what a successful call has stored through `arg[index]`. */
 void show_argument(const struct call *call, const long *arg, int index, long result);
 /* The reason why this call is not made, or NULL. */
-const char *exclusion_of(long number, const long *arg);
+const char *exclusion_of(const struct call *call, const long *arg);
+
+void peer_init(void);
+bool peer_exists(void);
+/* Forks, and returns true in the peer. It has only these descriptors, and they block. */
+bool peer_start(unsigned files);
+_Noreturn void peer_exit(unsigned files);
+/* Waits until the peer sleeps or ends. If it has ended, prints its output and returns true. */
+bool peer_settle(void);
+/* `restarts`: the handler has SA_RESTART. */
+void peer_signal(bool restarts);
+
+/* Records that a call was made. */
+void cover(long number, const long *arg);
+/* Prints "covered NAME" or "missing NAME" to stderr for each simulated call and flag. */
+void show_coverage(void);
 
 #endif

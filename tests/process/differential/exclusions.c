@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Everything that is not compared, each with its reason. "limit" is a known difference of squall.
- * "host" is a result that varies between versions of Linux or between file systems. */
+ * "host" is a result that varies between versions of Linux or between file systems. "peer" is a call
+ * that would block the sequence or race with the peer. */
 #include "differential.h"
 
+#include <linux/sockios.h>
 #include <sys/uio.h>
 #include <sys/un.h>
 
@@ -12,10 +14,16 @@ static enum kind kind_of(long file)
     return file >= 0 && file < END_FILE ? kinds[file] : CLOSED;
 }
 
-static bool is_directory(long file)
+static bool has_type(long file, mode_t type)
 {
     struct stat status;
-    return fstat((int)file, &status) == 0 && S_ISDIR(status.st_mode);
+    return fstat((int)file, &status) == 0 && (status.st_mode & S_IFMT) == type;
+}
+
+static bool is_fifo(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 && S_ISFIFO(status.st_mode);
 }
 
 static bool is_removed(long file)
@@ -123,7 +131,13 @@ static bool renames_onto_parent(long number, const long *arg)
 
 static const char *file_exclusion_of(long number, const long *arg)
 {
-    if (number == SYS_lseek && is_directory(arg[0])) {
+    if (number == SYS_creat && is_fifo((const char *)arg[0])) {
+        return "peer: only the peer may block";
+    }
+    if (number == SYS_sendfile && has_type(arg[1], S_IFIFO)) {
+        return "limit: sendfile fails with EINVAL unless its input is seekable";
+    }
+    if (number == SYS_lseek && has_type(arg[0], S_IFDIR)) {
         return "host: the offsets of a directory depend on the file system";
     }
     if (number == SYS_fcntl && arg[1] == F_OFD_GETLK &&
@@ -145,8 +159,70 @@ static const char *file_exclusion_of(long number, const long *arg)
     return NULL;
 }
 
-const char *exclusion_of(long number, const long *arg)
+static bool is_one_of(long number, const long *numbers, size_t count)
 {
+    while (count > 0 && numbers[count - 1] != number) {
+        count--;
+    }
+    return count > 0;
+}
+
+/* The peer has made its descriptors blocking, and it wakes up while a call is still in progress. */
+static const char *peer_exclusion_of(long number)
+{
+    static const long harmless[] = {SYS_close, SYS_dup,        SYS_dup2,        SYS_shutdown,
+                                    SYS_poll,  SYS_select,     SYS_epoll_ctl,   SYS_listen,
+                                    SYS_flock, SYS_epoll_wait, SYS_getpeername, SYS_fstat};
+    for (int file = FIRST_FILE; file < END_FILE; file++) {
+        if ((picked >> file & 1) != 0 && !is_one_of(number, harmless, COUNT(harmless)) &&
+            (fcntl(file, F_GETFL) & O_NONBLOCK) == 0) {
+            return "peer: the descriptor blocks";
+        }
+    }
+    return number == SYS_sendmmsg || number == SYS_close_range ? "peer: it could run halfway" : NULL;
+}
+
+/* Whether another listener has the port of this socket. */
+static bool shares_port(long file)
+{
+    struct sockaddr_in own = {0};
+    struct sockaddr_in other = {0};
+    getsockname((int)file, (struct sockaddr *)&own, &(socklen_t){sizeof(own)});
+    for (int i = FIRST_FILE; i < END_FILE; i++) {
+        if (option_of(i, SOL_SOCKET, SO_ACCEPTCONN) == 1 &&
+            getsockname(i, (struct sockaddr *)&other, &(socklen_t){sizeof(other)}) == 0 &&
+            other.sin_port == own.sin_port) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *option_exclusion_of(long number, const long *arg)
+{
+    if (number == SYS_getsockopt && arg[1] == SOL_SOCKET && arg[2] == SO_SNDBUF &&
+        option_of(arg[0], SOL_SOCKET, SO_SNDBUF) != SEND_BUFFER) {
+        return "host: the default size of a buffer is configurable";
+    }
+    if (number == SYS_ioctl && (arg[1] == SIOCOUTQ || arg[1] == SIOCOUTQNSD) && !has_peer(arg[0]) &&
+        option_of(arg[0], SOL_SOCKET, SO_ACCEPTCONN) == 0) {
+        return "limit: SIOCOUTQ is always 0, also for bytes that a reset has discarded";
+    }
+    if (number == SYS_listen && family == TCP && option_of(arg[0], SOL_SOCKET, SO_REUSEPORT) == 1 &&
+        shares_port(arg[0])) {
+        return "host: a hash selects one of the listeners of a port";
+    }
+    return NULL;
+}
+
+const char *exclusion_of(const struct call *call, const long *arg)
+{
+    const long number = call->number;
+    const char *reason = peer_exists() ? peer_exclusion_of(number) : NULL;
+    reason = reason != NULL ? reason : option_exclusion_of(number, arg);
+    if (reason != NULL) {
+        return reason;
+    }
     if (kind_of(arg[0]) == A_SOCKET && family == TCP) {
         return tcp_exclusion_of(number, arg[0]);
     }
@@ -162,7 +238,7 @@ const char *exclusion_of(long number, const long *arg)
         option_of(arg[0], SOL_SOCKET, SO_TYPE) == SOCK_STREAM) {
         return "limit: a peek at a Unix stream sees no descriptors beyond the returned data";
     }
-    if (number == SYS_ioctl && arg[1] == FIONREAD && kind_of(arg[0]) == AN_EPOLL) {
+    if (number == SYS_ioctl && arg[1] != FIONBIO && kind_of(arg[0]) == AN_EPOLL) {
         return "host: it fails with ENOTTY or with EINVAL";
     }
     if (kind_of(arg[0]) == A_COUNTER && writes_above_8_bytes(number, arg)) {

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- *   differential FAMILY FIRST_SEED COUNT     FAMILY is pipe, unix, tcp or file
+ *   differential pipe|unix|tcp|file FIRST_SEED COUNT linux|squall|digest
  *
  * Runs one sequence per seed below the current directory. Each call prints one line:
  *
  *   @ SEED NAME ARGUMENTS = RESULT OUTPUTS | DESCRIPTOR:POLL_EVENTS...
- */
+ *
+ * The last line has a hash of the others. The last argument says where the program runs. `digest`
+ * is like `squall`, but prints only the last line. */
 #include "differential.h"
 
 #include <linux/sockios.h>
@@ -13,10 +15,14 @@
 #include <sys/mman.h>
 
 #define LENGTH       40    /* calls per sequence */
+#define PEER_EVERY   4     /* one in so many sequences has blocking calls */
 #define SETTLE_TRIES 10000 /* of 1 ms */
 
 enum family family;
 enum kind kinds[END_FILE];
+bool is_simulated;
+static bool is_quiet;
+static uint64_t digest;
 static uint64_t state;
 static long seed;
 static volatile sig_atomic_t broken_pipes;
@@ -34,17 +40,19 @@ int option_of(long file, int level, int name)
                                                                                         : -1;
 }
 
-static void require(bool holds, const char *text)
+void require(bool holds, const char *text)
 {
     if (!holds) {
-        printf("\n@ %ld cannot %s: %s\n", seed, text, strerrorname_np(errno));
+        const char *error = strerrorname_np(errno);
+        fflush(stdout);
+        dprintf(STDOUT_FILENO, "\n@ %ld cannot %s: %s\n", seed, text, error);
         exit(1);
     }
 }
 
 void adopt(long file, enum kind kind)
 {
-    if (file >= END_FILE) {
+    if (file >= END_FILE || is_peer) {
         close((int)file);
         return;
     }
@@ -72,7 +80,7 @@ static bool is_in_flight(int file)
            (info.tcpi_state != TCP_CLOSE && ioctl(file, SIOCOUTQ, &size) == 0 && size > 0);
 }
 
-static void settle(void)
+static void settle_connections(void)
 {
     for (int tries = 0, busy = 1; busy > 0; tries++) {
         require(tries < SETTLE_TRIES, "settle the connections");
@@ -84,6 +92,16 @@ static void settle(void)
             busy += kinds[file] == A_SOCKET && is_in_flight(file);
         }
     }
+}
+
+/* The peer's end closes its descriptors, which may send segments. */
+static void settle(void)
+{
+    do {
+        if (family == TCP) {
+            settle_connections();
+        }
+    } while (peer_settle());
 }
 
 /* Prints the readiness of all descriptors, and forgets the closed ones. */
@@ -118,6 +136,7 @@ static void use_mapping(unsigned char *data, const long *arg)
         }
     }
     printf("\n@ %ld msync = %d", seed, msync(data, (size_t)arg[1], MS_ASYNC));
+    cover(SYS_msync, arg);
     munmap(data, (size_t)arg[1]);
 }
 
@@ -126,16 +145,28 @@ static void show_result(const struct call *call, const long *arg, long result)
     const bool is_opaque = call->number == SYS_mmap || call->number == SYS_getcwd ||
                            strstr(call->name, "listxattr") != NULL;
     bool returns_file = call->makes != CLOSED;
-    printf(" = %ld", is_opaque ? 0 : result);
+    printf(" = %ld", is_opaque || (is_peer && returns_file) ? 0 : result);
     for (int i = 0; i < ARGUMENTS; i++) {
         show_argument(call, arg, i, result);
         returns_file = returns_file && call->arguments[i].type != PAIR;
     }
-    if (returns_file) {
-        adopt(result, call->makes == COPY ? kinds[arg[0]] : call->makes);
+    if (returns_file && call->makes == COPY && result < END_FILE) {
+        kinds[result] = kinds[arg[0]];
+    } else if (returns_file) {
+        adopt(result, call->makes);
     }
     if (call->number == SYS_mmap) {
         use_mapping((unsigned char *)result, arg);
+    }
+}
+
+static void make_call(const struct call *call, const long *arg)
+{
+    const long result = syscall(call->number, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
+    if (result == -1) {
+        printf(" = %s", strerrorname_np(errno));
+    } else {
+        show_result(call, arg, result);
     }
 }
 
@@ -144,7 +175,9 @@ static void run_call(const struct call *call, bool may_be_invalid, long file)
 {
     long arg[ARGUMENTS] = {0};
     const int invalid = may_be_invalid ? (int)below(20) : -1;
-    printf("@ %ld %s", seed, call->name);
+    const bool blocks = (call->families & BLOCKS) != 0;
+    printf("@ %ld %s%s", seed, blocks ? "peer:" : "", call->name);
+    picked = 0;
     for (int i = file != 0 ? 1 : 0; i < ARGUMENTS; i++) {
         if (file != 0 && i == 1) {
             arg[0] = file;
@@ -153,7 +186,7 @@ static void run_call(const struct call *call, bool may_be_invalid, long file)
         const bool is_open = call->arguments[0].type != DESCRIPTOR || arg[0] != END_FILE;
         make_argument(call, arg, i, i == invalid && is_open);
     }
-    const char *reason = exclusion_of(call->number, arg);
+    const char *reason = exclusion_of(call, arg);
     if (reason != NULL) {
         printf(" skipped (%s)\n", reason);
         return;
@@ -161,15 +194,23 @@ static void run_call(const struct call *call, bool may_be_invalid, long file)
     if (family == TCP && call->number == SYS_listen) {
         bind_to_loopback(arg[0]); /* an unbound socket would listen on all interfaces */
     }
-    const long result = syscall(call->number, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
-    if (result == -1) {
-        printf(" = %s", strerrorname_np(errno));
-    } else {
-        show_result(call, arg, result);
+    cover(call->number, arg);
+    if (!blocks) {
+        make_call(call, arg);
+    } else if (peer_start(picked)) {
+        make_call(call, arg);
+        printf("%s", broken_pipes != 0 ? " SIGPIPE" : "");
+        peer_exit(picked);
     }
-    if (family == TCP) {
-        settle();
-    }
+    settle();
+    observe();
+}
+
+static void signal_peer(bool restarts)
+{
+    printf("@ %ld signal%s", seed, restarts ? " SA_RESTART" : "");
+    peer_signal(restarts);
+    settle();
     observe();
 }
 
@@ -188,7 +229,8 @@ static const struct call *pick_call(void)
 {
     for (;;) {
         const struct call *call = &calls[below(call_count)];
-        if ((call->families & family) != 0 && below(100) < call->weight) {
+        if ((call->families & family) != 0 && below(100) < call->weight &&
+            ((call->families & BLOCKS) == 0 || (seed % PEER_EVERY == 0 && !peer_exists()))) {
             return call;
         }
     }
@@ -207,6 +249,7 @@ static void begin_sequence(void)
     }
     if (family == FILES) {
         run_named(SYS_mkdir, 0);
+        run_named(SYS_mknod, 0);
         run_named(SYS_open, 0);
         run_named(SYS_open, 0);
     } else if (family != TCP) {
@@ -225,7 +268,14 @@ static void run_sequence(bool is_first)
     }
     begin_sequence();
     for (int i = 0; i < LENGTH; i++) {
+        if (peer_exists() && below(12) == 0) {
+            signal_peer(below(2) == 0);
+        }
         run_call(pick_call(), true, 0);
+    }
+    if (peer_exists()) {
+        signal_peer(false);
+        require(!peer_exists(), "interrupt the peer");
     }
     for (size_t i = 0; i < call_count && is_first; i++) { /* slow calls have no weight */
         if (calls[i].weight == 0 && (calls[i].families & family) != 0) {
@@ -250,18 +300,31 @@ static void count_broken_pipe(int number)
     broken_pipes = number;
 }
 
+static ssize_t write_output(void *unused, const char *data, size_t size)
+{
+    (void)unused;
+    for (size_t i = 0; i < size; i++) {
+        digest = (digest ^ (unsigned char)data[i]) * 0x100000001b3U;
+    }
+    return is_quiet || write(STDOUT_FILENO, data, size) == (ssize_t)size ? (ssize_t)size : 0;
+}
+
 int main(int count, char **words)
 {
     static const char *const names[] = {"pipe", "unix", "tcp", "file"};
     static char buffer[1 << 16];
+    stdout = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_output});
     setvbuf(stdout, buffer, _IOFBF, sizeof(buffer));
-    for (size_t i = 0; count == 4 && i < COUNT(names); i++) {
+    for (size_t i = 0; count == 5 && i < COUNT(names); i++) {
         family = strcmp(words[1], names[i]) == 0 ? (enum family)(1 << i) : family;
     }
     if (family == 0) {
-        puts("usage: differential pipe|unix|tcp|file FIRST_SEED COUNT");
+        puts("usage: differential pipe|unix|tcp|file FIRST_SEED COUNT linux|squall|digest");
         return 2;
     }
+    is_simulated = strcmp(words[4], "linux") != 0;
+    is_quiet = strcmp(words[4], "digest") == 0;
+    peer_init();
     sigaction(SIGPIPE, &(struct sigaction){.sa_handler = count_broken_pipe}, NULL);
     if (family == TCP) {
         require(dup2(socket(AF_INET, SOCK_STREAM, 0), REFUSER) >= 0, "create a socket");
@@ -277,6 +340,9 @@ int main(int count, char **words)
     for (seed = first; seed < end; seed++) {
         run_sequence(seed == first);
     }
-    printf("@ %ld end\n", seed);
+    if (!is_simulated) {
+        show_coverage();
+    }
+    dprintf(STDOUT_FILENO, "@ %ld end %016lx\n", seed, digest);
     return 0;
 }
