@@ -573,11 +573,13 @@ static void set_role(struct process *process, const struct awaited *awaited, enu
 }
 
 /* Redis starts each log line with its pid and role, such as "1000:M ". M is a primary and S a
- * replica. Sentinel (X) and child processes (C) have no role. */
+ * replica. Sentinel (X) and child processes (C) have no role. A replica also logs M while it
+ * switches to another primary, so only some of those lines count. */
 static void redis_read_log(struct process *process, const char *line)
 {
     const char *mark = line + strspn(line, "0123456789");
-    if (mark > line && strncmp(mark, ":M ", 3) == 0) {
+    if (mark > line && strncmp(mark, ":M ", 3) == 0 &&
+        (strstr(mark, "Ready to accept") != NULL || strstr(mark, "MASTER MODE enabled") != NULL)) {
         roles_suggest(process, SQ_ROLE_LEADER);
     } else if (mark > line && strncmp(mark, ":S ", 3) == 0) {
         roles_suggest(process, SQ_ROLE_FOLLOWER);
