@@ -28,6 +28,9 @@ extern const struct models_limit models_limits[];
 
 /* Prints the reference page of the system calls of model `process`, as Markdown. */
 void models_print_system_calls(FILE *out);
+/* Checks the options of model `process` that do not depend on the host, such as patterns. Returns
+ * NULL if they are valid, else the reason. The text is valid until the next call. */
+const char *models_check_program_options(const struct sq_value *values);
 
 #define MODEL(name) extern const struct sq_model name;
 #include "models.def"

@@ -5,6 +5,7 @@
 #include "roles.h"
 #include "shell.h"
 #include "spawn.h"
+#include "../models.h"
 #include "../../sim/host/operator.h"
 #include "../../sim/host/program.h"
 
@@ -109,6 +110,12 @@ const char *operate_refuse(const struct sq_value *values)
                        strncmp(wrong, "command: ", prefix) == 0 ? wrong + prefix : wrong);
         return reason;
     }
+    return models_check_program_options(values);
+}
+
+const char *models_check_program_options(const struct sq_value *values)
+{
+    static char reason[REASON_SIZE];
     if (refuse_expected_exit(&values[OPTION_EXPECTED_EXIT], reason) ||
         refuse_commands(&values[OPTION_COMMANDS], reason)) {
         return reason;

@@ -38,6 +38,18 @@ static const struct compiled *compile(const char *pattern)
     return entry;
 }
 
+/* Options are checked before their placeholders are expanded, so each one becomes a letter. */
+static void hide_placeholders(char *pattern)
+{
+    for (char *at = strstr(pattern, "${{"); at != NULL; at = strstr(at + 1, "${{")) {
+        const char *end = strstr(at, "}}");
+        if (end != NULL) {
+            *at = 'x';
+            memmove(at + 1, end + 2, strlen(end + 2) + 1);
+        }
+    }
+}
+
 const char *pattern_error(const char *pattern)
 {
     static char reason[128];
@@ -52,7 +64,13 @@ const char *pattern_error(const char *pattern)
             return "POSIX patterns have no \\d; write [0-9]";
         }
     }
-    const int error = regcomp(&regex, pattern, FLAGS);
+    char *plain = strdup(pattern);
+    if (plain == NULL) {
+        return "memory is short";
+    }
+    hide_placeholders(plain);
+    const int error = regcomp(&regex, plain, FLAGS);
+    free(plain);
     if (error == 0) {
         regfree(&regex);
         return NULL;

@@ -73,6 +73,16 @@ void log_lines_begin(struct log_lines *lines, struct world *world, const char *n
 
 void log_lines_end(struct log_lines *lines, struct world *world)
 {
+    uint32_t node = 0;
+    while (lines->nodes != NULL && node < world->node_count &&
+           !is_named(lines->nodes, trace_who(world, node))) {
+        node++;
+    }
+    if (lines->nodes != NULL && node == world->node_count && node > 0) {
+        fprintf(stderr,
+                "squall: no log was printed, because no node matches '%s'; the first node is %s\n",
+                lines->nodes, trace_who(world, 0));
+    }
     world->trace.is_detailed = false;
     trace_sink_remove(&world->trace, &lines->sink);
 }

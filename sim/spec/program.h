@@ -10,7 +10,8 @@
 
 static inline bool spec_runs_programs(const struct spec_group *group)
 {
-    return group->model != NULL && strcmp(group->model_name, "process") == 0;
+    return group->model != NULL && group->model_name != NULL &&
+           strcmp(group->model_name, "process") == 0;
 }
 
 /* The value of an option. It is empty for a group of another model. */

@@ -159,9 +159,12 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
                    "directories and without network access. Pass --allow-processes to permit this");
         return false;
     }
-    for (uint32_t i = 0; i < spec->group_count && !runs_nothing; i++) {
+    for (uint32_t i = 0; i < spec->group_count; i++) {
         const struct spec_group *group = &spec->groups[i];
-        const char *refusal = spec_refusal(group->model, group->options);
+        const char *refusal = !runs_nothing ? spec_refusal(group->model, group->options)
+                              : is_program(group->model)
+                                  ? models_check_program_options(group->options)
+                                  : NULL;
         if (refusal != NULL) {
             diag_error(diag, place, 1, "%s", refusal);
             return false;

@@ -334,6 +334,11 @@ contexts:
     switch: {"faults[].kind": AppChaos, "faults[].action": signal, "faults[].signal": lie, "faults[].value": 1}
   - {keys: "faults[].count", switch: {"faults[].mode": fixed, "faults[].count": 1}, values: [2]}
   - {keys: "faults[].signal", with: {system.model: branch}, switch: {"faults[].signal": squash}, values: [checkout]}
+  - keys: "faults[].{gracePeriod,maxDelay}"
+    with: {system: {model: process, nodes: 3, options: {command: [./node], protocol: maelstrom}}}
+  - {keys: "faults[].gracePeriod", switch: {"faults[].action": kill}}
+  - keys: "faults[].maxDelay"
+    switch: {"faults[].kind": StressChaos, "faults[].action": stall, "faults[].mode": all, "faults[].maxDelay": 1ms}
   - {keys: "faults[].selector.node", values: [n1, n2]}
   - keys: "faults[].{selector.role,when.event,when.probe} checks[].sometimes*"
     with: &raft {system: {model: raft, nodes: 3, options: {electionTimeout: 50ms, heartbeatTimeout: 10ms}}}
@@ -668,6 +673,25 @@ contexts:
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
   - {keys: model.process.tell, values: [[PING]]}
   - {keys: model.process.services, values: [store]}
+  - keys: model.process.roles
+    with: {system.options.roleCommand: echo chief, system.options.roleInterval: 50ms, "faults[].selector": {role: leader}}
+    values: [{leader: chief}]
+  - {keys: model.process.roleCommand, values: [echo leader]}
+  - {keys: model.process.roleInterval, with: {system.options.roleCommand: echo leader}, values: [50ms]}
+  - keys: model.process.commands
+    with: {system.options.commands: {ask: "true"}, faults: [{name: ask, kind: AppChaos, signal: ask, at: 250ms}]}
+    values: [{ask: echo more}]
+  - {keys: model.process.compare, values: [echo same]}
+  - {keys: model.process.commandTimeout, with: {system.options.compare: "false"}, values: [1s]}
+  - {keys: model.process.expectedExit, with: {load.*.workload.type: compare-and-set}, values: [{status: 1}]}
+  - keys: model.process.stopSignal
+    with:
+      system.options.command: [sh, -c, "trap '' TERM; while read -r line; do :; done"]
+      "faults[].action": kill
+      "faults[].gracePeriod": 50ms
+  - keys: model.process.upgrade
+    with: {system.options.upgrade: [./node], faults: [{name: up, kind: NodeChaos, action: upgrade, mode: all, at: 250ms}]}
+    values: [[./node, more]]
 
 # Keys that may be silent, or that change the results in no kind of campaign (the kind "anywhere").
 exceptions:

@@ -12,6 +12,7 @@ gives the reason why not:
 
 A rule that excuses nothing fails the test. To save time, checks share a run if their controls have the same digest.
 A violation can keep other checks from deciding, so the undecided checks of a failed run are run again without it.
+replicas.py covers the invariant process.agrees, which needs no workload.
 """
 
 import argparse
@@ -27,6 +28,7 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 import exceptions  # noqa: E402
+import replicas  # noqa: E402
 import stores  # noqa: E402
 from stores import Case, Programs  # noqa: E402
 
@@ -177,6 +179,8 @@ def main() -> int:
     if arguments.table:
         arguments.table.write_text(''.join('\t'.join(row) + '\n' for row in [Row._fields, *rows]))
     failures = find_failures(rows, not arguments.workloads)
+    if not arguments.workloads:
+        failures += replicas.find_failures(programs.squall, table('tests/matrix/breakage.def', 'BREAKAGE')[1:])
     for failure in failures:
         print(f'FAIL  {failure}')
     broken = collections.Counter(row.verdict for row in rows if row.breakage != 'none')

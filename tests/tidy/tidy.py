@@ -47,7 +47,7 @@ LAYERS = {
     'models/process/log.c': ['./', '../../sim/host/program.h'],
     'models/process/roles.c': ['./', '../../sim/host/program.h'],
     'models/process/shell.c': ['./', '../../sim/host/program.h'],
-    'models/process/operate.c': ['./', '../../sim/host/program.h', '../../sim/host/operator.h'],
+    'models/process/operate.c': ['./', '../models.h', '../../sim/host/program.h', '../../sim/host/operator.h'],
     'models/process/syscalls.c': ['./', '../models.h'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],

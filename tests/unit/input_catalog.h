@@ -67,6 +67,19 @@ static const struct sq_model catalog_echo = {
     .steps = UINT32_MAX,
 };
 
+static const struct sq_option catalog_process_options[] = {
+    {"upgrade", SQ_OPTION_LIST, "[]", NULL, "the second command"}};
+
+static const struct sq_model catalog_process = {
+    .abi_version = SQ_ABI_VERSION,
+    .size = sizeof(struct sq_model),
+    .name = "process",
+    .version = "1",
+    .description = "for the faults that need real programs",
+    .options = catalog_process_options,
+    .option_count = ARRAY_COUNT(catalog_process_options),
+};
+
 static inline const struct sq_model *catalog_find(void *context, const char *name, const char *base,
                                                   struct err *err)
 {
@@ -76,6 +89,9 @@ static inline const struct sq_model *catalog_find(void *context, const char *nam
     }
     if (strcmp(name, "echo") == 0) {
         return &catalog_echo;
+    }
+    if (strcmp(name, "process") == 0) {
+        return &catalog_process;
     }
     err_set(err, ERR_INPUT, "unknown model '%s' in '%s'", name, base);
     return NULL;

@@ -104,6 +104,9 @@ TEST(fault_counts, each_kind_changes_what_passes_by)
         if (action == ROW_BIT_ROT) {
             continue; /* below: the page cache has all that was written */
         }
+        if (action == ROW_DOWNGRADE || action == ROW_STALL) {
+            continue; /* they need real programs: tests/cli/operate.sh */
+        }
         const struct fault_count count = count_of(busy, NS_PER_S, &fault, 1);
         CHECK_EQUAL(count.began, 1);
         CHECK(count.reach >= FAULT_BEGAN);

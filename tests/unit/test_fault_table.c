@@ -51,13 +51,17 @@ static void add_keys(struct text *text, const char *keys)
 /* The fault of a scenario that asks for the row and writes no more keys than it must. */
 static void check_row(const struct fault_row *row)
 {
+    const bool needs_programs = row->action == SPEC_ACTION_UPGRADE ||
+                                row->action == SPEC_ACTION_DOWNGRADE ||
+                                row->action == SPEC_ACTION_STALL;
     struct text text;
     text_init(&text);
     text_printf(&text,
-                "squall: 1\nname: t\nsystem: {model: raft}\nload: {a: {rate: 1/s}}\n"
+                "squall: 1\nname: t\nsystem: {model: %s}\nload: {a: {rate: 1/s}}\n"
                 "faults:\n  - {name: f, at: 9s, kind: %s, action: %s",
+                needs_programs ? "process, options: {upgrade: [new]}" : "raft",
                 kinds[row->kind].name, row->word);
-    const bool is_instant = row->action == SPEC_ACTION_RESTART || row->action == SPEC_ACTION_RESET;
+    const bool is_instant = spec_is_restart(row->action) || row->action == SPEC_ACTION_RESET;
     text_add(&text, is_instant ? "" : ", duration: 1s");
     add_keys(&text, row->action == SPEC_ACTION_CLOCK ? row->allowed : row->needed);
     text_add(&text, "}\n");
