@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Resolves a command to an executable, and checks that the library can be preloaded into it. The
- * interpreter of a script is resolved here and not by env(1), because programs may not call
- * execve(2). */
+ * Resolves a command to an executable, and checks that the loader can start it. The interpreter
+ * of a script is looked up here like any command, and not by env(1) in the node's PATH. */
 #include "requires.h"
 
 #include <elf.h>
@@ -14,26 +13,24 @@
 
 #define WORDS_MAX 4
 
-/* Checks the program headers. Returns NULL, or the reason why the program cannot run. */
-static const char *look_at_segments(int file, const Elf64_Ehdr *header)
+static bool has_valid_segments(int file, const Elf64_Ehdr *header, uint64_t size)
 {
-    bool has_interpreter = false;
     for (uint32_t i = 0; i < header->e_phnum; i++) {
         Elf64_Phdr segment;
         if (pread(file, &segment, sizeof(segment),
-                  (off_t)(header->e_phoff + i * sizeof(segment))) != sizeof(segment)) {
-            return "is not a valid ELF executable";
+                  (off_t)(header->e_phoff + i * sizeof(segment))) != sizeof(segment) ||
+            (segment.p_type == PT_LOAD && segment.p_filesz > 0 &&
+             segment.p_offset + segment.p_filesz > size)) {
+            return false;
         }
-        has_interpreter = has_interpreter || segment.p_type == PT_INTERP;
     }
-    return has_interpreter ? NULL
-                           : "is linked statically, so squall cannot load its library into it";
+    return header->e_phnum > 0 && header->e_phnum <= PROGRAM_SEGMENTS;
 }
 
 static const char *look_at_program(int file)
 {
     Elf64_Ehdr header;
-    struct stat status;
+    struct stat status = {.st_size = 0};
     if (pread(file, &header, sizeof(header), 0) != sizeof(header) ||
         memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
         return "is neither an executable nor a script with a #! line";
@@ -42,9 +39,11 @@ static const char *look_at_program(int file)
         return "is not an x86-64 executable";
     }
     if (fstat(file, &status) == 0 && (status.st_mode & (S_ISUID | S_ISGID)) != 0) {
-        return "runs as another user (setuid), so squall cannot load its library into it";
+        return "runs as another user (setuid), which squall does not allow";
     }
-    return look_at_segments(file, &header);
+    return has_valid_segments(file, &header, (uint64_t)status.st_size)
+               ? NULL
+               : "is not a valid ELF executable";
 }
 
 /* Parses '#!INTERPRETER [ARGUMENT]' in place. */
@@ -117,6 +116,9 @@ uint64_t executable_hash(const struct sq_value *command)
     hash = elf_deps_hash(program.path, hash);
     if (launch_library() != NULL) {
         hash = elf_deps_hash(launch_library(), hash);
+    }
+    if (launch_loader() != NULL) {
+        hash = elf_deps_hash(launch_loader(), hash);
     }
     for (uint32_t i = 0; i + 1 < program.word_count; i++) {
         const char *script = program.words[i + 1];

@@ -18,7 +18,7 @@ static const struct {
     [REFUSAL_LOOKUP] = {"to look up", NULL, true},
     [REFUSAL_RESOLVE] = {"to look up", NULL, false},
     [REFUSAL_PARSE] = {"to look up", NULL, true},
-    [REFUSAL_PROGRAM] = {"to run the program", "starting a program", true},
+    [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for x86-64", true},
     [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
@@ -98,27 +98,30 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
 
 /* Python lists the script's directory once, to look for modules. Only modules count in that
  * listing, or every new log or report next to the script would discard the stored runs. */
-void note_command(struct process *process, const char *program, char *const *words)
+void note_command(struct process *process, const char *program, const char *operand)
 {
     const char *name = strrchr(program, '/');
-    if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0) {
+    if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0 ||
+        operand == NULL || operand[0] != '/') {
         return;
     }
-    do {
-        words++;
-    } while (*words != NULL && (*words)[0] == '-');
-    if (*words != NULL && (*words)[0] == '/') {
-        (void)snprintf(process->script_directory, sizeof(process->script_directory), "%.*s",
-                       (int)(strrchr(*words, '/') - *words), *words);
+    char directory[PATH_SIZE];
+    (void)snprintf(directory, sizeof(directory), "%.*s", (int)(strrchr(operand, '/') - operand),
+                   operand);
+    if (strcmp(directory, process->script_directory) != 0) {
+        memcpy(process->script_directory, directory, sizeof(directory));
+        process->script_listings = 0;
     }
+    process->script_listings++;
 }
 
 void note_input(struct process *process, const struct shm_record *record, const char *path)
 {
     enum sq_input kind = record->word != 0 ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
-    if (kind == SQ_INPUT_LISTING && strcmp(path, process->script_directory) == 0) {
+    if (kind == SQ_INPUT_LISTING && process->script_listings > 0 &&
+        strcmp(path, process->script_directory) == 0) {
         kind = SQ_INPUT_PYTHON_MODULES;
-        process->script_directory[0] = '\0';
+        process->script_listings--;
     }
     process->env->trace->input(process->env, kind, path);
 }

@@ -18,6 +18,7 @@ static const char *text_of(long number, const long *arg, long result, size_t *si
     switch (number) {
     case SYS_open:
     case SYS_creat:
+    case SYS_execve:
     case SYS_unlink:
     case SYS_rename:
         name = POINTER(const char, arg[0]);
@@ -56,8 +57,11 @@ static long copy_text(const long *arg)
     return 0;
 }
 
-static void trace_call(long number, const long *arg, long result)
+void syscall_trace(long number, const long *arg, long result)
 {
+    if (shm->is_tracing == 0) {
+        return;
+    }
     struct shm_call traced = {.arg = {arg[0], arg[1], arg[2]},
                               .result = result == RESTART_CALL ? -EINTR : result};
     trap_guarded(copy_text, (const long[]){number, ARG(arg), ARG(&traced)});
@@ -92,9 +96,7 @@ long syscall_run(long number, const struct syscall_args *args)
     own->is_uncounted = false;
     syscall_entries++;
     const long result = run_handler(number, args->arg);
-    if (shm->is_tracing != 0) {
-        trace_call(number, args->arg, result);
-    }
+    syscall_trace(number, args->arg, result);
     if (!own->is_uncounted) {
         const bool is_address = (number == SYS_mmap || number == SYS_mremap) && result > 0;
         const uint64_t word = (uint64_t)number << 48 ^ (is_address ? 0 : (uint64_t)result);

@@ -285,10 +285,23 @@ void fd_fork(uint32_t parent, uint32_t child)
     }
 }
 
+/* Ends the system calls that the threads of a process have in progress. */
+static void end_calls(uint32_t process)
+{
+    struct shm_fd *fd = &shm->net.fd;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (fd->held[i].process == process) {
+            release_held(&fd->held[i], 0);
+            fd->waits[i] = 0;
+        }
+    }
+}
+
 void fd_exec(void)
 {
     struct shm_fd *fd = &shm->net.fd;
     const uint32_t process = process_self();
+    end_calls(process);
     for (uint32_t file = 0; file < fd->descriptor_end[process]; file++) {
         if (fd->descriptor[process][file].is_cloexec != 0) {
             clear(process, &fd->descriptor[process][file]);
@@ -299,12 +312,7 @@ void fd_exec(void)
 void fd_exit(uint32_t process)
 {
     struct shm_fd *fd = &shm->net.fd;
-    for (uint32_t i = 0; i < shm->threads; i++) {
-        if (fd->held[i].process == process) {
-            release_held(&fd->held[i], 0);
-            fd->waits[i] = 0;
-        }
-    }
+    end_calls(process);
     for (uint32_t file = 0; file < fd->descriptor_end[process]; file++) {
         clear(process, &fd->descriptor[process][file]);
     }

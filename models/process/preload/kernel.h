@@ -5,6 +5,7 @@
 #ifndef SQUALL_PRELOAD_KERNEL_H
 #define SQUALL_PRELOAD_KERNEL_H
 
+#include "../shm_handoff.h"
 #include "../shm_signal.h"
 #include "preload.h"
 
@@ -14,12 +15,10 @@
 /* Everything that the library maps has a fixed address outside the range that the kernel assigns
  * first, so the program's addresses do not depend on its size. The Makefile links the library at
  * 0x7e8000000000. */
-#define STUB_ADDRESS   0x7e8010000000L
 #define STACKS_ADDRESS 0x7e8020000000L
 #define SHM_ADDRESS    0x7e8100000000L
 
-#define PAGE_BYTES   4096
-#define START_FAILED 125 /* exit status if the library cannot initialize */
+#define PAGE_BYTES 4096
 
 /* The state of a thread that refers to the memory of its process. */
 struct thread_private {
@@ -43,9 +42,9 @@ static inline struct shm_process *own_process(void)
     return &shm->process[process_self()];
 }
 
-/* -------------------------------------------------------------------------- trap.c and filter.c */
+/* --------------------------------------------------------------------------------------- trap.c */
 
-/* Maps the stub, and installs the signal handlers of the library. False: it failed. */
+/* Installs the signal handlers of the library for the thread in this slot. False: it failed. */
 bool trap_begin(uint32_t slot);
 /* Makes a system call outside the stub, so that the filter traps it. */
 long trap_syscall(long number, const struct syscall_args *args);
@@ -56,6 +55,7 @@ long trap_guarded(syscall_handler *handler, const long *arg);
 struct trap_clone {
     uint32_t slot;
     bool is_thread;
+    bool shares_memory; /* a thread, or a child of vfork(2) */
     bool has_tls;
     long tls;
     long stack;     /* of the program; 0: that of the caller */
@@ -65,15 +65,12 @@ struct trap_clone {
  * system call. Returns the real tid or -errno. */
 long trap_clone(const struct trap_clone *request);
 
-/* Installs the seccomp filter. False: it failed. */
-bool filter_begin(void);
-/* True if the call was trapped only to see whether it hits a memory limit of the host. */
-bool filter_is_allocation(long number, const struct syscall_args *args);
-
 /* ---------------------------------------------------------------------------------- dispatch.c */
 
 /* Runs the handler of a call, and accounts for it. It may return RESTART_CALL. */
 long syscall_run(long number, const struct syscall_args *args);
+/* Adds a call to the detailed trace, if there is one. For handlers that do not return. */
+void syscall_trace(long number, const long *arg, long result);
 /* The number of syscall_run calls in this process. */
 extern uint64_t syscall_entries;
 
@@ -125,8 +122,10 @@ bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 
 /* -------------------------------------------------------------------------------------- others */
 
-/* Prepares the first process and its main thread. */
+/* Prepares the main thread of a new program. */
 void task_begin(void);
+/* Frees the slot of a thread whose process goes on, with the signals that were sent to it alone. */
+void task_free_thread(uint32_t slot);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
 _Noreturn void task_end(int event, int status);
 /* The index of the process with this pid, or with a thread of this tid. 0 means the caller.
@@ -140,6 +139,8 @@ void futex_exit(const struct shm_thread *thread);
 /* Deletes the timers of a process, or disarms those that signal one thread. */
 void timer_exit_process(uint32_t process);
 void timer_exit_thread(uint32_t slot);
+/* Deletes the timers of timer_create(2). Those of setitimer(2) outlive execve(2). */
+void timer_exec(uint32_t process);
 /* Sets the resource limits of the first process. */
 void limits_begin(void);
 

@@ -2,14 +2,12 @@
  *
  * Interposed libc functions. Frequent calls are here because a SIGSYS trap costs more than the
  * call. Clocks are here because libc reads them through vdso(7), without a system call. The
- * others would read host files or start another program. */
+ * others would expose the host. */
 #include "preload.h"
 
 #include <dlfcn.h>
 #include <pthread.h>
 #include <signal.h>
-#include <spawn.h>
-#include <stdio.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,17 +27,7 @@ int own_sched_getcpu(void) AS(sched_getcpu);
 int own_getcpu(unsigned *processor, unsigned *memory) AS(getcpu);
 int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t new_size)
     AS(mallctl);
-int own_posix_spawn(pid_t *restrict pid, const char *restrict path,
-                    const posix_spawn_file_actions_t *actions,
-                    const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
-                    char *const environment[restrict]) AS(posix_spawn);
-int own_posix_spawnp(pid_t *restrict pid, const char *restrict file,
-                     const posix_spawn_file_actions_t *actions,
-                     const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
-                     char *const environment[restrict]) AS(posix_spawnp);
 unsigned int own_random_device(void *device) AS(_ZNSt13random_device9_M_getvalEv);
-int own_system(const char *command) AS(system);
-FILE *own_popen(const char *command, const char *type) AS(popen);
 
 /* ------------------------------------------------------------------------------ frequent calls */
 
@@ -145,45 +133,4 @@ int own_mallctl(const char *name, void *old, size_t *old_size, void *new, size_t
     }
     return is_thread ? real(name, old, old_size, NULL, 0)
                      : real(name, old, old_size, new, new_size);
-}
-
-/* ------------------------------------------------------------------------------ other programs */
-
-static int refuse_program(const char *name)
-{
-    if (shm != NULL) {
-        shm->call = SYS_execve;
-        outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
-    }
-    errno = EACCES;
-    return EACCES;
-}
-
-int own_posix_spawn(pid_t *restrict pid, const char *restrict path,
-                    const posix_spawn_file_actions_t *actions,
-                    const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
-                    char *const environment[restrict])
-{
-    (void)pid, (void)actions, (void)attributes, (void)arguments, (void)environment;
-    return refuse_program(path);
-}
-
-int own_posix_spawnp(pid_t *restrict pid, const char *restrict file,
-                     const posix_spawn_file_actions_t *actions,
-                     const posix_spawnattr_t *restrict attributes, char *const arguments[restrict],
-                     char *const environment[restrict])
-{
-    return posix_spawn(pid, file, actions, attributes, arguments, environment);
-}
-
-int own_system(const char *command)
-{
-    return command == NULL ? 0 : (refuse_program(command), -1);
-}
-
-FILE *own_popen(const char *command, const char *type)
-{
-    (void)type;
-    refuse_program(command);
-    return NULL;
 }

@@ -73,6 +73,16 @@ void timer_exit_process(uint32_t process)
     shm_timers_update(shm);
 }
 
+void timer_exec(uint32_t process)
+{
+    for (uint32_t i = 0; i < shm->timers; i++) {
+        if (shm->timer[i].signal.process == process && shm->timer[i].id >= 0) {
+            shm->timer[i].is_used = 0;
+        }
+    }
+    shm_timers_update(shm);
+}
+
 void timer_exit_thread(uint32_t slot)
 {
     for (uint32_t i = 0; i < shm->timers; i++) {

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The seccomp(2) filter. It allows the calls of the stub (trap.c), the PASSED rows of
+ * The seccomp(2) filter. It allows the calls of the stub (loader.c), the PASSED rows of
  * syscalls.def and anonymous mmap(2). Every other call raises SIGSYS, from any code. A program
  * cannot remove the filter. */
-#include "kernel.h"
+#include "../syscall_table.h"
+#include "loader.h"
 
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -24,25 +25,19 @@
 
 static const uint16_t passed[] = {
 #define PASSED(name, note) SYS_##name,
-#include "syscalls.def"
+#include "../preload/syscalls.def"
 };
-
-static bool has_memory_limit;
-
-bool filter_is_allocation(long number, const struct syscall_args *args)
-{
-    return (number == SYS_mmap && (args->arg[3] & MAP_ANONYMOUS) != 0) ||
-           (number == SYS_mremap && syscall_handlers[SYS_mremap] == NULL);
-}
 
 static bool is_limited(int resource)
 {
-    struct rlimit limit;
+    struct rlimit limit = {0, 0};
     return REAL(SYS_getrlimit, resource, ARG(&limit)) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
 
+/* Under a memory limit of the host, allocations trap too, so that the library sees them fail. */
 static uint16_t build(struct sock_filter *code)
 {
+    const bool has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
     const uint64_t after_stub = STUB_ADDRESS + 2;
     struct sock_filter *at = code;
     *at++ = LOAD(instruction_pointer, 0);
@@ -72,8 +67,7 @@ static uint16_t build(struct sock_filter *code)
 
 bool filter_begin(void)
 {
-    struct sock_filter code[CODE_MAX];
-    has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
+    static struct sock_filter code[CODE_MAX];
     const struct sock_fprog program = {build(code), code};
     return REAL(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1) == 0 &&
            REAL(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, ARG(&program)) == 0;

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The system calls of the dynamic linker, before the library has started. It may read and map
+ * files of the host. If it needs anything else, such as a library on the node's disk or an error
+ * message, the program starts again as a hosted program. Nothing has had an effect by then. */
+#include "loader.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <signal.h>
+#include <string.h>
+#include <ucontext.h>
+
+#define SA_RESTORER 0x04000000
+#define STACK_BYTES 65536
+
+void early_return(void);
+__asm__(".pushsection .text\n"
+        ".globl early_return; .hidden early_return\n"
+        "early_return: mov $15, %eax; jmp loader_stub\n" /* rt_sigreturn */
+        ".popsection");
+
+/* Returns only if the program is hosted already. */
+static long restart_hosted(void)
+{
+    if (initial.handoff.is_hosted) {
+        return -ENOSYS;
+    }
+    initial.handoff.is_hosted = true;
+    handoff_write(&initial.handoff, initial.variable);
+    REAL(SYS_execve, ARG(initial.loader), ARG(initial.words), ARG(initial.variables));
+    loader_fail();
+}
+
+static long look_up(long number, const struct syscall_args *args, const char *path)
+{
+    if (path[0] != '/' && path[0] != '\0' && !initial.handoff.is_exec) {
+        return -ENOENT; /* an empty entry of a search path is common, and means "." */
+    }
+    const bool is_simulated = (path[0] != '/' && path[0] != '\0') ||
+                              text_begins(path, "/squall-node/") || text_begins(path, "/proc/") ||
+                              text_begins(path, "/sys/") || text_begins(path, "/dev/");
+    return is_simulated ? restart_hosted() : real_syscall(number, args);
+}
+
+/* The dynamic linker expands $ORIGIN with /proc/self/exe. */
+static long read_link(const char *path, char *target, long size)
+{
+    char link[] = "/proc/self/fd/0000000000";
+    char *end = link + sizeof("/proc/self/fd/");
+    if (!text_begins(path, "/proc/self/exe")) {
+        return restart_hosted();
+    }
+    for (int32_t rest = initial.handoff.program / 10; rest > 0; rest /= 10) {
+        end++;
+    }
+    *end = '\0';
+    for (int32_t rest = initial.handoff.program; end[-1] != '/'; rest /= 10) {
+        *--end = (char)('0' + rest % 10);
+    }
+    const long length = REAL(SYS_readlink, ARG(link), ARG(target), size);
+    return length > 0 && text_begins(target, "/memfd:") ? restart_hosted() : length;
+}
+
+static long handle(long number, const struct syscall_args *args)
+{
+    const long *arg = args->arg;
+    switch (number) {
+    case SYS_read:
+    case SYS_pread64:
+    case SYS_lseek:
+    case SYS_fstat:
+    case SYS_close:
+    case SYS_mmap:
+    case SYS_mremap:
+    case SYS_uname:
+    case SYS_set_tid_address:
+    case SYS_set_robust_list:
+        return real_syscall(number, args);
+    case SYS_openat:
+        return (arg[2] & ~(O_CLOEXEC | O_DIRECTORY | O_NONBLOCK)) != O_RDONLY
+                   ? restart_hosted()
+                   : look_up(number, args, POINTER(const char, arg[1]));
+    case SYS_newfstatat:
+        return look_up(number, args, POINTER(const char, arg[1]));
+    case SYS_access:
+    case SYS_stat:
+        return look_up(number, args, POINTER(const char, arg[0]));
+    case SYS_readlink:
+        return read_link(POINTER(const char, arg[0]), POINTER(char, arg[1]), arg[2]);
+    case SYS_readlinkat:
+        return read_link(POINTER(const char, arg[1]), POINTER(char, arg[2]), arg[3]);
+    case SYS_prlimit64:
+        return arg[0] == 0 && arg[2] == 0 ? real_syscall(number, args) : restart_hosted();
+    case SYS_getrandom:
+        memset(POINTER(void, arg[0]), 'r', (size_t)arg[1]);
+        return arg[1];
+    case SYS_rseq: /* the kernel would write the number of the real CPU into memory */
+        return -ENOSYS;
+    case SYS_writev:
+    case SYS_exit_group:
+        /* A missing library is a host error if squall has started the program. */
+        if (initial.handoff.is_exec) {
+            restart_hosted();
+        }
+        if (number == SYS_exit_group) {
+            loader_fail();
+        }
+        return -EBADF;
+    default:
+        return restart_hosted();
+    }
+}
+
+static void on_trap(int signal, siginfo_t *info, void *argument)
+{
+    greg_t *registers = ((ucontext_t *)argument)->uc_mcontext.gregs;
+    const struct syscall_args args = {{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
+                                       registers[REG_R10], registers[REG_R8], registers[REG_R9]}};
+    (void)signal;
+    registers[REG_RAX] = handle(info->si_arch == AUDIT_ARCH_X86_64 ? info->si_syscall : -1, &args);
+}
+
+void early_begin(void)
+{
+    static _Alignas(16) char area[STACK_BYTES];
+    const stack_t stack = {.ss_sp = area, .ss_size = sizeof(area)};
+    const long action[] = {ARG(on_trap), SA_SIGINFO | SA_ONSTACK | SA_NODEFER | SA_RESTORER,
+                           ARG(early_return), 0};
+    if (REAL(SYS_sigaltstack, ARG(&stack)) != 0 ||
+        REAL(SYS_rt_sigaction, SIGSYS, ARG(action), 0, sizeof(uint64_t)) != 0) {
+        loader_fail();
+    }
+}
