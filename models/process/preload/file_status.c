@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Calls that read metadata, of the node's files and of the host's. */
+#include "exec.h"
 #include "system_file.h"
 
 #include <dirent.h>
@@ -216,7 +217,11 @@ long sys_readlinkat(const long *arg)
         return size;
     }
     const char *target = file_data();
-    if (is_descriptor_link(&path)) {
+    if (exec_link_target(path.given) != NULL) {
+        target = exec_link_target(path.given);
+        size = (long)strlen(target);
+        syscall_uncounted();
+    } else if (is_descriptor_link(&path)) {
         size = path.place == PATH_NODE ? name_file(path.file, path.buffer)
                                        : file_link_target(fd_peek(path.descriptor), path.buffer);
         target = path.buffer;
