@@ -23,6 +23,7 @@ struct stream {
     uint32_t received;
     uint32_t probes;   /* unanswered probes, or retries of the connection request */
     bool is_full;      /* the peer's receive buffer is */
+    bool is_unread;    /* the simulated client has stopped reading */
     int64_t active_ns; /* the last message of the peer, data of this end, or the connect call */
     int64_t probe_ns;  /* the last probe or connection request */
     int64_t full_ns;   /* since when is_full is set */
@@ -38,6 +39,12 @@ void stream_send_request(struct process *process, uint32_t socket);
 void stream_send_probe(struct process *process, uint32_t socket);
 /* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
 void stream_time_out(struct process *process, uint32_t socket, bool resets);
+
+/* The simulated client resets its connection. connection_closed is not called. */
+void stream_reset_client(struct process *process, uint32_t socket);
+/* The simulated client stops or resumes reading. While it does not read, it still receives the data
+ * that the window allows. It may resume only while the program is idle. */
+void stream_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
 
 /* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
 bool stream_timer_run(struct process *process, uint32_t socket);

@@ -73,6 +73,7 @@ LIBRARIES = {
     'raft/': ['models/raft/'],
     'xxhash.h': ['sim/base/'],
     'sha2.h': ['sim/base/'],
+    'http_parser.h': ['models/process/protocol/http.c'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c', 'sim/worker/symbol.c',
                 'models/process/preload/'],

@@ -4,6 +4,8 @@
  * share as many connections as the option `connections` allows. One more carries signals. */
 #include "protocol.h"
 
+#define REDIS_PORT 6379
+
 static uint32_t session_connections(const struct process *process)
 {
     return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
@@ -23,9 +25,10 @@ static struct connection *connect_at(struct process *process, const struct proto
     }
     struct connection *connection = &process->connections[index];
     if (connection->socket == SHM_SOCKETS) {
+        const uint32_t port = (uint32_t)env->options[OPTION_PORT].number;
         connection->protocol = protocol;
-        connection->socket = stream_open(process, (uint32_t)env->options[OPTION_PORT].number,
-                                         SHM_CLIENTS + index, connection);
+        connection->socket =
+            stream_open(process, port != 0 ? port : REDIS_PORT, SHM_CLIENTS + index, connection);
     }
     return connection->socket == SHM_SOCKETS ? NULL : connection;
 }
