@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "log.h"
 #include "operate.h"
+#include "ready.h"
 #include "roles.h"
 #include "../../sim/host/program.h"
 
@@ -103,6 +104,7 @@ static void on_line(struct process *process, void *context, const char *line)
     if (line[0] != '\0') {
         keep_line(process->log, line);
     }
+    ready_see_line(process, line);
     roles_read_line(process, line);
     operate_read_line(process, line);
 }

@@ -362,18 +362,13 @@ struct disk_undo *disk_inode_last(const struct disk_inode *inode)
                                         inode->undo_last);
 }
 
-static const uint8_t *bytes_of(const struct disk_page *page)
-{
-    return page->shared != NULL ? page->shared : page->data;
-}
-
 void disk_inode_page_bytes(const struct disk_page *page, void *data, size_t at, size_t size)
 {
     size_t there = page == NULL ? 0 : page->there;
     there = there < at ? 0 : there - at;
     there = there < size ? there : size;
     if (there > 0) {
-        memcpy(data, bytes_of(page) + at, there);
+        memcpy(data, (page->shared != NULL ? page->shared : page->data) + at, there);
     }
     memset((uint8_t *)data + there, 0, size - there);
 }
@@ -386,7 +381,7 @@ static struct disk_page *full_page(struct disk_inode_table *table, const struct 
     ASSERT(page != NULL);
     if (page->is_short) {
         struct disk_page *full = disk_pool_page(table->pool);
-        memcpy(full->data, bytes_of(page), page->there);
+        disk_inode_page_bytes(page, full->data, 0, page->there);
         full->there = page->there;
         full->epoch = page->epoch;
         pages_of(inode)[index] = full;

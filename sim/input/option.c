@@ -380,6 +380,20 @@ static void check_file_names(const struct subject *subject)
     }
 }
 
+/* The state of a client policy cannot be carried over to time 0 (sim/host/startup.c). */
+static void check_ready(const struct subject *subject)
+{
+    struct build *build = subject->build;
+    const struct spec_group *group = subject->group;
+    if (strcmp(group->model->options[subject->option].name, "ready") == 0 &&
+        group->options[subject->option].number > 0 && group->client_count > 0 &&
+        build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
+        build_complain(build, subject->view, "ready",
+                       "a group with a 'client' policy boots at time 0 and cannot have 'ready'; "
+                       "remove 'ready', and delay the load with 'start'");
+    }
+}
+
 /* ------------------------------------------------------------------------- placeholders */
 
 /* Checks the scalars in and below `node`. The YAML parser limits the depth. */
@@ -451,6 +465,7 @@ void option_check(struct build *build, struct view view, const struct spec_group
         check_effect(&subject);
         check_file_names(&subject);
         check_placeholders(&subject);
+        check_ready(&subject);
         if (model->options[index].type == SQ_OPTION_GROUP) {
             check_target(&subject);
         }

@@ -106,6 +106,13 @@ static bool is_needless(struct shrink *shrink, const struct yaml_node *tree)
     return shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = SEEDS_FEW});
 }
 
+/* Without these options, a program fails for other reasons under the same name. */
+static bool prepares_program(const char *path)
+{
+    return strcmp(path, "system.options.ready") == 0 || strcmp(path, "system.options.setup") == 0 ||
+           strcmp(path, "system.options.readyTimeout") == 0;
+}
+
 /* Takes out every key below the paths that `is_out` agrees to, mappings before what is in them. */
 static void take_out(struct shrink *shrink, struct vec *paths,
                      bool (*is_out)(struct shrink *shrink, const struct yaml_node *tree))
@@ -115,7 +122,7 @@ static void take_out(struct shrink *shrink, struct vec *paths,
         const struct yaml_node *node = tree_edit_at(shrink->tree, path);
         const size_t length = strlen(path);
         const bool is_key = length > 0 && path[length - 1] != ']';
-        if (node == NULL ||
+        if (node == NULL || (is_out == is_needless && prepares_program(path)) ||
             (is_key && is_out(shrink, tree_edit_drop(&shrink->arena, shrink->tree, path)))) {
             continue;
         }

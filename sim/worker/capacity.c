@@ -14,6 +14,7 @@
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_run.h"
 #include "sim/worker/machine.h"
+#include "sim/worker/setup.h"
 
 #include <string.h>
 
@@ -143,6 +144,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
     uint32_t plateau_users = 1;
     uint32_t flat = 0;
     world->cpu_clock_ns = real_cpu_ns;
+    world->find_image = setup_find_image;
     result->verdict = VERDICT_FAIL;
     for (uint32_t users = 1; users <= USERS_MAX && (users <= USERS_MIN || flat < 2); users *= 2) {
         spec.loads[0].vus = users;

@@ -99,9 +99,8 @@ static bool is_later(const struct timespec *left, const struct timespec *right)
                                          : left->tv_nsec > right->tv_nsec;
 }
 
-/* `since`: a file that changed after this time is unstable. NULL: no file is. */
-static uint64_t state_of(struct map *hashes, enum sq_input kind, const char *path,
-                         const struct timespec *since)
+uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
+                      const struct timespec *since)
 {
     struct stat status;
     if (stat(path, &status) != 0) {
@@ -161,7 +160,7 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
         if (i == 0 || strcmp(entries[i - 1], entries[i]) != 0) {
             struct result_input input = {.kind = (enum sq_input)(entries[i][0] - '0'),
                                          .path = entries[i] + 1};
-            input.state = state_of(&inputs->hashes, input.kind, input.path, &inputs->began);
+            input.state = inputs_state(&inputs->hashes, input.kind, input.path, &inputs->began);
             result_add_input(result, &input);
         }
     }
@@ -179,7 +178,7 @@ static bool has_changed(void *context, const struct result_input *input)
 {
     struct comparison *comparison = context;
     const bool is_same =
-        state_of(&comparison->hashes, input->kind, input->path, NULL) == input->state;
+        inputs_state(&comparison->hashes, input->kind, input->path, NULL) == input->state;
     if (!is_same && comparison->changed.length == 0) {
         text_add(&comparison->changed, input->path);
     }

@@ -19,6 +19,11 @@ struct inputs {
     struct timespec began;
 };
 
+/* A number that changes with the input. `hashes` remembers the files that were read. A file that
+ * changed after `since`, which may be NULL, gets a state that never matches. */
+uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
+                      const struct timespec *since);
+
 /* It lives as long as its worker. */
 void inputs_init(struct inputs *inputs);
 /* Call this before the run starts. */

@@ -12,6 +12,7 @@ log=$work/log
 passed=0
 failed=0
 export LC_ALL=C.UTF-8
+export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
 export COLUMNS=1000
 unset SQUALL_KEEP_ASLR GITHUB_ACTIONS

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The option `setup`, as a node sees it. sim/worker/setup.c decides when the command runs, and
+ * caches its disk. */
+#ifndef SQUALL_MODELS_PROCESS_SETUP_H
+#define SQUALL_MODELS_PROCESS_SETUP_H
+
+#include "process.h"
+
+/* Returns NULL if the command can run, else a message that is valid until the next call. */
+const char *setup_refuse(const struct sq_value *options);
+/* Adds the command's programs to a code hash. */
+uint64_t setup_hash(const struct sq_value *options, uint64_t hash);
+/* Starts the command in place of the node's program. Its exit ends the run. */
+void setup_start(struct process *process);
+
+/* Fills a new or wiped disk from the group's image, before it is mounted. False: the command has
+ * failed or its image does not fit, and the run ends. `is_new`: the option `files` applies now. */
+bool setup_install(struct process *process, bool *is_new);
+/* Decides whether to create the file whose name is the index-th string of the option `files`. If
+ * so, removes the image's file of that name. */
+bool setup_prepare_file(struct process *process, int64_t index, const char *name);
+
+#endif

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A result's inputs are compared before every run, because a run is stored with the state that its
+ * inputs have at that time. Failures are remembered only in memory. */
+#include "sim/worker/setup.h"
+
+#include "sim/base/base.h"
+#include "sim/worker/inputs.h"
+#include "sim/worker/setup_cache.h"
+#include "sim/worker/setup_run.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define KEPT_RUNS 16
+
+struct loaded {
+    struct loaded *next;
+    uint64_t key;
+    uint64_t last_run;
+    struct setup_result result;
+};
+
+static struct {
+    struct loaded *first; /* the newest */
+    struct map hashes;    /* for inputs_state */
+    uint64_t runs;
+} memory;
+
+static bool is_current(const struct setup_result *result)
+{
+    const char *input = result->inputs;
+    for (uint64_t i = 0; i < result->input_count; i++, input += strlen(input) + 1) {
+        uint64_t state = 0;
+        memcpy(&state, result->states + (i * sizeof(state)), sizeof(state));
+        if (inputs_state(&memory.hashes, (enum sq_input)(*input - '0'), input + 1, NULL) != state) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void load(struct setup_result *result, struct world *world, uint32_t group, uint64_t key)
+{
+    const uint64_t file_key = hash_mix(key, setup_run_code(world->spec, group));
+    const int lock = setup_cache_lock(file_key);
+    if (!setup_result_open(result, setup_cache_open(file_key)) || !is_current(result)) {
+        struct setup_result shared;
+        setup_result_close(result);
+        if (!setup_result_open(result, setup_run(world, group))) {
+            machine_refused("out of memory for the result of setup");
+        }
+        /* All workers share the memory of the stored file. */
+        if (result->image.failure == NULL &&
+            setup_cache_store(file_key, result->mapping, result->size) &&
+            setup_result_open(&shared, setup_cache_open(file_key))) {
+            setup_result_close(result);
+            *result = shared;
+        }
+    }
+    if (lock >= 0) {
+        close(lock);
+    }
+}
+
+static void begin_run(void)
+{
+    if (memory.runs++ == 0) {
+        map_init(&memory.hashes);
+    }
+    for (struct loaded **at = &memory.first; *at != NULL;) {
+        struct loaded *loaded = *at;
+        if (memory.runs - loaded->last_run <= KEPT_RUNS) {
+            at = &loaded->next;
+            continue;
+        }
+        *at = loaded->next;
+        setup_result_close(&loaded->result);
+        free(loaded);
+    }
+}
+
+static void add_notes(struct notes *notes, const struct setup_result *result)
+{
+    const char *input = result->inputs;
+    for (uint64_t i = 0; i < result->input_count; i++, input += strlen(input) + 1) {
+        notes_add_input(notes, (enum sq_input)(*input - '0'), input + 1);
+    }
+    for (uint64_t i = 0; i < result->note_count; i++) {
+        struct notes_item note;
+        char text[NOTES_TEXT_SIZE + 16];
+        memcpy(&note, result->notes + (i * sizeof(note)), sizeof(note));
+        (void)snprintf(text, sizeof(text), "%s, in setup", note.text);
+        notes_add(notes, note.kind, note.node, note.subject, text);
+    }
+}
+
+const struct startup_image *setup_find_image(struct world *world, uint32_t group)
+{
+    const uint64_t key = setup_run_key(world->spec, group);
+    uint32_t first = 0;
+    while (first < group && world->images[first] == NULL) {
+        first++;
+    }
+    if (first == group) {
+        begin_run();
+    }
+    struct loaded *loaded = memory.first;
+    while (loaded != NULL && loaded->key != key) {
+        loaded = loaded->next;
+    }
+    if (loaded == NULL || !is_current(&loaded->result)) {
+        loaded = calloc(1, sizeof(*loaded));
+        ASSERT(loaded != NULL);
+        load(&loaded->result, world, group, key);
+        loaded->key = key;
+        loaded->next = memory.first;
+        memory.first = loaded;
+    }
+    loaded->last_run = memory.runs;
+    add_notes(&world->notes, &loaded->result);
+    return &loaded->result.image;
+}

@@ -1,0 +1,315 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The command runs with a fixed seed, host, disk and network, so that configurations which differ
+ * only in these share its result. A child process runs it, so that a run sees the same worker, and
+ * is charged the same CPU time, with and without a cached result.
+ *
+ * An encoded result consists of the disk image, the notes, the inputs, their states, the failure
+ * text, and a trailer. */
+#include "sim/worker/setup_run.h"
+
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/host/disk_image.h"
+#include "sim/host/node.h"
+#include "sim/run.h"
+#include "sim/spec/model.h"
+#include "sim/worker/code_hash.h"
+#include "sim/worker/inputs.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define SEED    1
+#define POLL_NS (2 * NS_PER_MS)
+
+struct trailer {
+    uint64_t image_size;
+    uint64_t note_count;
+    uint64_t inputs_size;
+    uint64_t input_count;
+    uint64_t failure_size; /* with its NUL; 0: the command succeeded */
+    uint64_t checksum;     /* of all bytes before it */
+};
+
+/* ---------------------------------------------------------------------------------------- keys */
+
+/* The group's options without those that only concern its program. */
+static struct sq_value *options_for_setup(const struct spec_group *group, struct arena *arena)
+{
+    static const char *const unused[] = {"command", "arguments",   "ready",    "readyTimeout",
+                                         "roles",   "roleCommand", "commands", "compare",
+                                         "upgrade", "expectedExit"};
+    const struct sq_model *model = group->model;
+    struct sq_value *values =
+        arena_memdup(arena, group->options, model->option_count * sizeof(*values));
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        for (uint32_t k = 0; k < ARRAY_COUNT(unused); k++) {
+            if (strcmp(model->options[i].name, unused[k]) == 0) {
+                values[i] = (struct sq_value){0, ""};
+            }
+        }
+    }
+    return values;
+}
+
+uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
+{
+    const struct sq_model *model = spec->groups[group].model;
+    struct arena arena;
+    arena_init(&arena);
+    const struct sq_value *values = options_for_setup(&spec->groups[group], &arena);
+    uint64_t key = hash_mix(group, spec->group_count);
+    for (uint32_t i = 0; i < spec->group_count; i++) { /* names, addresses and placeholders */
+        const struct spec_group *other = &spec->groups[i];
+        key = hash_mix(hash_mix(key, hash_text(other->name)), other->count);
+        key = hash_mix(key, hash_text(other->model->name));
+    }
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        const enum sq_option_type type = model->options[i].type;
+        const bool has_texts = type == SQ_OPTION_LIST || type == SQ_OPTION_MAP;
+        const char *text = values[i].text;
+        key = hash_mix(key, (uint64_t)values[i].number);
+        for (int64_t k = 0; text != NULL && k < (has_texts ? values[i].number : 1); k++) {
+            key = hash_mix(key, hash_text(text));
+            text += strlen(text) + 1;
+        }
+    }
+    arena_release(&arena);
+    return key;
+}
+
+/* PATH decides where programs are found, and a command may write those paths to its disk. */
+uint64_t setup_run_code(const struct run_spec *spec, uint32_t group)
+{
+    const char *path = getenv("PATH");
+    struct arena arena;
+    arena_init(&arena);
+    const uint64_t programs =
+        spec_code(spec->groups[group].model, options_for_setup(&spec->groups[group], &arena));
+    arena_release(&arena);
+    return hash_mix(hash_mix(programs, code_hash_file("/proc/self/exe")),
+                    hash_text(path != NULL ? path : ""));
+}
+
+/* ----------------------------------------------------------------------------------- the child */
+
+static struct run_spec *derive(const struct run_spec *whole, uint32_t group, struct arena *arena)
+{
+    struct run_spec *spec = arena_alloc(arena, sizeof(*spec));
+    const struct spec_link link = {
+        .latency_ns = NS_PER_MS, .is_fifo = true, .is_tcp = true, .tcp_retries = 15};
+    *spec = (struct run_spec){
+        .name = whole->name,
+        .limit_ns = NS_PER_S, /* only the startup phase runs */
+        .cpu_limit_ns = whole->cpu_limit_ns,
+        .event_limit = UINT64_MAX,
+        .groups = arena_memdup(arena, whole->groups, whole->group_count * sizeof(*spec->groups)),
+        .group_count = whole->group_count,
+        .node_count = whole->node_count,
+        .link_default = link,
+        .link_clients = link,
+        .disk = {.capacity_bytes = INT64_MAX, .sector_bytes = DISK_PAGE_BYTES},
+    };
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        spec->groups[i].nodes_per_host = 1;
+        spec->groups[i].host = (struct spec_host){.cores = 1, .queue_limit = UINT32_MAX};
+        spec->groups[i].client_count = 0;
+    }
+    spec->groups[group].options = options_for_setup(&whole->groups[group], arena);
+    return spec;
+}
+
+static void keep_failure(void *context, sq_node node, sq_time time, uint64_t event,
+                         const char *name, const char *text)
+{
+    struct text *failure = context;
+    (void)node, (void)time, (void)event;
+    if (failure->length == 0) {
+        text_add(failure, text != NULL ? text : name);
+    }
+}
+
+static void write_all(int file, const char *data, size_t size)
+{
+    while (size > 0) {
+        const ssize_t count = write(file, data, size);
+        if (count <= 0) {
+            _exit(MACHINE_REFUSED);
+        }
+        data += count;
+        size -= (size_t)count;
+    }
+}
+
+/* The parent reads the text in place of a result. */
+static void pass_host_error(void *context, const char *text)
+{
+    write_all(*(const int *)context, text, strlen(text));
+    _exit(MACHINE_REFUSED);
+}
+
+static void print_context(void *context, FILE *out)
+{
+    (void)context;
+    (void)fputs("  while running the option 'setup'\n", out);
+}
+
+static void write_inputs(const struct notes *notes, const struct timespec *began,
+                         struct trailer *trailer, FILE *out)
+{
+    const char *inputs = notes->inputs.items;
+    struct map hashes;
+    map_init(&hashes);
+    trailer->inputs_size = notes->inputs.count;
+    if (notes->inputs.count > 0) {
+        (void)fwrite(inputs, 1, notes->inputs.count, out);
+    }
+    for (size_t at = 0; at < notes->inputs.count; at += strlen(inputs + at) + 1) {
+        const uint64_t state =
+            inputs_state(&hashes, (enum sq_input)(inputs[at] - '0'), inputs + at + 1, began);
+        (void)fwrite(&state, sizeof(state), 1, out);
+        trailer->input_count++;
+    }
+    map_release(&hashes);
+}
+
+static void write_result(struct node *node, const struct text *failure,
+                         const struct timespec *began, int file)
+{
+    const struct notes *notes = &node->world->notes;
+    struct trailer trailer = {.note_count = notes->items.count,
+                              .failure_size = failure->length > 0 ? failure->length + 1 : 0};
+    char *data = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&data, &size);
+    ASSERT(out != NULL);
+    if (failure->length == 0) {
+        disk_image_write(&node->env, out);
+    }
+    trailer.image_size = (uint64_t)ftello(out);
+    for (uint32_t i = 0; i < notes->items.count; i++) {
+        (void)fwrite(vec_at(&notes->items, i), sizeof(struct notes_item), 1, out);
+    }
+    write_inputs(notes, began, &trailer, out);
+    (void)fwrite(text_of(failure), 1, trailer.failure_size, out);
+    (void)fwrite(&trailer, offsetof(struct trailer, checksum), 1, out);
+    const bool has_failed = ferror(out) != 0;
+    if (fclose(out) != 0 || has_failed) {
+        machine_refused("out of memory for the disk image");
+    }
+    trailer.checksum = hash_bytes(data, size);
+    write_all(file, data, size);
+    write_all(file, (const char *)&trailer.checksum, sizeof(trailer.checksum));
+    free(data);
+}
+
+static _Noreturn void run_child(struct world *world, uint32_t group, int file)
+{
+    struct assert_context context = {print_context, &file, pass_host_error};
+    struct text failure;
+    const struct sq_observer observer = {.context = &failure, .on_always = keep_failure};
+    struct timespec began;
+    struct arena arena;
+    assert_context_set(&context);
+    text_init(&failure);
+    arena_init(&arena);
+    clock_gettime(CLOCK_REALTIME, &began);
+    const struct run_spec *spec = derive(world->spec, group, &arena);
+    world->trace.sinks = NULL;
+    world->trace.is_detailed = false;
+    world->setup_group = &spec->groups[group];
+    world_reset(world, spec, SEED, &observer);
+    const enum world_end end = world_run(world, INT64_MAX, UINT64_MAX);
+    struct node *node = &world->nodes[world->setup_group->first];
+    node_crash(node, SQ_LIFE_EXIT); /* ends its remaining processes, and closes their files */
+    if (end == WORLD_CPU_LIMIT) {
+        machine_refused("the command exceeded time.cpuLimit; raise that limit");
+    }
+    ASSERT(end == WORLD_TIME_LIMIT || failure.length > 0);
+    write_result(node, &failure, &began, file);
+    _exit(0);
+}
+
+/* ---------------------------------------------------------------------------------- the parent */
+
+/* It polls, because a worker that sleeps for long counts as blocked (patience.h). */
+int setup_run(struct world *world, uint32_t group)
+{
+    const pid_t parent = getpid();
+    const int file = memfd_create("squall-setup", MFD_CLOEXEC);
+    const pid_t child = file < 0 ? -1 : fork();
+    if (child < 0) {
+        machine_refused("cannot start setup: %s", strerror(errno));
+    }
+    if (child == 0) {
+        if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) {
+            _exit(MACHINE_REFUSED);
+        }
+        run_child(world, group, file);
+    }
+    int status = -1;
+    while (waitpid(child, &status, WNOHANG) == 0) {
+        nanosleep(&(struct timespec){0, POLL_NS}, NULL);
+    }
+    if (status != 0) {
+        char text[512] = "";
+        const bool has_text = WIFEXITED(status) && pread(file, text, sizeof(text) - 1, 0) > 0;
+        machine_refused("setup of group '%s': %s", world->spec->groups[group].name,
+                        has_text ? text : "its process ended unexpectedly");
+    }
+    return file;
+}
+
+bool setup_result_open(struct setup_result *result, int file)
+{
+    struct stat status;
+    struct trailer trailer;
+    const bool has_trailer =
+        file >= 0 && fstat(file, &status) == 0 && status.st_size >= (off_t)sizeof(trailer);
+    const size_t size = has_trailer ? (size_t)status.st_size : 0;
+    uint8_t *data = has_trailer ? mmap(NULL, size, PROT_READ, MAP_PRIVATE, file, 0) : MAP_FAILED;
+    *result = (struct setup_result){0};
+    if (file >= 0) {
+        close(file);
+    }
+    if (data == MAP_FAILED) {
+        return false;
+    }
+    memcpy(&trailer, data + size - sizeof(trailer), sizeof(trailer));
+    if (trailer.checksum != hash_bytes(data, size - sizeof(trailer.checksum))) {
+        munmap(data, size);
+        return false;
+    }
+    const uint8_t *notes = data + trailer.image_size;
+    const uint8_t *inputs = notes + (trailer.note_count * sizeof(struct notes_item));
+    const uint8_t *states = inputs + trailer.inputs_size;
+    const uint8_t *failure = states + (trailer.input_count * sizeof(uint64_t));
+    ASSERT(failure + trailer.failure_size + sizeof(trailer) == data + size);
+    *result = (struct setup_result){
+        .mapping = data,
+        .size = size,
+        .image = {trailer.failure_size > 0 ? (const char *)failure : NULL, data,
+                  trailer.image_size},
+        .notes = notes,
+        .note_count = trailer.note_count,
+        .inputs = (const char *)inputs,
+        .states = states,
+        .input_count = trailer.input_count,
+    };
+    return true;
+}
+
+void setup_result_close(struct setup_result *result)
+{
+    if (result->mapping != NULL) {
+        munmap(result->mapping, result->size);
+    }
+    *result = (struct setup_result){0};
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Runs a group's `setup` command, and encodes its result as one block of bytes. The result depends
+ * only on setup_run_key and on the host files that the command read. */
+#ifndef SQUALL_WORKER_SETUP_RUN_H
+#define SQUALL_WORKER_SETUP_RUN_H
+
+#include "sim/core/world.h"
+#include "sim/host/startup.h"
+
+/* A mapped result. */
+struct setup_result {
+    void *mapping; /* NULL: none */
+    size_t size;
+    struct startup_image image;
+    const uint8_t *notes; /* struct notes_item, unaligned */
+    uint64_t note_count;
+    const char *inputs;    /* as in struct notes */
+    const uint8_t *states; /* an unaligned uint64_t for each input: its inputs_state */
+    uint64_t input_count;
+};
+
+/* A hash of what the scenario contributes to the result. It reads no files. */
+uint64_t setup_run_key(const struct run_spec *spec, uint32_t group);
+/* A hash of what squall and the installed programs contribute. */
+uint64_t setup_run_code(const struct run_spec *spec, uint32_t group);
+/* Runs the command in a child process, on a copy of the world, in which no node may be running.
+ * Returns a descriptor of the encoded result. A host error does not return. */
+int setup_run(struct world *world, uint32_t group);
+
+/* Maps an encoded result, and closes `file`, which may be -1. False: it is damaged. */
+bool setup_result_open(struct setup_result *result, int file);
+void setup_result_close(struct setup_result *result);
+
+#endif
