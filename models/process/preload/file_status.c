@@ -48,8 +48,10 @@ long sys_newfstatat(const long *arg)
                      ? -EINVAL
                      : path_at(&path, arg[0], POINTER(const char, arg[1]), arg[3]);
     error = error != 0 ? error : stat_path(&path, arg[3], status);
-    if (error == 0 && (arg[3] & AT_SYMLINK_NOFOLLOW) != 0 && is_descriptor_link(&path) &&
-        (path.place == PATH_NODE || status->st_dev == SYSTEM_DEVICE)) {
+    if (error == 0 && (arg[3] & AT_SYMLINK_NOFOLLOW) != 0 &&
+        (exec_link_target(path.given) != NULL ||
+         (is_descriptor_link(&path) &&
+          (path.place == PATH_NODE || status->st_dev == SYSTEM_DEVICE)))) {
         status->st_dev = SYSTEM_DEVICE;
         status->st_ino = LINK_INODE;
         status->st_mode = S_IFLNK | S_IRWXU;
