@@ -2,6 +2,7 @@
 #include "operate.h"
 #include "log.h"
 #include "pattern.h"
+#include "ready.h"
 #include "roles.h"
 #include "shell.h"
 #include "spawn.h"
@@ -120,7 +121,8 @@ const char *models_check_program_options(const struct sq_value *values)
         refuse_commands(&values[OPTION_COMMANDS], reason)) {
         return reason;
     }
-    return roles_refuse(values);
+    const char *wrong = roles_refuse(values);
+    return wrong != NULL ? wrong : ready_refuse(&values[OPTION_READY]);
 }
 
 /* ------------------------------------------------------------------------------------ commands */
@@ -231,7 +233,6 @@ void operate_begin(struct process *process)
 {
     static const struct operator_ops ops = {.stop = stop, .run = run_job};
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
-    roles_begin(process);
 }
 
 /* -------------------------------------------------------------------------------------- stalls */

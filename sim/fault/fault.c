@@ -719,11 +719,24 @@ static void heal_kind(struct fault_set *set, bool is_node_chaos)
     }
 }
 
+/* Only the run shows how long orderly stops take, so the scenario's checks cannot predict this. */
+static void note_unfinished_rollout(const struct fault_process *process)
+{
+    const struct spec_fault *fault = process->fault;
+    if (process->is_active && fault->grace_ns > 0 && is_once(fault) &&
+        !node_set_is_empty(&process->waiting)) {
+        notes_add(&process->set->world->notes, SQ_NOTE_FAILED_COMMAND,
+                  node_set_first(&process->waiting), fault->name,
+                  "the rolling fault did not reach this node before `time.limit`");
+    }
+}
+
 void fault_heal(struct fault_set *set)
 {
     set->is_healed = true;
     set->world->awaited = 0;
     for (uint32_t i = 0; i < set->count; i++) {
+        note_unfinished_rollout(&set->processes[i]);
         if (set->processes[i].event != 0) {
             sched_cancel(&set->world->sched, set->processes[i].event);
             set->processes[i].event = 0;

@@ -8,7 +8,6 @@
 #include "sim/host/program.h"
 #include "sim/spec/program.h"
 
-#define INVARIANT        "process.agrees"
 #define POLL_NS          (10 * NS_PER_MS) /* between looks at the commands of a round */
 #define FIRST_BACKOFF_NS (250 * NS_PER_MS)
 #define SHOWN_BYTES      60 /* of a line that differs */
@@ -83,7 +82,7 @@ static void report_difference(const struct operator_job *one, const struct opera
     struct sq_env *env = &other->node->env;
     const char *left = quote(one, line, at);
     const char *right = quote(other, line, at);
-    env->trace->always(env, false, INVARIANT,
+    env->trace->always(env, false, "process.agrees",
                        arena_printf(&one->node->world->arena,
                                     "the outputs of `compare` differ in line %zu: %s has %s, "
                                     "%s has %s",
@@ -121,7 +120,7 @@ static bool judge_round(const struct comparison *comparison)
     } else if (strspn(first->output, " \t\r\n") == first->size) {
         note_failure(comparison, 0, "printed nothing on any node");
     } else {
-        first->node->env.trace->always(&first->node->env, true, INVARIANT, NULL);
+        first->node->env.trace->always(&first->node->env, true, "process.agrees", NULL);
     }
     return true;
 }

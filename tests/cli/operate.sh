@@ -183,6 +183,8 @@ expect 0 -- run
 expect 0 'reused|stored' -- run
 echo changed >>newer
 expect 0 '!reused' -- run
+given 2 'command: [./service, deaf], upgrade: [./newer]' "$upgrade"
+expect 3 'n2: the rolling fault did not reach this node' -- run
 given 2 "$versions" '{name: back, kind: NodeChaos, action: downgrade, at: 1s}'
 expect 3 'its nodes were not upgraded' -- run
 given 2 'command: [./service]' "$upgrade"

@@ -216,7 +216,7 @@ def check_names(texts):
     said, shown = set(), set()
     said |= set(re.findall(r'SQ_NAME_\w+,\s*' + literal, open(PROTOCOLS, encoding='utf-8').read()))
     for name, text in texts.items():
-        if name.startswith('models/') and not name.startswith('models/example/'):
+        if name.startswith(('models/', 'sim/host/operator_compare.c')) and not name.startswith('models/example/'):
             said |= set(re.findall(r'SQ_NAME_\w+,[\s\\]*' + literal, text))
             shown |= {found for call in showing.findall(text) for found in re.findall(literal, call)}
     for found in sorted(shown - said):
