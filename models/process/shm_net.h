@@ -119,6 +119,7 @@ struct shm_unix {
     uint32_t holders;  /* sockets whose peer it is; they keep it from being freed */
     uint32_t messages; /* datagrams in its queue */
     int32_t pid;       /* of the process that connected it or made it listen */
+    int32_t peer_pid; /* for SO_PEERCRED; it outlasts the peer. 0: there is none */
     uint64_t file;     /* inode number of its path; 0: it has none in the node's directory */
     bool is_bound;     /* it owns the name; an accepted socket only shows it */
     struct shm_unix_name name;

@@ -213,7 +213,7 @@ static long send_file(const long *arg, int64_t at)
         (output != NULL ? !allows(output, true) : !fd_is_open(arg[0]))) {
         return -EBADF;
     }
-    if (output != NULL && (output->flags & O_APPEND) != 0) {
+    if (output != NULL && output->kind != FD_PIPE && (output->flags & O_APPEND) != 0) {
         return -EINVAL;
     }
     do {

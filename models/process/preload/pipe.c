@@ -296,6 +296,9 @@ static uint32_t find_fifo(uint64_t inode)
 static long open_fifo_end(uint64_t inode, uint32_t flags)
 {
     uint32_t index = find_fifo(inode);
+    if ((flags & O_DIRECT) != 0) {
+        return -EINVAL;
+    }
     if ((flags & (O_ACCMODE | O_NONBLOCK)) == (O_WRONLY | O_NONBLOCK) &&
         (index == 0 || shm->net.socket[index].pipe.readers == 0)) {
         return -ENXIO;

@@ -405,10 +405,13 @@ static long receive_tcp(struct shm_socket *socket, struct socket_call *call)
                    : socket->is_ended   ? 0
                                         : -ENOTCONN;
         }
-        if (error != 0) { /* any wakeup ends a receive of no bytes */
-            return call->io.size == 0 && call->until_ns != 0 ? 0 : error;
+        if (error != 0) {
+            return error;
         }
         error = socket_wait(socket, call->until_ns);
+        if (call->io.size == 0 && call->until_ns != 0) {
+            return 0; /* any wakeup ends a receive of no bytes */
+        }
     }
 }
 

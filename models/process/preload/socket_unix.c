@@ -208,14 +208,13 @@ void unix_pair(struct shm_socket *first, struct shm_socket *second)
     set_peer(second, first);
     first->state = second->state = SOCKET_OPEN;
     first->local.pid = second->local.pid = (int32_t)sys_getpid(NULL);
+    first->local.peer_pid = second->local.peer_pid = first->local.pid;
 }
 
 struct ucred unix_peer_credentials(const struct shm_socket *socket)
 {
-    const struct shm_socket *peer = socket->state == SOCKET_LISTENING ? socket : peer_of(socket);
-    return peer != NULL && peer->local.pid != 0
-               ? (struct ucred){peer->local.pid, SHM_USER, SHM_USER}
-               : (struct ucred){0, (uid_t)-1, (gid_t)-1};
+    return socket->local.peer_pid != 0 ? (struct ucred){socket->local.peer_pid, SHM_USER, SHM_USER}
+                                       : (struct ucred){0, (uid_t)-1, (gid_t)-1};
 }
 
 static long listen_unix(struct shm_socket *socket)
@@ -227,7 +226,7 @@ static long listen_unix(struct shm_socket *socket)
         return -EINVAL;
     }
     socket->state = SOCKET_LISTENING;
-    socket->local.pid = (int32_t)sys_getpid(NULL);
+    socket->local.pid = socket->local.peer_pid = (int32_t)sys_getpid(NULL);
     shm_wake(shm, socket->description);
     return 0;
 }
@@ -308,7 +307,7 @@ static long connect_unix(struct shm_socket *socket, const struct socket_address 
         listener->options.value[SOCKET_PASS_CREDENTIALS];
     unix_pair(socket, accepted);
     accepted->local.name = listener->local.name;
-    accepted->local.pid = listener->local.pid;
+    accepted->local.pid = socket->local.peer_pid = listener->local.pid;
     shm_backlog_push(shm, listener, index);
     return 0;
 }
@@ -633,6 +632,7 @@ static long receive_stream(struct shm_socket *socket, struct socket_call *call)
             break;
         }
         if (socket->is_ended || error != 0) {
+            deliver_control(socket, call, NULL);
             return socket->is_ended ? socket_take_error(socket) : error;
         }
     }

@@ -98,7 +98,7 @@ static void settle_connections(void)
 static void settle(void)
 {
     do {
-        if (family == TCP) {
+        if (family == TCP && !is_simulated) { /* squall delivers local segments at once */
             settle_connections();
         }
     } while (peer_settle());

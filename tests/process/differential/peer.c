@@ -73,21 +73,29 @@ void peer_exit(unsigned files)
     _exit(0);
 }
 
-/* Linux marks a process as runnable before the call that wakes it returns. */
+/* The start of a file in the peer's /proc directory. It is empty if it cannot be read. */
+static const char *read_status(const char *name)
+{
+    static char text[256];
+    snprintf(text, sizeof(text), "/proc/%d/%s", peer, name);
+    const int file = open(text, O_RDONLY);
+    const ssize_t size = read(file, text, sizeof(text) - 1);
+    close(file);
+    text[size > 0 ? size : 0] = '\0';
+    return text;
+}
+
+/* Linux marks a process as runnable before the call that wakes it returns. A process also has the
+ * state S while it checks whether it must sleep, but then its `syscall` reads "running". */
 static bool is_idle(void)
 {
-    char text[256];
     if (is_simulated) {
         return usleep(VIRTUAL_WAIT_US) == 0;
     }
-    snprintf(text, sizeof(text), "/proc/%d/stat", peer);
-    const int file = open(text, O_RDONLY);
-    const ssize_t size = read(file, text, sizeof(text) - 1);
-    require(size > 0, "read the state of the peer");
-    close(file);
-    text[size] = '\0';
-    const char state = strrchr(text, ')')[2];
-    return state == 'Z' || (state == 'S' && shared->is_in_call);
+    const bool is_in_call = shared->is_in_call && read_status("syscall")[0] != 'r';
+    const char *name_end = strrchr(read_status("stat"), ')');
+    require(name_end != NULL && (name_end[2] != 'Z' || shared->has_returned), "find the peer");
+    return is_in_call && name_end[2] == 'S';
 }
 
 bool peer_settle(void)
