@@ -1,0 +1,163 @@
+#!/bin/sh
+# Programs that start programs, and static programs, in `model: process`.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+compile()
+{
+    ${CC:-cc} -D_GNU_SOURCE "$@" || exit 2
+}
+
+cat >node.yaml <<END
+squall: 2
+name: node
+time: {warmup: 0s, limit: 3s}
+system: {model: process, nodes: 1, options: {command: [sh, ./node.sh], environment: {HOST: $work}, protocol: none}}
+load: {app: {rate: 1/s}}
+checks: [{always: process.runs}]
+seeds: 1
+END
+
+# script COMMANDS: the node runs them in a shell, and then sleeps.
+script()
+{
+    printf '%s\nexec sleep 1000\n' "$1" >node.sh
+}
+
+replay()
+{
+    squall replay node.yaml --allow-processes --seed 1 --program-log "$@"
+}
+
+# ------------------------------------------------------------------------------------------------------ as on Linux
+compile -fPIE -c "$root/tests/process/exec.c"
+compile -o dynamic exec.o -pthread
+compile -o static -static exec.o -pthread
+compile -o static-pie -static-pie exec.o -pthread
+mkdir native
+expect 0 'as on Linux' -- sh -c 'cd native && ../dynamic'
+for program in dynamic static static-pie; do
+    expect 0 'n1 +as on Linux' -- replay --set "system.options.command=[./$program, stay]"
+done
+script "\$HOST/static && cp \$HOST/static-pie . && ./static-pie && echo both passed"
+expect 0 'both passed' -- replay
+expect 0 '!NONDETERMINISM' -- squall run node.yaml --allow-processes -j1 --seeds 1..2 --recheck 100% --out twice
+
+# ------------------------------------------------------------------------------------------------ other languages
+cat >parent.go <<'END'
+package main
+
+import ("fmt"; "os"; "os/exec"; "time")
+
+func main() {
+	own, _ := os.Executable()
+	output, _ := exec.Command("sh", "-c", "echo $PPID").Output()
+	fmt.Println(own, time.Now().Year(), exec.Command("/missing").Run(), string(output))
+	time.Sleep(time.Hour)
+}
+END
+cat >parent.rs <<'END'
+fn main() {
+    let run = || std::process::Command::new("sh").args(["-c", "echo $PPID"]).output().unwrap().stdout;
+    let output = String::from_utf8(std::thread::spawn(run).join().unwrap()).unwrap();
+    println!("{:?} {}", std::env::current_exe().unwrap(), output);
+    std::thread::sleep(std::time::Duration::from_secs(3600));
+}
+END
+if command -v go >/dev/null; then
+    holds 'Go builds a static program' env CGO_ENABLED=0 go build -o parent-go parent.go
+    expect 0 '/parent-go 2026 .*no such file or directory 1000$' -- replay --set 'system.options.command=[./parent-go]'
+else
+    echo 'not run: Go is not installed'
+fi
+if command -v rustc >/dev/null; then
+    holds 'Rust builds a static program' rustc --edition 2021 -C target-feature=+crt-static -o parent-rust parent.rs
+    expect 0 '/parent-rust" 1000$' -- replay --set 'system.options.command=[./parent-rust]'
+else
+    echo 'not run: Rust is not installed'
+fi
+
+# ------------------------------------------------------------------------------------------------------- addresses
+script "\$HOST/dynamic addresses; env -i \$HOST/static addresses; \$HOST/static-pie addresses"
+expect 0 'addresses 0x' -- replay
+grep -E 'addresses|digest' "$log" >here
+elsewhere=$work/a-directory-with-a-much-longer-name
+mkdir -p "$elsewhere/bin" "$elsewhere/lib/squall"
+cp "$squall_path" "$elsewhere/bin"
+cp "${squall_path%/*}/squall-node.so" "${squall_path%/*}/squall-load" "$elsewhere/lib/squall"
+PATH=$elsewhere/bin:$PATH replay | grep -E 'addresses|digest' >there
+holds 'addresses do not depend on where squall is installed' cmp here there
+rm "$elsewhere/lib/squall/squall-load"
+expect 5 'squall-load is missing; reinstall squall' -- "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1
+
+# ---------------------------------------------------------------------------------------------------------- guards
+# The dynamic linker calls `choose` before any constructor, also that of squall's library.
+cat >escape.c <<END
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/syscall.h>
+static long result;
+static void nothing(void) {}
+static void (*choose(void))(void)
+{
+    __asm__ volatile("syscall" : "=a"(result) : "a"(SYS_creat), "D"("$work/escaped"), "S"(0600) : "rcx", "r11", "memory");
+    return nothing;
+}
+void chosen(void) __attribute__((ifunc("choose")));
+int main(void) { chosen(); printf("result %ld\n", result); }
+END
+compile -o escape escape.c -Wl,-z,now
+compile -o escape-static -static escape.c
+holds 'the program creates the file outside squall' sh -c './escape && rm escaped && ./escape-static && rm escaped'
+expect 1 'result -13' -- replay --set 'system.options.command=[./escape]'
+for program in escape escape-static; do
+    script "env -i \$HOST/$program; LD_PRELOAD= setsid \$HOST/$program"
+    expect 0 'result -13' '!result [0-9]' -- replay
+done
+holds 'no program has written outside its node' [ ! -e escaped ]
+
+cp dynamic privileged && chmod u+s privileged
+script "\$HOST/privileged addresses; echo status \$?"
+expect 0 'status 126' '!addresses 0x' -- replay
+expect 0 'refused-call: execve \(setuid' -- squall run node.yaml --allow-processes -j1 --out setuid
+
+cp /bin/sleep "daemon$$"
+script "setsid -f \$HOST/daemon$$ 1000; sleep 1; echo started"
+expect 0 'started' -- replay
+holds 'a daemon ends with its node' sh -c "! ps -eo stat,args | grep -v '^Z' | grep -q '[/]daemon$$'"
+
+# ---------------------------------------------------------------------------------------------- libraries and reuse
+library()
+{
+    echo "int answer(void) { return $1; }" >answer.c
+    compile -shared -fPIC -o lib/libanswer.so answer.c
+}
+
+asker()
+{
+    printf '#include <stdio.h>\nint answer(void);\nint main(void) { printf("%s %%d\\n", answer()); }\n' "$1" >asker.c
+    compile -o asker asker.c -Llib -lanswer "-Wl,-rpath,\$ORIGIN/lib"
+}
+
+mkdir lib
+library 1
+asker answer
+script "cp \$HOST/asker .; ./asker; echo status \$?; cp -R \$HOST/lib .; ./asker"
+expect 0 'libanswer.so: cannot open shared object file' 'status 127' 'answer 1' -- replay
+
+printf '#!/bin/sh\n%s/asker\n' "$work" >wrapper && chmod +x wrapper
+script "\$HOST/wrapper"
+run()
+{
+    squall run node.yaml --allow-processes -j1 --out reuse
+}
+expect 0 -- run
+expect 0 '!rerunning' -- run
+library 2
+expect 0 "libanswer.so' has changed; rerunning 1 stored run" -- run
+asker reply
+expect 0 "asker' has changed; rerunning 1 stored run" -- run
+echo true >>wrapper
+expect 0 "wrapper' has changed; rerunning 1 stored run" -- run
+
+finish
