@@ -223,7 +223,7 @@ void attempt_refuse(struct call *call, enum sq_status status)
 bool attempt_may_repeat(const struct call *call, enum sq_status status)
 {
     const struct spec_client *policy = call->stub->policy;
-    if (attempt_are_retries_off(call->stub)) {
+    if (attempt_are_retries_off(call->stub) || (call->is_unrepeatable && call->is_tainted)) {
         return false;
     }
     return has_status(policy->retry_on, status) && !call->is_hedged &&

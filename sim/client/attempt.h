@@ -25,6 +25,7 @@ struct stub {
     struct stub_caller caller;
     struct stub_count *count; /* request counters */
     struct balance balance;
+    bool targets_client;  /* the target group runs the user's client (`protocol: client`) */
     uint32_t running;     /* operations in progress */
     uint32_t outstanding; /* attempts in flight */
     struct budget budget;

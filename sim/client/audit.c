@@ -157,15 +157,16 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     struct world *world = load->audit->world;
     request_complete(&world->history, word, result);
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
-    const bool has_taken = operation->step_count > 0 && operation->steps->kind == SQ_STEP_TAKE &&
-                           operation->word_count > 0 && operation->words[0] > 0;
+    const bool is_take = operation->step_count > 0 && operation->steps->kind == SQ_STEP_TAKE;
+    const bool has_taken = is_take && operation->word_count > 0 && operation->words[0] > 0;
     struct audit *audit = load->audit;
     if (operation->outcome == SQ_OUTCOME_OK && (!has_taken || audit->takes_left > 0)) {
         audit->takes_left -= has_taken ? 1 : 0;
         audit->progress_ns = world_now(world);
     }
     load->running--;
-    if (has_taken && audit->takes_max > 0) {
+    /* A take with an unknown outcome is not retried for the user's client. */
+    if ((has_taken || (is_take && operation->outcome == SQ_OUTCOME_INFO)) && audit->takes_max > 0) {
         audit->takes_max--;
         read_key(load, operation->key);
     }

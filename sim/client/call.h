@@ -58,6 +58,7 @@ struct call {
     bool is_running;       /* counts among the operations under way */
     bool is_retry;         /* what it does next is a retry: counts against the budget */
     bool is_tainted;       /* an attempt may have taken effect, or may yet */
+    bool is_unrepeatable;  /* its target would apply a second attempt again */
     bool is_resent;        /* its one transparent retry was made */
     bool is_hedged;        /* decided at its start */
     bool has_condition;    /* SQ_E_PRECONDITION is an answer */

@@ -47,6 +47,23 @@ uint32_t request_group(const struct spec_client *policy, const void *data, size_
     return group;
 }
 
+bool request_changes(const void *data, size_t size)
+{
+    const uint32_t reads = 1U << SQ_STEP_READ | 1U << SQ_STEP_LIST | 1U << SQ_STEP_SCAN;
+    struct sq_kv_request request;
+    if (sq_kv_decode(data, size, &request)) {
+        return request.kind != SQ_KV_READ;
+    }
+    const uint32_t step_count = sq_steps_count(data, size, &request);
+    for (uint32_t i = 0; i < step_count; i++) {
+        const uint32_t kind = sq_steps_at(data, i).kind;
+        if (kind >= 32 || (reads >> kind & 1) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 size_t request_write(unsigned char *data, const struct sq_operation *operation,
                      const struct request_sender *sender)
 {

@@ -27,6 +27,8 @@ size_t request_write(unsigned char *data, const struct sq_operation *operation,
  * `otherwise`. */
 uint32_t request_group(const struct spec_client *policy, const void *data, size_t size,
                        uint64_t otherwise);
+/* False if the request only reads, so that a repetition is harmless. */
+bool request_changes(const void *data, size_t size);
 /* Records the outcome and the response of the operation's finished call in the history. */
 void request_complete(struct history *history, uint64_t id, const struct stub_result *result);
 

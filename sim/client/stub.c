@@ -38,6 +38,9 @@
  * that is still out when the call ends. A call whose deadline had passed before it started sends
  * nothing and is definite, and so is one that was refused before it sent anything.
  *
+ * The user's client (`protocol: client`) cannot recognize a repeated request. An update for it is
+ * therefore never hedged, and is not retried once it is tainted.
+ *
  * Hedging (gRPC A6). The next attempt leaves hedgingDelay after the one before, without waiting for
  * its answer, or as soon as a non-fatal answer (or time-out) has come; SQ_OK or a fatal answer to
  * any of them ends the call. Except with `leader` and `pick-first` it goes to a node where none is
@@ -108,8 +111,10 @@
 #include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/client/attempt.h"
+#include "sim/client/request.h"
 #include "sim/core/net.h"
 #include "sim/core/world.h"
+#include "sim/spec/client_group.h"
 
 #include <stdlib.h>
 
@@ -530,6 +535,7 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         .policy = policy,
         .caller = *caller,
         .count = &caller->counts[index],
+        .targets_client = spec_is_client_group(group),
         .jitter = rng_stream(world->seed, caller->name, caller->incarnation, "jitter"),
     };
     balance_init(&stub->balance, group, policy,
@@ -613,7 +619,8 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     call->phase = CALL_QUEUED;
     call->is_pinned = options->has_index;
     call->node = options->has_index ? stub->balance.first + options->index : SQ_NODE_NONE;
-    call->is_hedged = policy->hedging.is_enabled;
+    call->is_unrepeatable = stub->targets_client && request_changes(options->data, options->size);
+    call->is_hedged = policy->hedging.is_enabled && !call->is_unrepeatable;
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;
     call->status = SQ_E_TIMEOUT;

@@ -26,6 +26,7 @@
 #include "sim/base/units.h"
 #include "sim/host/node.h"
 #include "sim/host/operator.h"
+#include "sim/spec/client_group.h"
 
 #include <string.h>
 
@@ -455,6 +456,14 @@ static enum fault_reach pick(struct fault_process *process, bool *is_early)
         }
     } else if (fault->action == SPEC_ACTION_PARTITION) {
         node_set_take(&process->other, &process->struck);
+        /* Client nodes stay connected to both sides, as simulated clients do. */
+        if (!fault->targets_clients && fault->selector.regions == 0) {
+            spec_spare_clients(world->spec, &process->other);
+        }
+    }
+    if (fault->targets_clients) {
+        const struct node_set clients = spec_client_nodes(world->spec);
+        node_set_join(&process->other, &clients);
     }
     return network_has_link(process) ? FAULT_BEGAN : FAULT_NO_LINK;
 }

@@ -7,6 +7,7 @@
 #include "sim/base/text.h"
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
+#include "sim/spec/client_group.h"
 
 #include <string.h>
 
@@ -471,6 +472,11 @@ static void read_fleet(struct build *build, struct view view)
     fleet->is_asked = true;
     const char *const asked = view_has(view, "each") ? "each" : spelling(view, "mttf", "life");
     fleet->place = view_node(view, view_has(view, "estimator") ? "estimator" : asked)->place;
+    if (build->spec->group_count > 1 && spec_is_client_group(&build->spec->groups[0])) {
+        build_complain(build, view, asked,
+                       "the machines that fail are those of the first group, which runs the "
+                       "client: list the servers first");
+    }
     uint32_t nodes = build->spec->group_count > 0 ? build->spec->groups[0].count : 1;
     fleet->machines = (uint32_t)view_number(view, "machines", nodes);
     fleet->machines = fleet->machines > MACHINES_MAX ? MACHINES_MAX : fleet->machines;

@@ -4,6 +4,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"
+#include "sim/spec/client_group.h"
 #include "sim/spec/model.h"
 
 #include <string.h>
@@ -137,6 +138,10 @@ void build_victims(struct build *build, struct view fault, struct view view,
                    struct spec_selector *selector)
 {
     build_selector(build, view, selector);
+    if (!view_has(view, "node") && !view_has(view, "group") && !view_has(view, "zone") &&
+        !view_has(view, "region") && !view_has(view, "as")) {
+        spec_spare_clients(build->spec, &selector->nodes);
+    }
     check_role(build, view, "role", selector);
     selector->as = view_text(view, "as");
     if (selector->as != NULL) {
