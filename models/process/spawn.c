@@ -82,6 +82,20 @@ void launch_close_input(struct process *process, int32_t pid)
     }
 }
 
+bool launch_awaits_input(struct process *process, int32_t pid)
+{
+    const struct shm *shm = process->shm;
+    const uint32_t input = input_of(process, pid);
+    const struct shm_socket *socket = &shm->net.socket[input];
+    for (uint32_t i = 0; i < shm->threads && input != 0 && shm_unread(socket) == 0; i++) {
+        if ((shm->net.fd.waits[i] & shm_wait_bit(socket->description)) != 0 &&
+            shm->process[shm->thread[i].process].group == pid) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool launch_signal(struct process *process, int32_t pid, int signal)
 {
     struct shm *shm = process->shm;

@@ -35,6 +35,8 @@ int32_t launch_spawn(struct process *process, const struct spawn_options *option
 /* Append to and close the standard input. They have no effect once the process has ended. */
 void launch_write(struct process *process, int32_t pid, const void *data, size_t size);
 void launch_close_input(struct process *process, int32_t pid);
+/* True if the process or its group has read all input, and is probably waiting for more. */
+bool launch_awaits_input(struct process *process, int32_t pid);
 /* Sends a signal as kill(2) does: to a pid, to the group -pid, or with -1 to every process. The
  * main program has SHM_FIRST_PID. Signal 0 only tests. False: there is no such process. */
 bool launch_signal(struct process *process, int32_t pid, int signal);

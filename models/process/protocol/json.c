@@ -134,6 +134,81 @@ bool json_is(const char *value, const char *text)
            value[length + 1] == '"';
 }
 
+/* ---------------------------------------------------------------------------------- validation */
+
+/* Each check_ function returns the position after a valid value, or NULL. */
+
+static const char *check_digits(const char *at)
+{
+    return at != NULL && strspn(at, DIGITS) > 0 ? at + strspn(at, DIGITS) : NULL;
+}
+
+static const char *check_number(const char *at)
+{
+    at += *at == '-' ? 1 : 0;
+    at = *at == '0' ? at + 1 : check_digits(at);
+    at = at != NULL && *at == '.' ? check_digits(at + 1) : at;
+    if (at != NULL && (*at == 'e' || *at == 'E')) {
+        at = check_digits(at + (at[1] == '+' || at[1] == '-' ? 2 : 1));
+    }
+    return at;
+}
+
+static const char *check_string(const char *at)
+{
+    for (at++; *at != '"'; at++) {
+        if ((unsigned char)*at < ' ') {
+            return NULL;
+        }
+        if (*at == '\\') {
+            at++;
+            if (*at == 'u' ? strspn(at + 1, DIGITS "abcdefABCDEF") < 4
+                           : strspn(at, "\"\\/bfnrt") == 0) {
+                return NULL;
+            }
+        }
+    }
+    return at + 1;
+}
+
+static const char *check_scalar(const char *at)
+{
+    static const char *const words[] = {"null", "true", "false"};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        if (strncmp(at, words[i], strlen(words[i])) == 0) {
+            return at + strlen(words[i]);
+        }
+    }
+    return *at == '"' ? check_string(at) : check_number(at);
+}
+
+static const char *check_value(const char *at, uint32_t depth)
+{
+    if ((*at != '{' && *at != '[') || depth == DEPTH_MAX) {
+        return check_scalar(at);
+    }
+    const char closing = *at == '{' ? '}' : ']';
+    if (*skip_space(at + 1) == closing) {
+        return skip_space(at + 1) + 1;
+    }
+    do {
+        at = skip_space(at + 1);
+        if (closing == '}') {
+            at = *at == '"' ? check_string(at) : NULL;
+            at = at != NULL && *skip_space(at) == ':' ? skip_space(skip_space(at) + 1) : NULL;
+        }
+        at = at != NULL ? check_value(at, depth + 1) : NULL;
+        at = at != NULL ? skip_space(at) : NULL;
+    } while (at != NULL && *at == ',');
+    return at != NULL && *at == closing ? at + 1 : NULL;
+}
+
+bool json_is_valid(const char *text)
+{
+    const char *end = check_value(skip_space(text), 0);
+    return end != NULL && *skip_space(end) == '\0';
+}
+
 /* ------------------------------------------------------------------------------ canonical form */
 
 /* Each put_ function returns the end of its output. Valid JSON never grows. */

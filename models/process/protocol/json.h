@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A minimal JSON reader for Maelstrom messages: it locates values and converts numbers. The
+ * A minimal JSON reader for the messages of programs: it locates values and converts numbers. The
  * input is one NUL-terminated value. Invalid JSON has no values, and nothing is read past the
  * NUL. */
 #ifndef SQUALL_MODELS_PROCESS_PROTOCOL_JSON_H
@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* True if the text is exactly one value of RFC 8259, nested at most 64 deep. */
+bool json_is_valid(const char *text);
 /* The value of a member of the object at `object`, or NULL. */
 const char *json_find(const char *object, const char *key);
 /* The first and the next element of an array, or NULL. */

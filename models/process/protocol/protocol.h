@@ -21,6 +21,7 @@ enum protocol_transport {
 struct protocol_ops {
     const char *name;
     enum protocol_transport transport;
+    bool spawns_command; /* the node has no main program; the protocol starts `command` itself */
     /* The program is launched and has not run yet. May set process->protocol_state. */
     void (*start)(struct process *process);
     /* A client request, to be replied to now or later. NULL: every request is unsupported. */
