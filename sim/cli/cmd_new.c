@@ -2,7 +2,10 @@
  *
  * squall new: writes a starter scenario for a question. The templates in sim/cli/new/ are built in,
  * and the first line of each is its question. The new file points editors to the schema, and the
- * scenario is named after the file. */
+ * scenario is named after the file.
+ *
+ * A recipe of scenarios/servers/ is a template too. The scripts that it names as "./NAME" are
+ * written next to the new file. */
 #include "sim/cli/cli.h"
 
 #include "sim/base/base.h"
@@ -15,24 +18,32 @@
 #include <unistd.h>
 
 #define TEMPLATE(file, ...) extern const char file##_yaml[];
+#define RECIPE(file)
 #include "sim/cli/new/templates.def"
+
+/* The name and the text of each file in scenarios/servers/, then NULL. The Makefile generates it.
+ */
+extern const char *const server_files[];
 
 static const struct template
 {
-    const char *text;
+    const char *text; /* NULL: it is a recipe */
     const char *name;
     const char *former_name; /* or NULL */
     const char *former_question;
 }
 templates[] = {
 #define TEMPLATE(file, ...) {.text = file##_yaml, __VA_ARGS__},
+#define RECIPE(file)        {.name = (file)},
 #include "sim/cli/new/templates.def"
 };
 
 static const char doc[] =
     "Creates a scenario from a template. Each template answers one question, runs unchanged, and "
     "has comments that show what to adapt. Without TEMPLATE, the templates are listed.\v"
-    "FILE defaults to TEMPLATE.yaml. An existing file is never overwritten.\n\n"
+    "FILE defaults to TEMPLATE.yaml. The template for a real server also creates its scripts, in "
+    "the "
+    "directory of FILE. An existing file is never overwritten.\n\n"
     "Example:\n  squall new lost-writes && squall run lost-writes.yaml";
 
 struct arguments {
@@ -53,6 +64,19 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     return 0;
 }
 
+static const char *text_of_template(const struct template *template)
+{
+    const size_t length = strlen(template->name);
+    for (const char *const *file = server_files; template->text == NULL; file += 2) {
+        ASSERT(file[0] != NULL);
+        if (strncmp(file[0], template->name, length) == 0 &&
+            strcmp(file[0] + length, ".yaml") == 0) {
+            return file[1];
+        }
+    }
+    return template->text;
+}
+
 const char *template_name(uint32_t index)
 {
     return index < ARRAY_COUNT(templates) ? templates[index].name : NULL;
@@ -61,7 +85,7 @@ const char *template_name(uint32_t index)
 const char *template_question(uint32_t index, struct arena *arena)
 {
     ASSERT(index < ARRAY_COUNT(templates));
-    const char *line = templates[index].text + strlen("# ");
+    const char *line = text_of_template(&templates[index]) + strlen("# ");
     return arena_strndup(arena, line, strcspn(line, "\n"));
 }
 
@@ -130,6 +154,39 @@ static void fill(struct text *out, const char *template, const char *file)
     text_add(out, old + length);
 }
 
+/* True if the text has "./NAME" as a whole file name. */
+static bool names_script(const char *text, const char *name)
+{
+    const size_t length = strlen(name);
+    for (const char *at = strstr(text, "./"); at != NULL; at = strstr(at + 1, "./")) {
+        if (strncmp(at + 2, name, length) == 0 && strchr(" ,]}\"'\n", at[2 + length]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes the scripts of a recipe into the directory of `file`, and keeps those that exist. */
+static bool write_scripts(const char *recipe, const char *file, struct arena *arena,
+                          struct err *err)
+{
+    const int directory = strrchr(file, '/') == NULL ? 0 : (int)(strrchr(file, '/') + 1 - file);
+    for (const char *const *script = server_files; script[0] != NULL; script += 2) {
+        if (!names_script(recipe, script[0])) {
+            continue;
+        }
+        const char *path = arena_printf(arena, "%.*s%s", directory, file, script[0]);
+        if (access(path, F_OK) == 0) {
+            printf("Kept %s, which already exists.\n", path);
+        } else if (outfile_write(path, OUTFILE_NEW, script[1], strlen(script[1]), err)) {
+            printf("Created %s.\n", path);
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
 static int write_template(const struct arguments *arguments, struct arena *arena)
 {
     const char *name = NULL;
@@ -142,15 +199,19 @@ static int write_template(const struct arguments *arguments, struct arena *arena
     const char *file =
         arguments->file != NULL ? arguments->file : arena_printf(arena, "%s.yaml", name);
     text_init(&text);
-    fill(&text, template->text, file);
-    const bool is_fine = outfile_write(file, OUTFILE_NEW, text.data, text.length, &err);
+    fill(&text, text_of_template(template), file);
+    const bool is_recipe = template->text == NULL;
+    const bool is_fine =
+        outfile_check(file, OUTFILE_NEW, &err) &&
+        (!is_recipe || write_scripts(text_of_template(template), file, arena, &err)) &&
+        outfile_write(file, OUTFILE_NEW, text.data, text.length, &err);
     text_release(&text);
     if (!is_fine) {
         return fail(&err);
     }
     printf("Created %s. Its comments show what to adapt. To run it:\n  squall run ", file);
     print_quoted(stdout, file);
-    printf("\n");
+    printf("%s\n", is_recipe ? " --allow-processes" : "");
     return EXIT_HELD;
 }
 

@@ -36,8 +36,20 @@ newest=$(squall explain squall | sed -n 's/^ *range: 1 to //p')
 for template in $(squall new | awk '$1 == "squall" {print $3}'); do
     squall new "$template" "listed-$template.yaml" >/dev/null
     holds "$template has the newest format version" grep -qx "squall: $newest" "listed-$template.yaml"
-    expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml"
+    if squall check "listed-$template.yaml" --allow-processes 2>&1 | grep 'requires: .* is not installed' >missing; then
+        echo "not run: $(head -n 1 missing)"
+        continue
+    fi
+    expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
+    for script in $(grep -v '^ *#' "listed-$template.yaml" | grep -o '[[ ]\./[[:alnum:]_.-]*' | cut -c4-); do
+        holds "$template comes with $script" cmp "$script" "$root/scenarios/servers/$script"
+    done
 done
+mkdir recipe
+echo mine >recipe/http_client.py
+expect 0 'Kept recipe/http_client.py' 'Created recipe/http_service.py' 'squall run recipe/web.yaml --allow-processes$' -- \
+    squall new http-service recipe/web.yaml
+holds 'a script is never overwritten' grep -qx mine recipe/http_client.py
 holds 'a former name is the name of its scenario' grep -qx 'name: comes-back' comes-back.yaml
 expect 0 'squall run overload-recovery.yaml' -- squall new overload-recovery
 expect 0 'squall run asked.yaml' -- squall new 'will it come back' asked.yaml

@@ -1,0 +1,77 @@
+# Does Redis with Sentinel keep my writes?
+squall: 2
+name: redis-sentinel
+summary: Redis with Sentinel and redis-py survives the crash of a replica
+description: >
+  Does Redis with Sentinel keep acknowledged writes when a replica crashes? Yes, because the
+  primary stays in place. This file is the recipe that the other Sentinel scenarios extend.
+labels: {class: replication, tier: server}
+time: {warmup: 0s, limit: 6s}
+
+system:
+  groups:
+    - name: redis
+      model: process
+      nodes: 3
+      options:
+        protocol: none
+        requires: {redis-server: redis-server}
+        files:
+          redis.conf: |
+            protected-mode no
+            save ""
+            repl-diskless-sync-delay 0
+        # redis-1 is the first primary. After a failover, the rewritten redis.conf has the role.
+        command:
+          - sh
+          - -c
+          - |
+            [ ${{index}} = 1 ] || grep -q REWRITE redis.conf || set -- --replicaof redis-1 6379
+            exec redis-server redis.conf "$@"
+        ready: {port: 6379}
+        roles: {leader: '^[0-9]+:M ', follower: '^[0-9]+:S '}
+
+    - name: sentinel
+      model: process
+      nodes: 3
+      options:
+        protocol: none
+        requires: {redis-server: redis-server}
+        files:
+          sentinel.conf: |  # 2 is the quorum
+            protected-mode no
+            sentinel resolve-hostnames yes
+            sentinel monitor main redis-1 6379 2
+            sentinel down-after-milliseconds main 1000
+            sentinel failover-timeout main 5000
+        # A Sentinel that starts before the replicas learns of them only 10 s later.
+        command: [sh, -c, sleep 0.5; exec redis-server sentinel.conf --sentinel]
+        ready: {log: '\+sentinel '}
+
+    - name: app
+      model: process
+      nodes: 1
+      options:
+        protocol: client
+        requires: {/usr/lib/python3/dist-packages/redis: python3-redis}
+        command: [/usr/bin/python3, ./redis_client.py]
+        copies: 2
+        environment:
+          SENTINELS: ${{nodes sentinel}}
+          WAIT: 0  # replicas that must acknowledge each operation
+
+load:
+  # The client also supports the workloads compare-and-set, counter and append.
+  writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+
+faults:
+  # Try `role: leader`, or `kind: NetworkChaos, action: partition` for 5s.
+  - {name: crash, kind: NodeChaos, action: kill, selector: {role: follower}, at: 2s, duration: 1s}
+
+checks:
+  - always: {invariant: no-lost-acked-write}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..5

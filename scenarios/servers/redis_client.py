@@ -1,0 +1,31 @@
+"""A squall client (`protocol: client`) for Redis with Sentinel."""
+import json
+import os
+import sys
+
+import redis
+
+CAS = "return (redis.call('GET', KEYS[1]) or 'None') == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2])"
+COMMANDS = {"read": "GET {key}", "write": "SET {key} {value}", "add": "INCRBY {key} {value}",
+            "append": "RPUSH {key} {value}", "list": "LRANGE {key} 0 -1"}
+replicas = int(os.environ["WAIT"])
+sentinels = redis.Sentinel([(host, 26379) for host in os.environ["SENTINELS"].split(",")], socket_timeout=0.2)
+primary = sentinels.master_for("main", socket_timeout=0.4)
+
+for line in sys.stdin:
+    op = json.loads(line)
+    command = (["EVAL", CAS, 1, op["key"], *map(str, op["value"])] if op["f"] == "cas"
+               else COMMANDS[op["f"]].format(**op).split())
+    try:  # the pipeline keeps WAIT on the command's connection
+        value, acks = primary.pipeline(transaction=False).execute_command(*command).wait(replicas, 50).execute()
+        if acks < replicas:
+            op.update(type="info", error="WAIT timed out")
+        elif op["f"] == "cas" and value is None:
+            op.update(type="fail", error="precondition-failed")
+        elif op["f"] in ("read", "list"):
+            op.update(type="ok", value=[*map(int, value)] if op["f"] == "list" else value and int(value))
+        else:
+            op.update(type="ok")
+    except redis.RedisError as error:  # unless no primary was found, the command may have run
+        op.update(type="fail" if isinstance(error, redis.sentinel.MasterNotFoundError) else "info", error=str(error))
+    print(json.dumps(op), flush=True)
