@@ -19,7 +19,9 @@
 #define PAUSE_NS_MAX    (1000 * NS_PER_MS)
 #define CONDITIONS_MAX  64
 #define PORT_MAX        65535
-#define VIOLATION_BYTES 500 /* that a result keeps */
+#define VIOLATION_BYTES 500      /* that a result keeps */
+#define INDENT          "\n    " /* as log_last_lines writes it */
+#define MARKS_BYTES     40       /* that ready_fail adds to 10 lines */
 
 struct ready {
     uint64_t held;    /* a bit for each condition that has held */
@@ -103,14 +105,20 @@ const char *ready_refuse(const struct sq_value *conditions)
 
 void ready_fail(struct process *process, const char *what)
 {
-    static const char heading[] = "; its last output:";
     char lines[VIOLATION_BYTES];
     char text[2 * VIOLATION_BYTES];
-    const int length = (int)strnlen(what, VIOLATION_BYTES - 2 * sizeof(heading));
+    size_t length = (size_t)snprintf(text, sizeof(text), "%.400s; its last output:", what);
     log_flush(process, 0);
-    log_last_lines(process, lines, VIOLATION_BYTES - (size_t)length - sizeof(heading));
-    (void)snprintf(text, sizeof(text), "%.*s%s%s%s", length, what, heading,
-                   lines[0] == '\0' ? " " : "", lines[0] == '\0' ? log_last_line(process) : lines);
+    log_last_lines(process, lines, VIOLATION_BYTES - length - MARKS_BYTES);
+    if (lines[0] == '\0') {
+        (void)snprintf(text + length, sizeof(text) - length, " %s", log_last_line(process));
+    }
+    /* The marks set the program's lines apart from squall's own in the summary. */
+    for (const char *line = lines; *line != '\0'; line += strcspn(line, "\n")) {
+        line += strlen(INDENT);
+        length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
+                                   (int)strcspn(line, "\n"), line);
+    }
     startup_fail(process->env, text);
 }
 

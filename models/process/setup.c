@@ -94,23 +94,22 @@ void setup_start(struct process *process)
     env->fiber->spawn(env, await_limit, NULL);
 }
 
-bool setup_install(struct process *process, bool *is_new)
+bool setup_install(struct process *process)
 {
     struct sq_env *env = process->env;
     const struct startup_image *image = startup_image_of(env);
-    *is_new = image != NULL ? disk_image_is_blank(env) : env->incarnation == 1;
-    if (image == NULL || !*is_new) {
+    if (image == NULL || !disk_image_is_blank(env)) {
+        return image == NULL && env->incarnation == 1;
+    }
+    if (image->failure == NULL && disk_image_install(env, image->data, image->size)) {
         return true;
     }
-    if (image->failure != NULL) {
-        startup_fail(env, image->failure);
-        return false;
+    startup_fail(env, image->failure != NULL ? image->failure
+                                             : "the files of setup do not fit on the disk; raise "
+                                               "disk.default.capacity");
+    for (;;) {
+        env->fiber->park(env);
     }
-    if (!disk_image_install(env, image->data, image->size)) {
-        startup_fail(env, "the files of setup do not fit on the disk; raise disk.default.capacity");
-        return false;
-    }
-    return true;
 }
 
 bool setup_prepare_file(struct process *process, int64_t index, const char *name)

@@ -116,7 +116,7 @@ END
 expect 0 '^ *1\.1.* n1 .*token .* True' '^ *2\.1.* n2 .*token .* False' -- replay faults.yaml
 
 rm -r "$cache"
-expect 1 'setup exited with status 3' 'first line' 'last line' -- \
+expect 1 'setup exited with status 3' '[|] first line' '[|] last line' '!did not restart' -- \
     squall run image.yaml --allow-processes -j1 --set system.options.environment='{STATUS: 3, INPUT: ./input}'
 holds 'a failure is not cached' images 0
 expect 1 'do not fit on the disk' -- squall run image.yaml --allow-processes -j1 --set disk.default.capacity=8KiB
