@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/host/startup.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
@@ -417,6 +418,12 @@ static void on_begin(struct recorder *recorder, const struct trace_record *recor
     }
 }
 
+/* A call of the startup phase has a start time from before the time was set back to 0. */
+static int64_t start_of(const struct disk_call *call, const struct trace_record *record)
+{
+    return call->began_ns < record->time_ns ? call->began_ns : record->time_ns;
+}
+
 /* A transaction writes a file again and again: that is told once, with how often and from where. */
 static void add_write(struct recorder *recorder, const struct trace_record *record,
                       const struct disk_call *call)
@@ -442,7 +449,7 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
     if (event != NULL) {
         text_printf(words, "%" PRIu64, call->offset);
         event->value = 1;
-        event->start_ns = call->began_ns;
+        event->start_ns = start_of(call, record);
         set_words(recorder, event);
     }
 }
@@ -503,7 +510,7 @@ static void on_disk(struct recorder *recorder, const struct trace_record *record
     if (event != NULL) {
         trace_add_words(&recorder->words, recorder->world, record, call);
         set_words(recorder, event);
-        event->start_ns = call->began_ns;
+        event->start_ns = start_of(call, record);
     }
 }
 
@@ -512,6 +519,9 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
 {
     char when[32];
     struct story_event *event = story_at(recorder->story, recorder->booting[record->node]);
+    if (startup_option(recorder->world->nodes[record->node].group, "ready") != NULL) {
+        return; /* its program has only been started */
+    }
     text_add(&recorder->words, story_text(recorder->story, event));
     text_printf(&recorder->words, ", ready at %s",
                 units_format_instant(record->time_ns, when, sizeof(when)));

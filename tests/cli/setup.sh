@@ -80,6 +80,11 @@ cold=$(digest -j2)
 holds 'the first campaign passes' test -n "$cold"
 holds 'parallel workers store one image' images 1
 stored=$(inode)
+for shard in 1 2; do
+    expect 0 -- env XDG_CACHE_HOME="$work/cache$shard" \
+        squall run image.yaml --allow-processes -j1 --record-only --shard $shard/2 -o shard$shard
+done
+expect 0 "digest $cold" -- squall merge merged shard1 shard2
 holds 'a warm cache gives the same digest' same_digest -j1
 expect 0 -- squall run image.yaml --allow-processes --set disk.default.fsync=3ms --seed 1
 holds 'the image is reused, also for another disk' test "$(inode)" = "$stored"
