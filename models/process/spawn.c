@@ -45,7 +45,8 @@ int32_t launch_spawn(struct process *process, const struct spawn_options *option
         return pid;
     }
     struct spawned *spawned = process->env->mem->alloc(process->env, sizeof(*spawned));
-    *spawned = (struct spawned){process->spawned, pid, input, shm->net.socket[input].inode, *options};
+    *spawned =
+        (struct spawned){process->spawned, pid, input, shm->net.socket[input].inode, *options};
     process->spawned = spawned;
     return pid;
 }

@@ -123,6 +123,23 @@ static const struct yaml_node *unknown_item(const struct setting *setting,
     return NULL;
 }
 
+/* Sets one entry of an option that is a map: "environment.NAME" or "files.redis.conf". */
+static const struct yaml_node *set_in_option(const struct setting *setting,
+                                             const struct yaml_node *options, const char *rest)
+{
+    const char *entry = strchr(rest, '.') + 1;
+    const char *name = arena_strndup(setting->arena, rest, (size_t)(entry - 1 - rest));
+    const struct yaml_node *map = yaml_find(options, name);
+    if (map != NULL && map->kind != YAML_MAPPING) {
+        err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", name,
+                setting->path);
+        return NULL;
+    }
+    map = yaml_with(setting->arena, map, key_node(setting, entry),
+                    yaml_is_removal(setting->value) ? NULL : setting->value);
+    return yaml_with(setting->arena, options, key_node(setting, name), map);
+}
+
 /* Below a map: the next part is one of its names. */
 static const struct yaml_node *set_in_map(const struct setting *setting,
                                           const struct schema_key *key,
@@ -134,6 +151,9 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
         err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", key->name,
                 setting->path);
         return NULL;
+    }
+    if (key->form == SCHEMA_OPTIONS && strchr(rest, '.') != NULL && yaml_find(map, rest) == NULL) {
+        return set_in_option(setting, map, rest);
     }
     if (key->form == SCHEMA_MAP_OF_LISTS || key->form == SCHEMA_SWEEP || key->object == NULL) {
         return yaml_with(setting->arena, map, key_node(setting, rest), setting->value);

@@ -92,6 +92,11 @@ expect 0 'exited with status 7 and was restarted; its stderr: bye, 1 time' '1 of
 expect 0 ' 100.0+% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
     --set system.options.copies=3 --set "$no_checks"
 
+# A path can set one entry of an option that is a map.
+expect 0 ' 100.0+% ' -- client 'assert os.environ["A"] + os.environ["B"] + open("c.conf").read() == "134"' \
+    --set 'system.options.environment={A: 1, B: 2}' --set system.options.environment.B=3 --set system.options.files.c.conf=4
+expect 2 "'copies' is not a map" -- client pass --set system.options.copies.x=1
+
 # Mistakes in a client.
 expect 1 'exited with status 1 before its first response.*No module named .missing_driver' -- client 'import missing_driver'
 expect 1 'process.replies' 'wrote .hello.: this is not a JSON object' -- client 'print("hello")'
