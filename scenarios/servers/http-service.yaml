@@ -16,7 +16,7 @@ system:
       options:
         protocol: none
         command: [python3, ./http_service.py]  # your service
-        environment: {SYNCHRONOUS: extra}
+        environment: {SYNCHRONOUS: full}
         # Runs once, before all runs. The key is used by the port 8443.
         requires: {openssl: openssl}
         setup: [openssl, req, -x509, -newkey, ed25519, -nodes, -subj, /CN=web, -keyout, key.pem, -out, cert.pem]

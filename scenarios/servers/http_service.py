@@ -7,6 +7,7 @@ import threading
 
 lock = threading.Lock()
 database = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
+database.execute("PRAGMA journal_mode=wal")
 database.execute(f"PRAGMA synchronous={os.environ['SYNCHRONOUS']}")
 database.execute("CREATE TABLE IF NOT EXISTS kv (key TEXT PRIMARY KEY, value BLOB)")
 

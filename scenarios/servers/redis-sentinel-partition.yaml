@@ -6,12 +6,12 @@ description: >
   What happens to writes while the primary is partitioned from its replicas and the Sentinels, but
   not from the client? The Sentinels promote a replica, and the client keeps writing to the old
   primary. When the partition ends, the old primary becomes a replica and discards those writes.
-  With WAIT 1, the client gets no acknowledgement during the partition, and loses no acknowledged write.
+  With WAIT 1, writes fail until the client finds the new primary, and no acknowledged write is lost.
 labels: {class: replication, tier: server}
-time: {limit: 30s}
+time: {limit: 18s}
 faults:
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 2s, duration: 4s}
 sweep:
-  wait=system.groups[2].options.environment.WAIT: [0, 1]
+  wait=system.groups.app.options.environment.WAIT: [0, 1]
 expect: {violated: [no-lost-acked-write], cells: [wait=0]}
 seeds: 1..10

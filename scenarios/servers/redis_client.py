@@ -19,6 +19,7 @@ for line in sys.stdin:
     try:  # the pipeline keeps WAIT on the command's connection
         value, acks = primary.pipeline(transaction=False).execute_command(*command).wait(replicas, 50).execute()
         if acks < replicas:
+            primary.connection_pool.disconnect()  # the next operation asks the Sentinels again
             op.update(type="info", error="WAIT timed out")
         elif op["f"] == "cas" and value is None:
             op.update(type="fail", error="precondition-failed")
