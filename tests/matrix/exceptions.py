@@ -79,7 +79,8 @@ INAPPLICABLE = [
     Rule('The only model that reports causal delivery does not support these workloads.',
          'causal-delivery', 'unique-ids text mixed'),
     Rule('Generated IDs have no final state.', 'sound-by-type', 'unique-ids'),
-    Rule('A program does not report the commands that it applies.', 'state-machine-agreement', stores='program'),
+    Rule('A program does not report the commands that it applies.', 'state-machine-agreement',
+         stores='program client'),
 ]
 
 # The breakage does not change any response.

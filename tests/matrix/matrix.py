@@ -3,8 +3,8 @@
 
 The checks, workloads and breakages come from check.def, workload.def and breakage.def, so a new row joins by itself.
 A breakage begins at the start of the run, in the middle, or just before the final reads. The stores are squall's models
-behind a plugin (wrapper.c) and a Maelstrom program (node.c). Three things must hold, unless a rule in exceptions.py
-gives the reason why not:
+behind a plugin (wrapper.c) and a program (node.c), as a Maelstrom node and with `protocol: client`. Three things must
+hold, unless a rule in exceptions.py gives the reason why not:
 
 1. Each pair of a check and a workload passes on an unbroken store: the control.
 2. Each breakage changes the responses that clients get, compared with the control (witness.c).
@@ -105,8 +105,9 @@ def choose_stores(programs: Programs, workload: str) -> dict[str, Controls]:
             chosen[store] = run_controls(programs, store, workload, found)
             for check in chosen[store]:
                 del first[check]
-    if stores.supports(stores.PROGRAM, workload):
-        chosen[stores.PROGRAM] = run_controls(programs, stores.PROGRAM, workload, passed)
+    for store in (stores.PROGRAM, stores.CLIENT):
+        if stores.supports(store, workload):
+            chosen[store] = run_controls(programs, store, workload, passed)
     return chosen
 
 

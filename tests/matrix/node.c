@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * A single Maelstrom node that keeps its data in memory and breaks as breakage.h describes:
+ * A single program that keeps its data in memory and breaks as breakage.h describes. It speaks
+ * Maelstrom's protocol or `protocol: client`, whichever its input has:
  *     matrix-node WORKLOAD BREAKAGE ONSET_MS
  * WORKLOAD is squall's name of the workload. It decides whether a read returns a value or a list.
  */
@@ -12,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
 #define ROWS_MAX         256
 #define LIST_MAX         256
@@ -111,11 +113,11 @@ static uint64_t number_at(const char *body, const char *key)
     return value == NULL ? 0 : strtoull(value + (*value == '"'), NULL, 10);
 }
 
-static struct transaction parse_transaction(const struct node *node, const char *body)
+static struct transaction parse_transaction(const struct node *node, const char *steps)
 {
     const uint32_t read = is_workload(node, "rw-register") ? SQ_STEP_READ : SQ_STEP_LIST;
     struct transaction request = {.count = 0};
-    for (const char *at = json_first(json_find(body, "txn")); at != NULL; at = json_next(at)) {
+    for (const char *at = json_first(steps); at != NULL; at = json_next(at)) {
         const char *function = json_first(at);
         const char *key = json_next(function);
         const bool is_read = json_is(function, "r");
@@ -136,7 +138,7 @@ static struct transaction parse(const struct node *node, const char *body)
     const char *type = json_find(body, "type");
     struct sq_step step = {.key = number_at(body, "key")};
     if (json_is(type, "txn")) {
-        return parse_transaction(node, body);
+        return parse_transaction(node, json_find(body, "txn"));
     }
     if (json_is(type, "read")) {
         step.kind = is_workload(node, "set") ? SQ_STEP_LIST : SQ_STEP_READ;
@@ -181,7 +183,7 @@ static void print_value(const struct sq_step *step, const uint64_t *results)
 
 static void print_transaction(const struct transaction *request, const uint64_t *results)
 {
-    printf(",\"txn\":[");
+    putchar('[');
     for (uint32_t i = 0; i < request->count; i++, results += 1 + results[0]) {
         const struct sq_step *step = &request->steps[i];
         const char *function = step->kind == SQ_STEP_WRITE    ? "w"
@@ -199,6 +201,7 @@ static void print_results(const struct node *node, const char *type,
 {
     const struct sq_step *step = &request->steps[0];
     if (json_is(type, "txn")) {
+        printf(",\"txn\":");
         print_transaction(request, results);
     } else if (json_is(type, "read") && is_workload(node, "counter")) {
         printf(",\"value\":%" PRIu64, results[0] == 0 ? 0 : results[1]);
@@ -254,6 +257,21 @@ static struct breakage_plan plan_poll(struct node *node, sq_time now,
     return plan;
 }
 
+static sq_time time_in_run(void)
+{
+    struct timespec clock;
+    clock_gettime(CLOCK_REALTIME, &clock);
+    return clock.tv_sec * SECOND + clock.tv_nsec - SQ_EPOCH;
+}
+
+/* The final reads retry for a minute. Slow errors make that cheaper to simulate. */
+static void delay_error(const struct breakage_plan *plan, sq_time now)
+{
+    if (plan->action == ACTION_RESPOND && now > SLOW_ERRORS_FROM) {
+        nanosleep(&(struct timespec){.tv_nsec = SECOND / 4}, NULL);
+    }
+}
+
 static void serve(struct node *node, const char *line)
 {
     static uint64_t results[WORDS_MAX];
@@ -263,16 +281,11 @@ static void serve(struct node *node, const char *line)
     struct transaction request = {.count = 0};
     struct breakage_plan plan = {.action = ACTION_RESPOND, .status = SQ_OK};
     if (!json_is(type, "init")) {
-        struct timespec clock;
-        clock_gettime(CLOCK_REALTIME, &clock);
-        const sq_time now = clock.tv_sec * SECOND + clock.tv_nsec - SQ_EPOCH;
+        const sq_time now = time_in_run();
         request = parse(node, body);
         plan = json_is(type, "poll") ? plan_poll(node, now, &request)
                                      : breakage_plan(&node->breakage, now, &request);
-        /* The final reads retry for a minute. Slow errors make that cheaper to simulate. */
-        if (plan.action == ACTION_RESPOND && now > SLOW_ERRORS_FROM) {
-            nanosleep(&(struct timespec){.tv_nsec = SECOND / 4}, NULL);
-        }
+        delay_error(&plan, now);
     }
     if (plan.action == ACTION_IGNORE) {
         return;
@@ -289,6 +302,64 @@ static void serve(struct node *node, const char *line)
         }
     }
     printf("}}\n");
+    fflush(stdout);
+    run(node, &plan.extra, results);
+}
+
+/* ----------------------------------------------------------------------------- protocol: client */
+
+static struct transaction parse_operation(const struct node *node, const char *line)
+{
+    const char *function = json_find(line, "f");
+    const char *value = json_find(line, "value");
+    struct sq_step step = {.key = number_at(line, "key")};
+    if (json_is(function, "txn")) {
+        return parse_transaction(node, value);
+    }
+    if (json_is(function, "cas")) {
+        step.kind = SQ_STEP_COMPARE;
+        step.other = json_number(json_first(value));
+        step.value = json_number(json_next(json_first(value)));
+    } else {
+        require(json_is(function, "read") || json_is(function, "write"), "unknown operation");
+        step.kind = json_is(function, "read") ? SQ_STEP_READ : SQ_STEP_WRITE;
+        step.value = json_number(value);
+    }
+    return (struct transaction){.count = 1, .steps = {step}};
+}
+
+static void serve_operation(struct node *node, const char *line)
+{
+    static const char *const errors[] = {
+#define STATUS_NAME(symbol, number, name, definite) name,
+        SQ_STATUS_MAP(STATUS_NAME)
+#undef STATUS_NAME
+    };
+    static uint64_t results[WORDS_MAX];
+    static uint64_t patched[WORDS_MAX];
+    const sq_time now = time_in_run();
+    const struct transaction request = parse_operation(node, line);
+    const struct breakage_plan plan = breakage_plan(&node->breakage, now, &request);
+    const bool is_run = plan.action == ACTION_FORWARD;
+    delay_error(&plan, now);
+    if (plan.action == ACTION_IGNORE) {
+        pause(); /* like a driver without a timeout */
+    }
+    const enum sq_status status = is_run ? run(node, &plan.request, results) : plan.status;
+    printf("{\"id\":%" PRIu64 ",\"type\":\"%s\"", number_at(line, "id"),
+           status == SQ_OK ? "ok" : "fail");
+    if (status != SQ_OK) {
+        printf(",\"error\":\"%s\"", errors[status]);
+    } else if (is_run) {
+        breakage_patch(&node->breakage, &plan, results, patched);
+        printf(",\"value\":");
+        if (json_is(json_find(line, "f"), "txn")) {
+            print_transaction(&request, patched);
+        } else {
+            print_value(&request.steps[0], patched);
+        }
+    }
+    printf("}\n");
     fflush(stdout);
     run(node, &plan.extra, results);
 }
@@ -312,7 +383,7 @@ int main(int argc, char **argv)
     node.breakage.kind = (enum breakage_kind)kind;
     node.breakage.onset = strtoll(argv[3], NULL, 10) * 1000000;
     while (fgets(line, sizeof(line), stdin) != NULL) {
-        serve(&node, line);
+        (json_find(line, "f") != NULL ? serve_operation : serve)(&node, line);
     }
     return 0;
 }

@@ -11,9 +11,11 @@ from typing import Any, NamedTuple
 LOAD_MS = 2410  # the last request of the load leaves at 2400 ms
 ONSETS_MS = {'start': 0, 'middle': 1200, 'end': 2401}  # only the final reads come after 'end'
 
-# A check runs on the first of these models on which its control passes. It also runs on the program.
+# A check runs on the first of these models on which its control passes. It also runs on the programs.
 MODELS = ['sqlite-single', 'raft-sqlite', 'crdt']
 PROGRAM = 'program'
+CLIENT = 'client'
+CLIENT_WORKLOADS = ('compare-and-set', 'list-append')
 HANG_SECONDS = 600  # a sweep takes about one
 
 # Some checks need a fault to have anything to compare.
@@ -54,8 +56,11 @@ class Programs(NamedTuple):
 
 def system_of(build: pathlib.Path, store: str, workload: str, case: Case) -> dict[str, Any]:
     onset = ONSETS_MS[case.onset]
+    command = [str(build / 'matrix-node'), workload, case.breakage, str(onset)]
+    if store == CLIENT:  # the only copy holds the data, so it must not be restarted
+        return {'model': 'process', 'nodes': 1,
+                'options': {'command': command, 'protocol': 'client', 'copies': 1, 'stuckTimeout': '1h'}}
     if store == PROGRAM:
-        command = [str(build / 'matrix-node'), workload, case.breakage, str(onset)]
         return {'model': 'process', 'nodes': 1,
                 'options': {'command': command, 'protocol': 'maelstrom', 'workload': MAELSTROM_WORKLOADS[workload]}}
     options = {'breakage': case.breakage, 'onset': f'{onset}ms'}
@@ -109,6 +114,8 @@ def read_results(path: pathlib.Path) -> list[Result]:
 
 
 def supports(store: str, workload: str) -> bool:
+    if store == CLIENT:
+        return workload in CLIENT_WORKLOADS
     return workload in MAELSTROM_WORKLOADS if store == PROGRAM else (store, workload) != ('crdt', 'unique-ids')
 
 
