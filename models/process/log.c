@@ -81,20 +81,29 @@ void log_split_end(struct process *process, struct log_splitter *splitter)
     splitter->capacity = 0;
 }
 
+static bool is_inside_character(char byte)
+{
+    return ((unsigned char)byte & 0xc0) == 0x80;
+}
+
+/* A long line keeps its start, which names the event, and its end, which often has the cause. */
 static void keep_line(struct log *log, const char *line)
 {
     char *kept = log->last[log->kept++ % KEPT_LINES];
-    size_t length = strnlen(line, KEPT_SIZE);
+    const size_t length = strlen(line);
     if (length < KEPT_SIZE) {
         memcpy(kept, line, length + 1);
         return;
     }
-    length = KEPT_SIZE - sizeof("...");
-    while (((unsigned char)line[length] & 0xc0) == 0x80) { /* inside a UTF-8 character */
-        length--;
+    size_t head = (KEPT_SIZE - sizeof("...")) / 2;
+    size_t tail = length - head;
+    while (is_inside_character(line[head])) {
+        head--;
     }
-    memcpy(kept, line, length);
-    memcpy(kept + length, "...", sizeof("..."));
+    while (is_inside_character(line[tail])) {
+        tail++;
+    }
+    (void)snprintf(kept, KEPT_SIZE, "%.*s...%s", (int)head, line, line + tail);
 }
 
 static void on_line(struct process *process, void *context, const char *line)

@@ -50,7 +50,7 @@ int main(int count, char **words)
     pthread_join(thread, NULL);
     struct timespec now; /* who asks often for the time, and works meanwhile, does not wait for it to pass */
     for (int i = 0; i < 30000; i++) getppid() > 0 && clock_gettime(CLOCK_MONOTONIC, &now);
-    if (fopen("/proc/meminfo", "r") != NULL || fopen("/sys/devices/system/cpu/online", "r") != NULL) return 4;
+    if (fopen("/proc/interrupts", "r") != NULL || fopen("/sys/class/net/lo/mtu", "r") != NULL) return 4;
     printf("%s on %d is tired\n", words[0], sched_getcpu());
     fflush(stdout);
     while (count < 2) poll(NULL, 0, 1);
@@ -218,7 +218,7 @@ expect 2 "the program 'nowhere' was not found" -- \
 mkdir own-programs && cp "ticking$$" own-programs/ticks
 expect 0 ' pass' -- env PATH="$PWD/own-programs:$PATH" \
     squall replay ticking.yaml --seed 1 --allow-processes --set 'system.options.command=[ticks]'
-expect 1 'process.runs at 1.* n[12] exited with status 3; its last output: [0-3]+/.*ticking[0-9]+ on 0 is tired' -- \
+expect 1 'process.runs at 1.* n[12] exited with status 3; its last output: [0-3]+\.\.\.[0-3]*/.*ticking[0-9]+ on 0 is tired' -- \
     taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" squall replay ticking.yaml --seed 1 --allow-processes --set "system.options.command=[./ticking$$, end]"
 # Whoever kills squall kills its programs.
 squall replay ticking.yaml --seed 1 --allow-processes --set time.limit=100000s >/dev/null 2>&1 &
