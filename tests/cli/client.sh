@@ -76,6 +76,8 @@ expect 0 '✓ always +linearizable' -- workload append linearizable 'if op["id"]
     --set 'client.retry={maxAttempts: 3}'
 expect 0 '✓ always +linearizable' -- workload append linearizable 'if op["id"] % 25 == 0: time.sleep(0.1)' \
     --set 'client.hedging={enabled: true, hedgingDelay: 20ms}'
+expect 0 '✓ always +linearizable' 'messages duplicated' -- workload append linearizable pass --set network.default.transport=datagram \
+    --set 'faults=[{name: twice, kind: NetworkChaos, action: duplicate, duplicate: {duplicate: 50%}, direction: both, clients: true, at: 0s, duration: 1s}]'
 expect 0 '✓ always +queue' -- workload 'queue, readProportion: 10%, updateProportion: 90%' queue \
     'if op["id"] > 100 and op["id"] % 3 == 0: response.update(type="info")'
 
@@ -91,6 +93,9 @@ expect 0 'exited with status 7 and was restarted; its stderr: bye, 1 time' '1 of
     client 'if op["id"] == 10: print("bye", file=sys.stderr); sys.exit(7)' --set "$no_checks"
 expect 0 ' 100.0+% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
     --set system.options.copies=3 --set "$no_checks"
+
+# Each copy has its own data, so a session that changed copies would miss its own writes.
+expect 0 '✓ always +read-your-writes' -- workload 'register, recordCount: 2' read-your-writes pass --set system.options.copies=3
 
 # A path can set one entry of an option that is a map.
 expect 0 ' 100.0+% ' -- client 'assert os.environ["A"] + os.environ["B"] + open("c.conf").read() == "134"' \
@@ -110,6 +115,7 @@ expect 1 'must be an integer, or null' -- client 'del response["value"]'
 expect 1 'must repeat the steps' -- workload list-append serializable 'response["value"].pop()'
 expect 1 'respond with "type":"fail"' -- workload compare-and-set linearizable 'if response["type"] == "fail": response.update(type="ok", value=False)'
 expect 1 'came only when stdin was closed. Flush stdout' -- client 'print = lambda text, flush: sys.stdout.write(text + "\n")'
+expect 1 'came only when stdin was closed' -- client 'time.sleep(0.7); print = lambda text, flush: sys.stdout.write(text + "\n")'
 expect 1 'this line does not end' -- client 'print = lambda text, flush: os.write(1, text.encode())'
 expect 0 '!stuck|client exit' '✓ always +linearizable' -- client 'if op["id"] == 1: time.sleep(0.7)'
 
@@ -149,5 +155,7 @@ expect 0 'Connection refused' '!connection-refused' -- fault 'kind: NodeChaos, a
 expect 3 ' 100.0+% ' 'no messages were sent on its links' -- fault 'kind: NetworkChaos, action: partition, selector: {node: db-1}'
 expect 0 'timed out' -- fault 'kind: NetworkChaos, action: partition, selector: {node: db-1}, clients: true'
 expect 0 'timed out' -- fault 'kind: NetworkChaos, action: partition, selector: {node: db-1}, target: {group: app}'
+awk '/name: db/ {db = $0; next} {print} /name: app/ {print db}' faults.yaml >swapped.yaml
+expect 2 'list the servers first' -- squall check swapped.yaml --allow-processes --set 'availability={mttf: 1y, mttr: 1h}'
 
 finish

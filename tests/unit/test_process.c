@@ -38,6 +38,23 @@ TEST(process, what_is_no_json_has_no_values)
     }
 }
 
+TEST(process, only_whole_json_values_are_valid)
+{
+    static const char *const valid[] = {
+        "0",   " -1.5e+3 ",         "[]",
+        "{ }", "\"\\u00e9\\n\\/\"", "{\"a\" : [null, true, {\"b\":false}]}\r"};
+    static const char *const invalid[] = {"",         "01",    "1.",      "1e",        "-",
+                                          "nul",      "[1 2]", "[1,]",    "[1}",       "{\"a\"}",
+                                          "{a:1}",    "{} x",  "\"\\x\"", "\"\\u12\"", "{\"a\":1,}",
+                                          "{\"a\":1", "\"a\\", "\"\t\""};
+    for (uint32_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
+        CHECK(json_is_valid(valid[i]));
+    }
+    for (uint32_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
+        CHECK(!json_is_valid(invalid[i]));
+    }
+}
+
 TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
 {
     struct shm *shm =

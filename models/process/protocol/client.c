@@ -31,6 +31,7 @@
 #define STDERR_TAIL    200
 #define ERROR_KINDS    12 /* that the summary lists separately */
 #define ERROR_SIZE     96
+#define RECENT_COUNT   1024 /* requests whose duplicates are recognized */
 
 /* A request that waits for a copy or for its response. */
 struct job {
@@ -77,6 +78,7 @@ struct client {
     struct client_results results;
     uint32_t error_count;
     char errors[ERROR_KINDS][ERROR_SIZE];
+    struct sq_reply_to recent[RECENT_COUNT]; /* by ID */
     uint32_t turn; /* the search for a free copy starts here */
     uint32_t copy_count;
     struct copy copies[];
@@ -507,6 +509,7 @@ static void test_flush(struct process *process, struct copy *copy)
     run_until_idle(process);
     if (client->has_responded || copy->state != COPY_BUSY ||
         !launch_awaits_input(process, copy->pid)) {
+        client->flush_test_at = now_of(process) + FLUSH_TEST_NS / 8;
         return;
     }
     client->is_testing_flush = true;
@@ -531,7 +534,7 @@ static void client_timer(struct process *process, uint64_t tag)
     }
     client->timer = 0;
     client->timer_at = NEVER;
-    if (client->flush_test_at != 0 && client->flush_test_at <= now) {
+    if (!client->has_responded && client->flush_test_at != 0 && client->flush_test_at <= now) {
         client->flush_test_at = NEVER;
         test_flush(process, &client->copies[0]);
     }
@@ -565,6 +568,18 @@ static void start_copies(struct process *process)
     }
 }
 
+/* A link that carries datagrams may deliver a request twice. */
+static bool is_duplicate(const struct client *client, struct sq_reply_to to)
+{
+    for (uint32_t i = 0; i < RECENT_COUNT; i++) {
+        const struct sq_reply_to *known = &client->recent[i];
+        if (known->call == to.call && known->caller == to.caller && known->attempt == to.attempt) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void client_request(struct process *process, const struct sq_request *request)
 {
     struct sq_env *env = process->env;
@@ -572,11 +587,15 @@ static void client_request(struct process *process, const struct sq_request *req
         start_copies(process);
     }
     struct client *client = client_of(process);
+    if (is_duplicate(client, request->reply_to)) {
+        return;
+    }
     struct job *job = env->mem->alloc(env, sizeof(*job));
     const sq_time now = now_of(process);
     job->next = NULL;
     job->id = ++client->last_id;
     job->reply_to = request->reply_to;
+    client->recent[job->id % RECENT_COUNT] = request->reply_to;
     job->deadline = request->deadline;
     job->start_by = request->deadline == NEVER ? NEVER : now + (request->deadline - now) / 2;
     if (!client_request_decode(env, request, &job->request)) {
