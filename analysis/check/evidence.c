@@ -19,10 +19,16 @@
 /* When other updates succeed, fewer failures of one kind of update can be bad luck. */
 #define STEP_FAILURES_MIN 20
 #define LOAD_SHIFT        48
+#define REVISIONED_KEYS   (UINT64_C(1) << 40) /* they are separate from the other keys */
 
 static const uint32_t storing_steps = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE |
                                       1U << SQ_STEP_ADD | 1U << SQ_STEP_APPEND |
-                                      1U << SQ_STEP_INCLUDE;
+                                      1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
+/* These neither read nor change data. They need valid responses as each kind of update does. */
+static const uint32_t auxiliary_steps = 1U << SQ_STEP_COMPACT | 1U << SQ_STEP_WATCH |
+                                        1U << SQ_STEP_POLL | 1U << SQ_STEP_PROGRESS |
+                                        1U << SQ_STEP_CANCEL | 1U << SQ_STEP_GRANT |
+                                        1U << SQ_STEP_REVOKE;
 
 void evidence_init(struct evidence *evidence)
 {
@@ -109,7 +115,8 @@ static void count_operation(struct evidence *evidence, const struct sq_operation
         count(&evidence->reads, is_ok, operation->status);
         evidence->malformed += is_ok && !record_is_whole(operation) ? 1 : 0;
     }
-    if (operation->kind == SQ_KV_UPDATE || (updates != 0 && !is_empty_take(operation))) {
+    if (operation->kind == SQ_KV_UPDATE ||
+        ((updates & ~auxiliary_steps) != 0 && !is_empty_take(operation))) {
         count(&evidence->updates, is_ok, operation->status);
     }
 }
@@ -142,7 +149,8 @@ static void note_keys(struct evidence *evidence, const struct sq_operation *oper
         const struct sq_step *step = &operation->steps[i];
         const bool has_taken =
             step->kind == SQ_STEP_TAKE && operation->word_count > 0 && operation->words[0] > 0;
-        if (is_final ? !has_taken : (storing_steps >> step->kind & 1) != 0) {
+        const bool has_read = !has_taken && (auxiliary_steps >> step->kind & 1) == 0;
+        if (is_final ? has_read : (storing_steps >> step->kind & 1) != 0) {
             note_key(evidence, operation, step->key);
         }
     }
@@ -233,7 +241,7 @@ static void note_crash_access(struct evidence *evidence, const struct sq_operati
             crashes->read_faults |= (uint64_t)(*crashes_before < crashes->counts[fault]) << fault;
         }
     }
-    if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE ||
+    if (kind == SQ_STEP_WRITE || kind == SQ_STEP_COMPARE || kind == SQ_STEP_PUT ||
         (is_storing(kind) && crashes_before == NULL)) {
         map_put(&crashes->updates, key, crashes->count);
     }
@@ -249,7 +257,12 @@ static void each_access(struct evidence *evidence, const struct sq_operation *op
              operation->key);
     }
     for (uint32_t i = 0; i < operation->step_count; i++) {
-        note(evidence, operation, operation->steps[i].kind, operation->steps[i].key);
+        const struct sq_step *step = &operation->steps[i];
+        if (!spec_step_is_coordination(step->kind)) {
+            note(evidence, operation, step->kind, step->key);
+        } else if (step->kind == SQ_STEP_PUT || step->kind == SQ_STEP_GET) {
+            note(evidence, operation, step->kind, REVISIONED_KEYS | step->key);
+        }
     }
 }
 
@@ -305,7 +318,7 @@ static bool lacks_update(const struct evidence *evidence, char *why, size_t size
 {
     static const char *const nouns[EVIDENCE_STEP_KINDS] = {
 #define STEP_NOUN(kind, number, name) [kind] = "'" name "' operations",
-        SQ_STEP_MAP(STEP_NOUN)
+        SPEC_STEP_MAP(STEP_NOUN)
 #undef STEP_NOUN
     };
     if (evidence->malformed > 0) {

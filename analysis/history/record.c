@@ -2,10 +2,14 @@
  *
  * Converts operations to steps. Reads and updates each become one kind of step, and a read that
  * finds no value (0) has no result. If a response's words do not fit the steps, their results stay
- * unknown: the store is at fault, not its client, and checkers ignore unknown results. */
+ * unknown: the store is at fault, not its client, and checkers ignore unknown results.
+ *
+ * The workloads `watch` and `lock` have checkers of their own. Each of their operations is recorded
+ * as a failed read, which keeps the ids dense and says nothing about any key. */
 #include "analysis/history/record.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/coordination.h"
 
 #include <inttypes.h>
 
@@ -50,6 +54,10 @@ void record_on_invoke(struct op_history *op_history, const struct run_spec *spec
     struct op_history_operation *made =
         op_history_add(op_history, operation->process, operation->invoke_order);
     made->invoked = operation->invoked;
+    if (spec_is_coordination(operation)) {
+        op_history_add_step(op_history, SQ_STEP_READ, OP_HISTORY_NIL, 0, 0);
+        return;
+    }
     if (operation->kind != SQ_KV_STEPS) {
         const bool is_read = operation->kind == SQ_KV_READ;
         op_history_add_step(op_history, is_read ? SQ_STEP_READ : SQ_STEP_WRITE,
@@ -88,15 +96,15 @@ static bool is_refused(const struct sq_operation *operation)
 void record_on_complete(struct op_history *op_history, const struct sq_operation *operation)
 {
     struct op_history_operation *made = op_history_at(op_history, (uint32_t)operation->id);
-    made->outcome = operation->outcome;
+    made->outcome = spec_is_coordination(operation) ? SQ_OUTCOME_FAIL : operation->outcome;
     made->completed = operation->completed;
     made->answered_by = operation->replied_by;
     made->is_refused = is_refused(operation);
-    if (operation->outcome == SQ_OUTCOME_INFO) {
+    if (made->outcome == SQ_OUTCOME_INFO) {
         return;
     }
     made->finish = operation->complete_order;
-    if (operation->outcome != SQ_OUTCOME_OK) {
+    if (made->outcome != SQ_OUTCOME_OK) {
         return;
     }
     if (operation->kind != SQ_KV_STEPS) {

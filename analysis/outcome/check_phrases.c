@@ -26,7 +26,9 @@ PHRASES(confluence, "the delivery order of updates did not affect the results",
 PHRASES(convergence, "the replicas converged", "the replicas diverged");
 PHRASES(counter, "every counter value was possible", "a counter had an impossible value");
 PHRASES(leader_stays, "the final leader was stable", "there was no stable leader at the end");
+PHRASES(lease, "no lease ended early", "a lease ended before its time to live");
 PHRASES(linearizable, "the history was linearizable", "the history was not linearizable");
+PHRASES(lock, "each lock excluded other clients", "a lock did not exclude other clients");
 PHRASES(log, "the log kept every acknowledged record at its offset",
         "log records were lost, moved, skipped or repeated");
 PHRASES(members_caught_up, "every member caught up", "a member did not catch up");
@@ -58,6 +60,8 @@ PHRASES(read_uncommitted, "transactions satisfied read uncommitted",
 PHRASES(read_your_writes, "clients read their own writes", "a client did not read its own write");
 PHRASES(repeatable_read, "transactions satisfied repeatable read",
         "transactions violated repeatable read");
+PHRASES(revisions, "revisions increased, and reads matched their revisions",
+        "a revision did not increase, or a read did not match its revision");
 PHRASES(sequential, "the history was sequentially consistent",
         "the history was not sequentially consistent");
 PHRASES(serializable, "transactions were serializable", "transactions were not serializable");
@@ -73,6 +77,8 @@ PHRASES(state_machine_agreement, "the replicas applied the same commands",
 PHRASES(strict_serializable, "transactions were strictly serializable",
         "transactions were not strictly serializable");
 PHRASES(unique_ids, "all IDs were unique", "an ID was issued twice");
+PHRASES(watch, "watches delivered every change once and in order",
+        "a watch delivered wrong events or missed a change");
 PHRASES(writes_follow_reads, "writes followed the reads before them",
         "a write became visible without the data that its client had read");
 PHRASES(recovers, "goodput recovered in time", "goodput did not recover in time");

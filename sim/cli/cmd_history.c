@@ -6,11 +6,13 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 
+#include "analysis/history/coordination_write.h"
 #include "analysis/history/jepsen_write.h"
 #include "analysis/history/record.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/campaign/stored_digest.h"
+#include "sim/spec/coordination.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/runner.h"
 
@@ -24,6 +26,9 @@ static const char doc[] =
     "RESULTS is a results.sqlite, its directory, or the name of a scenario that was run.\n\n"
     "The value of a single-key operation is [KEY VALUE], as in jepsen.independent. With --key it "
     "is only VALUE, as Knossos expects.\n\n"
+    "The workloads watch and lock have no Jepsen model. The value of their operations is a list of "
+    "steps, each [NAME KEY VALUE OTHER RESULTS] as in squall.h. If the run also has other "
+    "workloads, --model or --key exports those instead.\n\n"
     "Exit status: 0 on success; 2 if the run does not exist or its workload has no Jepsen model; 4 "
     "if the digest differs.";
 
@@ -107,18 +112,34 @@ static int write_history(const struct arguments *arguments, const struct runner 
     const struct vec *operations = &runner->world->history.operations;
     op_history_init(&op_history);
     for (uint32_t i = 0; i < operations->count; i++) {
-        record_on_invoke(&op_history, runner->world->spec, vec_at(operations, i));
-        record_on_complete(&op_history, vec_at(operations, i));
+        struct sq_operation operation = *(const struct sq_operation *)vec_at(operations, i);
+        if (!spec_is_coordination(&operation)) {
+            operation.id = op_history.operations.count;
+            record_on_invoke(&op_history, runner->world->spec, &operation);
+            record_on_complete(&op_history, &operation);
+        }
     }
+    const uint32_t others = op_history.operations.count;
+    const bool has_steps = others < operations->count;
+    const bool wants_steps = has_steps && arguments->model == NULL && arguments->key == NULL;
     struct outfile file = {.stream = stdout};
     const char *path = arguments->failure.output;
-    bool is_fine = choose_words(arguments, &op_history, &target, &err) &&
-                   (path == NULL || outfile_open(&file, path, OUTFILE_OUTPUT, &err));
+    bool is_fine = wants_steps ||
+                   (has_steps && others == 0
+                        ? err_set(&err, ERR_INPUT,
+                                  "the workloads watch and lock have no Jepsen model: omit --model "
+                                  "and --key")
+                        : choose_words(arguments, &op_history, &target, &err));
+    is_fine = is_fine && (path == NULL || outfile_open(&file, path, OUTFILE_OUTPUT, &err));
     if (is_fine) {
         target.out = file.stream;
-        const uint64_t count = jepsen_write(&op_history, &target);
+        const uint64_t count = wants_steps ? coordination_write(operations, &target)
+                                           : jepsen_write(&op_history, &target);
         is_fine = path == NULL || outfile_commit(&file, &err);
-        if (is_fine) {
+        if (is_fine && wants_steps) {
+            fprintf(stderr, "squall: %" PRIu64 " operations of the workloads watch and lock%s\n",
+                    count, others > 0 ? "; use --model to export the other operations" : "");
+        } else if (is_fine) {
             fprintf(stderr, "squall: %" PRIu64 " operations, for --model %s\n", count,
                     jepsen_model_name(target.model));
         }

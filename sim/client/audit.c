@@ -8,7 +8,8 @@
  * link do not leave keys unread.
  *
  * A key is read as the load's own reads do it. So queues are emptied, one element after the other,
- * and a bank's accounts are read all at once.
+ * and a bank's accounts are read all at once. Watchers poll until they have received the last
+ * acknowledged change, for at most WATCH_NS.
  *
  * Where replicas are to be the same in the end, they are left alone for SETTLE_NS; where it matters
  * what is there then, nobody reads before, and they are left alone once more, as a queue that was
@@ -19,6 +20,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/client/request.h"
+#include "sim/client/watchers.h"
 #include "sim/core/world.h"
 #include "sim/spec/judging.h"
 #include "sim/spec/threshold.h"
@@ -31,6 +33,8 @@
 #define PROGRESS_NS  (10 * NS_PER_S) /* without a successful read, the audit has stalled */
 #define DRAIN_NS     (10 * NS_PER_S)
 #define SETTLE_NS    (10 * NS_PER_S)
+#define WATCH_NS     (30 * NS_PER_S)
+#define POLL_NS      (100 * NS_PER_MS)
 #define ORDINAL_BITS 40 /* as in workload.c */
 
 struct audit_load {
@@ -41,6 +45,9 @@ struct audit_load {
     struct vec keys; /* uint64_t */
     uint32_t next;
     uint32_t running;
+    uint32_t watching; /* operations of watchers in flight, and 1 for their timer */
+    int64_t watch_end_ns;
+    struct workload_source watch_source;
 };
 
 struct audit {
@@ -64,7 +71,8 @@ bool audit_is_wanted(const struct run_spec *spec)
 {
     static const char *const wanting[] = {"no-lost-acked-write", "linearizable",
                                           "strict-serializable", "convergence",
-                                          "sound-by-type",       "confluence"};
+                                          "sound-by-type",       "confluence",
+                                          "revisions"};
     bool has_steps = false;
     for (uint32_t i = 0; i < spec->load_count; i++) {
         has_steps = has_steps || spec->loads[i].workload != SPEC_WORKLOAD_REGISTER;
@@ -106,7 +114,7 @@ static void add_key(struct audit *audit, struct map *seen, uint32_t load, uint64
 static bool is_write(const struct sq_step *step)
 {
     const uint32_t writes = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_ADD |
-                            1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE;
+                            1U << SQ_STEP_APPEND | 1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
     return (writes >> step->kind & 1) != 0;
 }
 
@@ -146,7 +154,7 @@ static void read_more(struct audit_load *load);
 static void on_attempt(void *context, uint64_t word)
 {
     struct audit_load *load = context;
-    history_attempt(&load->audit->world->history, word);
+    history_attempt(&load->audit->world->history, (uint32_t)word);
 }
 
 static void read_key(struct audit_load *load, uint64_t key);
@@ -189,12 +197,12 @@ static struct sq_operation read_of(const struct spec_load *spec, uint64_t key,
         .kind = SQ_KV_STEPS, .key = key, .steps = steps, .step_count = count};
 }
 
-static void read_key(struct audit_load *load, uint64_t key)
+/* `options` has what is special about the call. The operation's id is added to its word. */
+static void send_operation(struct audit_load *load, struct sq_operation operation,
+                           struct stub_call_options options)
 {
     struct world *world = load->audit->world;
-    struct sq_step steps[SQ_STEPS_MAX];
     const uint32_t process = load->audit->process++;
-    struct sq_operation operation = read_of(&world->spec->loads[load->index], key, steps);
     operation.load = load->index + world->spec->load_count;
     operation.process = process;
     if (operation.kind == SQ_KV_STEPS) { /* its value is new in the run as well */
@@ -203,18 +211,73 @@ static void read_key(struct audit_load *load, uint64_t key)
     const uint64_t id = history_invoke(&world->history, &operation, world_now(world));
     const struct request_sender sender = {.session = ((uint64_t)(load->index + 1) << 48) | process,
                                           .sequence = 1};
-    const size_t size = request_write(load->audit->payload, &operation, &sender);
+    options.data = load->audit->payload;
+    options.size = request_write(load->audit->payload, &operation, &sender);
+    options.intended_ns = world_now(world);
+    options.on_attempt = on_attempt;
+    options.context = load;
+    options.word |= id;
+    stub_call(audit_stub(load->audit, load->index, spec_group_of(&load->policy, operation.key)),
+              &options);
+}
+
+static void read_key(struct audit_load *load, uint64_t key)
+{
+    struct sq_step steps[SQ_STEPS_MAX];
     load->running++;
-    stub_call(audit_stub(load->audit, load->index, spec_group_of(&load->policy, key)),
-              &(struct stub_call_options){
-                  .data = load->audit->payload,
-                  .size = size,
-                  .intended_ns = world_now(world),
-                  .on_attempt = on_attempt,
-                  .on_done = on_done,
-                  .context = load,
-                  .word = id,
-              });
+    send_operation(load, read_of(&load->audit->world->spec->loads[load->index], key, steps),
+                   (struct stub_call_options){.on_done = on_done});
+}
+
+static void on_watcher_done(void *context, uint64_t word, const struct stub_result *result)
+{
+    struct audit_load *load = context;
+    struct world *world = load->audit->world;
+    request_complete(&world->history, (uint32_t)word, result);
+    watchers_complete(load_watchers(world->loads[load->index]), (uint32_t)(word >> 32),
+                      vec_at(&world->history.operations, (uint32_t)word));
+    load->watching--;
+}
+
+/* A watcher's call has an end, so that the watcher can leave a node that stays down. */
+static void poll_watchers(void *context, struct sched_event *event)
+{
+    struct audit_load *load = context;
+    struct world *world = load->audit->world;
+    struct watchers *watchers = load_watchers(world->loads[load->index]);
+    struct workload *workload = load_workload(world->loads[load->index]);
+    const int64_t now = world_now(world);
+    if (watchers_are_up_to_date(watchers) || now >= load->watch_end_ns) {
+        load->watching--;
+        return;
+    }
+    for (uint32_t actor = 0; actor < workload->spec->watch.watcher_count; actor++) {
+        struct workload_call call = workload_begin_call(workload);
+        if (watchers_draw_final(watchers, actor, &load->watch_source, &call)) {
+            load->watching++;
+            send_operation(load, workload_end_call(workload, &call),
+                           (struct stub_call_options){.has_end = true,
+                                                      .end_ns = now + load->policy.timeout_ns,
+                                                      .has_index = true,
+                                                      .index = call.node,
+                                                      .on_done = on_watcher_done,
+                                                      .word = (uint64_t)actor << 32});
+        }
+    }
+    event = sched_push(&world->sched, now + POLL_NS, NULL);
+    event->fire = poll_watchers;
+    event->context = load;
+    event->kind = TRACE_LOAD;
+}
+
+static void start_watchers(struct audit_load *load)
+{
+    const struct world *world = load->audit->world;
+    load->watching = 1;
+    load->watch_end_ns = world_now(world) + WATCH_NS;
+    load->watch_source.kinds = rng_stream(world->seed, "audit", load->index, "watch kinds");
+    load->watch_source.amounts = rng_stream(world->seed, "audit", load->index, "watch nodes");
+    poll_watchers(load, NULL);
 }
 
 static void read_more(struct audit_load *load)
@@ -230,6 +293,9 @@ static void read_all(struct audit *audit)
     audit->takes_left = audit->world->history.count;
     for (uint32_t i = 0; i < audit->load_count; i++) {
         read_more(&audit->loads[i]);
+        if (load_watchers(audit->world->loads[i]) != NULL) {
+            start_watchers(&audit->loads[i]);
+        }
     }
 }
 
@@ -363,7 +429,7 @@ bool audit_advance(struct audit *audit)
         start_reading(audit);
     }
     for (uint32_t i = 0; i < audit->load_count; i++) {
-        if (audit->loads[i].running > 0) {
+        if (audit->loads[i].running > 0 || audit->loads[i].watching > 0) {
             return false;
         }
     }

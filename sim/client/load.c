@@ -37,7 +37,9 @@
 #include "sim/base/time.h"
 #include "sim/base/vec.h"
 #include "sim/client/arrivals.h"
+#include "sim/client/contenders.h"
 #include "sim/client/request.h"
+#include "sim/client/watchers.h"
 #include "sim/client/workload.h"
 #include "sim/core/world.h"
 
@@ -46,6 +48,7 @@
 #define IDENTITY_BITS      24
 #define IDENTITY_BITS_MANY 20 /* of many loads, each can have fewer clients */
 #define USERS_MAX          1000000
+#define IDLE_NS            1000000 /* a virtual user waits so long if no contender is idle */
 
 enum {
     SOURCE_ALL = 0,   /* of an open load: what it does anyhow */
@@ -69,6 +72,9 @@ struct identity {
     uint64_t sequence;    /* operations so far */
     uint64_t next_value;  /* that its key is updated to when it is answered; 0: it is not */
     uint32_t value_bytes; /* that it writes */
+    uint32_t actor;       /* this and the next two: as in struct workload_call */
+    uint32_t node;
+    bool has_node;
 };
 
 struct load {
@@ -91,6 +97,8 @@ struct load {
     uint32_t user_count;   /* closed loop: who act, before the factor */
     uint32_t active_count; /* and after it */
     struct workload workload;
+    struct watchers *watchers;     /* NULL unless the workload is `watch` */
+    struct contenders *contenders; /* NULL unless it is `lock` */
     const char *name; /* of its streams */
     uint64_t arrival_count;
     uint64_t extra_count;
@@ -209,6 +217,8 @@ static void ask(struct load *load, struct stub *stub, uint32_t index,
                         .data = load->payload,
                         .size = size,
                         .intended_ns = now,
+                        .has_index = identity->has_node,
+                        .index = identity->node,
                         .has_condition = operation->kind == SQ_KV_STEPS,
                         .on_attempt = on_attempt,
                         .on_done = on_done,
@@ -243,6 +253,12 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
     const struct sq_operation *operation = vec_at(&world->history.operations, (uint32_t)word);
     const uint32_t identity = (uint32_t)(word >> 32);
     request_complete(&world->history, (uint32_t)word, result);
+    const struct identity *sender = vec_at(&load->identities, identity);
+    if (load->watchers != NULL) {
+        watchers_complete(load->watchers, sender->actor, operation);
+    } else if (load->contenders != NULL) {
+        contenders_complete(load->contenders, sender->actor, operation);
+    }
     if (write_back(load, identity, operation)) {
         return;
     }
@@ -306,9 +322,45 @@ static bool is_unsent(struct load *load, const struct stub *stub)
     return true;
 }
 
+/* A watcher or contender waits for the operation that it draws, so arrivals that are left out must
+ * not draw one. */
+static void start_call(struct load *load, uint32_t source)
+{
+    const int64_t now = world_now(load->world);
+    const uint32_t user = user_of(load, source);
+    struct stub *stub = stub_for(load, &(struct sq_operation){.user = user});
+    struct workload_source *asks = &source_at(load, source)->asks;
+    struct workload_call call = workload_begin_call(&load->workload);
+    load->workload.count++;
+    if (!is_closed(load) && (!is_let_in(load, source) || is_unsent(load, stub))) {
+        return;
+    }
+    if (load->watchers != NULL) {
+        watchers_draw(load->watchers, asks, now, &call);
+    } else if (!contenders_draw(load->contenders, asks, now, &call)) {
+        if (is_closed(load)) {
+            push(load, time_add(now, IDLE_NS), on_vu, source);
+        }
+        return;
+    }
+    struct sq_operation operation = workload_end_call(&load->workload, &call);
+    operation.user = user;
+    const uint32_t index = take_identity(load);
+    struct identity *identity = vec_at(&load->identities, index);
+    identity->source = source;
+    identity->actor = call.actor;
+    identity->node = call.node;
+    identity->has_node = call.has_node;
+    ask(load, stub, index, &operation);
+}
+
 /* Starts the source's next operation, intended now. */
 static void start_operation(struct load *load, uint32_t source)
 {
+    if (spec_workload_is_coordination(load->spec->workload)) {
+        start_call(load, source);
+        return;
+    }
     struct sq_operation operation;
     workload_draw(&load->workload, &source_at(load, source)->asks, &operation);
     operation.user = user_of(load, source);
@@ -586,6 +638,16 @@ bool load_is_at_rest(const struct load *load)
     return at == load->active.count;
 }
 
+struct watchers *load_watchers(struct load *load)
+{
+    return load->watchers;
+}
+
+struct workload *load_workload(struct load *load)
+{
+    return &load->workload;
+}
+
 struct load *load_new(struct world *world, uint32_t index)
 {
     ASSERT(index < world->spec->load_count);
@@ -617,6 +679,12 @@ struct load *load_new(struct world *world, uint32_t index)
     grow_sources(load, is_closed(load) ? 0 : SOURCE_ALL + 1);
     make_identities(load);
     workload_init(&load->workload, spec, index, &world->zipf);
+    if (spec->workload == SPEC_WORKLOAD_WATCH) {
+        load->watchers =
+            watchers_new(&load->workload, world->spec->groups[spec->client.target_group].count);
+    } else if (spec->workload == SPEC_WORKLOAD_LOCK) {
+        load->contenders = contenders_new(&load->workload);
+    }
     load->payload = allocate(request_size_max(workload_bytes_max(spec)), 1);
     return load;
 }
@@ -635,6 +703,8 @@ void load_free(struct load *load)
     vec_release(&load->idle);
     vec_release(&load->given_up);
     vec_release(&load->sources);
+    watchers_free(load->watchers);
+    contenders_free(load->contenders);
     workload_release(&load->workload);
     free(load->payload);
     free(load);

@@ -19,6 +19,8 @@
 #define LOAD_SCALE_MAX UINT64_C(100000000) /* a hundred times */
 
 struct load;
+struct watchers;
+struct workload;
 
 /* `index` of the load in the spec. Allocates for one run. */
 struct load *load_new(struct world *world, uint32_t index);
@@ -49,5 +51,8 @@ bool load_is_at_rest(const struct load *load);
 /* The stub by which a client calls a group, one of those that the load calls; made when it is first
  * asked for. */
 struct stub *load_stub(struct load *load, uint32_t client, uint32_t group);
+/* NULL unless the workload is `watch`. */
+struct watchers *load_watchers(struct load *load);
+struct workload *load_workload(struct load *load);
 
 #endif

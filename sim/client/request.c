@@ -49,7 +49,8 @@ uint32_t request_group(const struct spec_client *policy, const void *data, size_
 
 bool request_changes(const void *data, size_t size)
 {
-    const uint32_t reads = 1U << SQ_STEP_READ | 1U << SQ_STEP_LIST | 1U << SQ_STEP_SCAN;
+    const uint32_t reads =
+        1U << SQ_STEP_READ | 1U << SQ_STEP_LIST | 1U << SQ_STEP_SCAN | 1U << SQ_STEP_GET;
     struct sq_kv_request request;
     if (sq_kv_decode(data, size, &request)) {
         return request.kind != SQ_KV_READ;
@@ -99,12 +100,16 @@ static void keep_words(struct history *history, uint64_t id, const struct stub_r
     }
 }
 
-/* Only a compare or a bounded add has a condition that may not hold. */
+/* Does a step have a condition that may not hold? */
 static bool has_condition(const struct sq_operation *operation)
 {
     for (uint32_t i = 0; i < operation->step_count; i++) {
         const struct sq_step *step = &operation->steps[i];
-        if (step->kind == SQ_STEP_COMPARE || (step->kind == SQ_STEP_ADD && step->other == 1)) {
+        const uint32_t always = 1U << SQ_STEP_COMPARE | 1U << SQ_STEP_COMPACT |
+                                1U << SQ_STEP_RENEW | 1U << SQ_STEP_LOCK;
+        if ((always >> step->kind & 1) != 0 || (step->kind == SQ_STEP_ADD && step->other == 1) ||
+            (step->kind == SQ_STEP_GET && step->value != 0) ||
+            (step->kind == SQ_STEP_SWAP && step->other != 0)) {
             return true;
         }
     }

@@ -48,6 +48,35 @@ static uint64_t value_of(const struct workload *workload, uint64_t ordinal)
     return (uint64_t)workload->load << ORDINAL_BITS | ordinal;
 }
 
+uint64_t workload_new_value(struct workload *workload)
+{
+    return value_of(workload, ++workload->values);
+}
+
+struct workload_call workload_begin_call(struct workload *workload)
+{
+    return (struct workload_call){.steps = workload->steps, .actor = WORKLOAD_NO_ACTOR};
+}
+
+struct sq_step *workload_add_step(struct workload_call *call, uint32_t kind, uint64_t key)
+{
+    ASSERT(call->step_count < SQ_STEPS_MAX);
+    struct sq_step *step = &call->steps[call->step_count++];
+    *step = (struct sq_step){.kind = kind, .key = key};
+    return step;
+}
+
+struct sq_operation workload_end_call(struct workload *workload, const struct workload_call *call)
+{
+    ASSERT(call->step_count > 0);
+    return (struct sq_operation){.load = workload->load,
+                                 .kind = SQ_KV_STEPS,
+                                 .key = call->steps[0].key,
+                                 .argument = workload_new_value(workload),
+                                 .steps = call->steps,
+                                 .step_count = call->step_count};
+}
+
 uint32_t workload_bytes_max(const struct spec_load *spec)
 {
     uint32_t bytes = spec->value_bytes;
@@ -139,7 +168,7 @@ static void draw_request(struct workload *workload, struct workload_source *sour
 /* A new value for the key, which makes place for another one when it was the last. */
 static uint64_t write_value(struct workload *workload, struct workload_key *key)
 {
-    const uint64_t value = value_of(workload, ++workload->values);
+    const uint64_t value = workload_new_value(workload);
     key->writes++;
     key->last_but_one = key->last;
     key->last = value;

@@ -2,7 +2,8 @@
  *
  * Workload generator: chooses the operations of a load. Each source (an open load, or a virtual
  * user of a closed one) has its own random streams. Generation never depends on responses, and
- * checkers get no information from here.
+ * checkers get no information from here. The workloads `watch` and `lock` do depend on responses,
+ * and have generators of their own (watchers.h, contenders.h).
  *
  * Workloads and their keywords are in sim/spec/workload.def. */
 #ifndef SQUALL_SIM_WORKLOAD_H
@@ -46,6 +47,17 @@ struct workload {
     uint64_t next_value;
 };
 
+#define WORKLOAD_NO_ACTOR UINT32_MAX
+
+/* An operation of the workloads `watch` and `lock`. */
+struct workload_call {
+    struct sq_step *steps; /* in struct workload, and valid until the next call begins */
+    uint32_t step_count;
+    uint32_t actor; /* the watcher or contender that waits for it */
+    bool has_node;  /* every attempt must go to: */
+    uint32_t node;  /* this index in the target group */
+};
+
 /* The tables of the key distribution belong to the cache. */
 void workload_init(struct workload *workload, const struct spec_load *spec, uint32_t load,
                    struct zipf_cache *cache);
@@ -56,5 +68,12 @@ uint32_t workload_bytes_max(const struct spec_load *spec);
  * rest. The steps are valid until the next call. */
 void workload_draw(struct workload *workload, struct workload_source *source,
                    struct sq_operation *operation);
+/* A value or ID that is unique in the run. */
+uint64_t workload_new_value(struct workload *workload);
+/* A call without steps. */
+struct workload_call workload_begin_call(struct workload *workload);
+struct sq_step *workload_add_step(struct workload_call *call, uint32_t kind, uint64_t key);
+/* The call as an operation, filled in as by workload_draw. */
+struct sq_operation workload_end_call(struct workload *workload, const struct workload_call *call);
 
 #endif

@@ -7,6 +7,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/access_log.h"
+#include "sim/input/build_coordination.h"
 #include "sim/input/language.h"
 #include "sim/input/no_effect.h"
 #include "sim/spec/model.h"
@@ -134,14 +135,14 @@ static const struct schema_key workload_keys[] = {
      .min = 1,
      .max = SQ_STEPS_MAX,
      .description =
-         "Minimum number of steps per transaction (list-append, rw-register). Default: 1",
+         "Minimum number of steps per transaction (list-append, rw-register, watch). Default: 1",
      .example = "2"},
     {.name = "maxSteps",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = SQ_STEPS_MAX,
      .description =
-         "Maximum number of steps per transaction (list-append, rw-register). Default: 4",
+         "Maximum number of steps per transaction (list-append, rw-register, watch). Default: 4",
      .example = "8"},
     {.name = "writesPerKey",
      .type = SCHEMA_COUNT,
@@ -150,8 +151,8 @@ static const struct schema_key workload_keys[] = {
      .word = "unlimited",
      .description = "Number of writes to a data key after which the workload stops using that key "
                     "and switches to a new one. Jepsen's checker Elle calls the limit on writes to "
-                    "one key max-writes-per-key. The workload types 'register' and 'bank' do not "
-                    "support 'writesPerKey'",
+                    "one key max-writes-per-key. The workload types 'register', 'bank', 'watch' "
+                    "and 'lock' do not support 'writesPerKey'",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
@@ -167,6 +168,14 @@ static const struct schema_key workload_keys[] = {
      .max = 1048576,
      .description = "Size of a value",
      .example = "1KiB"},
+    {.name = "watch",
+     .form = SCHEMA_OBJECT,
+     .object = &watch_object,
+     .description = "Settings of the workload type 'watch'. The type's loads share one set of keys"},
+    {.name = "lock",
+     .form = SCHEMA_OBJECT,
+     .object = &lock_object,
+     .description = "Settings of the workload type 'lock'. The type's loads share one set of locks"},
 };
 const struct schema_object workload_object = OBJECT("workload", workload_keys);
 
@@ -546,16 +555,18 @@ static void read_steps(struct build *build, struct view view, struct spec_load *
     load->steps_max =
         (uint32_t)view_number(view, keys[1], load->steps_min > 4 ? load->steps_min : 4);
     for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
-        if (view_has(view, keys[i]) && !spec_workload_is_transaction(load->workload)) {
+        if (view_has(view, keys[i]) && !spec_workload_is_transaction(load->workload) &&
+            load->workload != SPEC_WORKLOAD_WATCH) {
             build_complain(build, view, keys[i],
-                           "'%s' requires the type list-append or rw-register", keys[i]);
+                           "'%s' requires the type list-append, rw-register or watch", keys[i]);
         }
     }
     if (load->steps_min > load->steps_max) {
         build_complain(build, view, "minSteps", "minSteps is greater than maxSteps");
     }
     const bool is_bank = load->workload == SPEC_WORKLOAD_BANK;
-    if (view_has(view, "writesPerKey") && (is_bank || load->workload == SPEC_WORKLOAD_REGISTER)) {
+    if (view_has(view, "writesPerKey") && (is_bank || load->workload == SPEC_WORKLOAD_REGISTER ||
+                                           spec_workload_is_coordination(load->workload))) {
         build_complain(build, view, "writesPerKey",
                        "'writesPerKey' is not valid for the type %s, which never replaces its keys",
                        row->word);
@@ -738,6 +749,7 @@ static void build_load(struct build *build, struct view view, const char *name,
     }
     read_target(build, view, load);
     check_steps(build, view_at(view, "workload"), load);
+    build_coordination(build, view_at(view, "workload"), load);
     load->region = build_find_region(build, view, "region") + 1;
     check_loop(build, view, load);
     if (load->start_ns >= build->spec->limit_ns) {

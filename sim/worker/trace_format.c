@@ -4,10 +4,12 @@
  * flight recorder has only its numbers, which are printed raw. */
 #include "sim/worker/trace_format.h"
 
+#include "analysis/history/coordination_write.h"
 #include "analysis/history/record.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
+#include "sim/spec/coordination.h"
 #include "sim/spec/model.h"
 #include "sim/spec/status.h"
 
@@ -75,7 +77,9 @@ static void add_request(struct text *out, const struct sq_kv_request *request)
 void trace_add_operation(struct text *out, const struct world *world,
                          const struct sq_operation *operation)
 {
-    if (operation->kind == SQ_KV_STEPS) {
+    if (spec_is_coordination(operation)) {
+        coordination_print(out, operation);
+    } else if (operation->kind == SQ_KV_STEPS) {
         add_steps(out, world, operation);
     } else {
         add_request(out, &(struct sq_kv_request){.kind = operation->kind,

@@ -209,6 +209,14 @@ contexts:
   - {keys: "load.*.workload.*Proportion", values: [20%]}
   - {keys: load.*.workload.maxScanLength, switch: {load.*.workload.scanProportion: 50%}}
   - {keys: "load.*.workload.{*Steps,writesPerKey}", switch: {load.*.workload.type: list-append}}
+  - keys: "load.*.workload.watch.*"
+    with:
+      system: {model: mvcc, nodes: 1}
+      load.*: {rate: 400/s, workload: {type: watch, watch: {duration: 100ms, compactProportion: 10%}}}
+  - keys: "load.*.workload.lock.*"
+    with:
+      system: {model: mvcc, nodes: 1}
+      load.*: {rate: 200/s, workload: {type: lock, lock: {ttl: 60ms, holdTime: 150ms}}}
 
   # ------------------------------------------------------------------------------------------------ clients
   - keys: "client.* presets"

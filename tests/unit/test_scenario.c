@@ -424,7 +424,8 @@ TEST(scenario, keys_of_other_workloads_are_refused)
 {
     static const char *const wrong[][2] = {
         {"type: set, insertProportion: 5%", "'insertProportion' requires the type register"},
-        {"type: set, maxSteps: 5", "'maxSteps' requires the type list-append or rw-register"},
+        {"type: set, maxSteps: 5",
+         "'maxSteps' requires the type list-append, rw-register or watch"},
         {"type: rw-register, minSteps: 5, maxSteps: 4", "minSteps is greater than maxSteps"},
         {"type: bank, recordCount: 65", "a bank must have 2 to 64 accounts"},
         {"writesPerKey: 5",

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Operations are copied. Their steps and results belong to the run's history. */
+#include "analysis/check/coordination.h"
+
+#include "sim/base/base.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+struct period {
+    sq_time from;
+    sq_time until;
+};
+
+static bool has_duplicates(const struct run_spec *spec)
+{
+    bool has = spec->link_clients.duplicate > 0;
+    for (uint32_t i = 0; i < spec->link_rule_count; i++) {
+        has = has || spec->link_rules[i].link.duplicate > 0;
+    }
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has = has || spec->faults[i].action == SPEC_ACTION_DUPLICATE;
+    }
+    return has;
+}
+
+void coordination_release(struct check *check)
+{
+    struct coordination *state = check->state;
+    vec_release(&state->operations);
+    vec_release(&state->clock_faults);
+}
+
+void coordination_begin(struct check *check)
+{
+    struct coordination *state = check->state;
+    coordination_release(check);
+    *state = (struct coordination){.has_duplicates = has_duplicates(check->run->spec)};
+    vec_init(&state->operations, sizeof(struct sq_operation), UINT32_MAX);
+    vec_init(&state->clock_faults, sizeof(struct period), UINT32_MAX);
+}
+
+/* A clock that slews runs fast for an unknown time after the fault. */
+void coordination_on_fault(struct check *check)
+{
+    struct coordination *state = check->state;
+    const struct sq_fault_event *event = check->run->fault;
+    const struct run_spec *spec = check->run->spec;
+    const struct spec_fault *fault =
+        event->fault < spec->fault_count ? &spec->faults[event->fault] : NULL;
+    if (fault == NULL || (fault->kind != SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_SUSPEND)) {
+        return;
+    }
+    const sq_time until = fault->catch_up == SPEC_CATCH_UP_SLEW ? INT64_MAX : event->end;
+    for (uint32_t i = state->clock_faults.count; i > 0 && event->end != INT64_MAX; i--) {
+        struct period *period = vec_at(&state->clock_faults, i - 1);
+        if (period->from == event->start && period->until == INT64_MAX) {
+            period->until = until;
+            return;
+        }
+    }
+    vec_append(&state->clock_faults, &(struct period){event->start, until});
+}
+
+bool coordination_has_clock_fault(const struct check *check, sq_time from, sq_time until)
+{
+    const struct coordination *state = check->state;
+    for (uint32_t i = 0; i < state->clock_faults.count; i++) {
+        const struct period *period = vec_at(&state->clock_faults, i);
+        if (period->from <= until && period->until >= from) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void record(struct check *check, const struct sq_operation *operation, uint32_t kinds)
+{
+    struct coordination *state = check->state;
+    if (spec_is_coordination(operation) && (kinds >> operation->steps[0].kind & 1) != 0) {
+        vec_append(&state->operations, operation);
+    }
+}
+
+void coordination_record_watch(struct check *check, const struct sq_operation *operation)
+{
+    record(check, operation, SQ_REVISION_STEPS);
+}
+
+void coordination_record_lock(struct check *check, const struct sq_operation *operation)
+{
+    record(check, operation, SQ_LEASE_STEPS);
+}
+
+uint32_t coordination_hidden_effects(const struct check *check,
+                                     const struct sq_operation *operation)
+{
+    const struct coordination *state = check->state;
+    if (state->has_duplicates) {
+        return UINT32_MAX;
+    }
+    if (operation->outcome == SQ_OUTCOME_FAIL || operation->attempts == 0) {
+        return 0;
+    }
+    return operation->attempts - (spec_has_results(operation) ? 1 : 0);
+}
+
+struct coordination_text coordination_name(const struct check *check,
+                                           const struct sq_operation *operation)
+{
+    const bool has_node = operation->replied_by != SQ_NODE_NONE;
+    struct coordination_text name;
+    (void)snprintf(name.text, sizeof(name.text), "#%" PRIu64 "%s%s", operation->id,
+                   has_node ? " on " : "",
+                   has_node ? check_node_name(check, operation->replied_by) : "");
+    return name;
+}
+
+void coordination_violate(struct check *check, const struct sq_operation *operation,
+                          const struct sq_operation *other, const char *format, ...)
+{
+    struct coordination *state = check->state;
+    const bool has_other = other != NULL && other != operation;
+    const struct sq_operation *last =
+        has_other && other->complete_order > operation->complete_order ? other : operation;
+    if (state->has_violation && state->violation_order <= last->complete_order) {
+        return;
+    }
+    state->has_violation = true;
+    state->violation_order = last->complete_order;
+    state->ids[0] = (uint32_t)(has_other ? other : operation)->id;
+    state->ids[1] = (uint32_t)operation->id;
+    state->place = (struct check_place){.time = last->completed,
+                                        .event = RESULT_EVENT_NONE,
+                                        .node = operation->replied_by,
+                                        .operations = state->ids,
+                                        .operation_count = has_other ? 2 : 1};
+    va_list arguments;
+    va_start(arguments, format);
+    const int length = vsnprintf(state->message, sizeof(state->message), format, arguments);
+    va_end(arguments);
+    ASSERT(length >= 0);
+}
+
+void coordination_conclude(struct check *check)
+{
+    const struct coordination *state = check->state;
+    if (state->has_violation) {
+        check_violate(check, &state->place, "%s", state->message);
+        return;
+    }
+    for (uint32_t i = 0; i < state->operations.count; i++) {
+        const struct sq_operation *operation = coordination_at(check, i);
+        if (operation->outcome == SQ_OUTCOME_OK && !spec_has_results(operation)) {
+            check_doubt(check, EVIDENCE_PREFIX "the response to %s does not fit its steps",
+                        coordination_name(check, operation).text);
+            return;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The state of the checks `revisions`, `watch`, `lease` and `lock`. They record the operations of
+ * their workload, and examine them at the end of the run. A check makes several passes, and reports
+ * the violation that became evident first, because later ones are often its consequences. */
+#ifndef SQUALL_ANALYSIS_CHECK_COORDINATION_H
+#define SQUALL_ANALYSIS_CHECK_COORDINATION_H
+
+#include "analysis/check/check.h"
+#include "sim/spec/coordination.h"
+
+struct coordination {
+    struct vec operations;   /* struct sq_operation, in order of completion */
+    struct vec clock_faults; /* the periods in which a fault could affect a clock */
+    bool has_duplicates;     /* the network may deliver a request twice */
+    bool has_violation;
+    uint64_t violation_order;
+    struct check_place place;
+    uint32_t ids[2];
+    char message[RESULT_MESSAGE_SIZE];
+};
+
+/* A phrase for a message. */
+struct coordination_text {
+    char text[160];
+};
+
+void coordination_begin(struct check *check);
+void coordination_release(struct check *check);
+void coordination_on_fault(struct check *check);
+/* For on_complete: they record the operations of the workload `watch` and `lock` respectively. */
+void coordination_record_watch(struct check *check, const struct sq_operation *operation);
+void coordination_record_lock(struct check *check, const struct sq_operation *operation);
+
+static inline uint32_t coordination_count(const struct check *check)
+{
+    return ((const struct coordination *)check->state)->operations.count;
+}
+static inline const struct sq_operation *coordination_at(const struct check *check, uint32_t index)
+{
+    return vec_at(&((const struct coordination *)check->state)->operations, index);
+}
+
+/* How often the operation may have taken effect without a response that says so. */
+uint32_t coordination_hidden_effects(const struct check *check,
+                                     const struct sq_operation *operation);
+/* Could a fault have made a node's clock jump or run fast between these two times? */
+bool coordination_has_clock_fault(const struct check *check, sq_time from, sq_time until);
+/* "#12 on n2", or "#12" if no node responded. */
+struct coordination_text coordination_name(const struct check *check,
+                                           const struct sq_operation *operation);
+
+/* The response to `operation` shows a violation. `other` is part of it, or NULL. */
+void coordination_violate(struct check *check, const struct sq_operation *operation,
+                          const struct sq_operation *other, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+/* Reports the earliest violation. Without one, a malformed response makes the check unknown. */
+void coordination_conclude(struct check *check);
+
+#endif

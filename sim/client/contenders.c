@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A holder is careful: it writes only right after it has acquired the lock or renewed its lease.
+ * Some holders pause between the renewal and the write, like a process in a long garbage
+ * collection (Kleppmann, "How to do distributed locking", 2016). Only a fencing token stops that
+ * write. */
+#include "sim/client/contenders.h"
+
+#include "sim/base/base.h"
+#include "sim/base/time.h"
+#include "sim/base/units.h"
+#include "sim/spec/coordination.h"
+
+#include <stdlib.h>
+
+#define SWAPS_MIN  2 /* another holder can only be seen between two writes */
+#define PAUSE_TTLS 2
+#define TTL_MS_MAX (INT64_MAX / NS_PER_MS / PAUSE_TTLS)
+
+struct contender {
+    uint32_t next; /* the kind of its next step; 0: it needs a lease */
+    uint32_t swaps;
+    uint64_t lease;
+    uint64_t key;
+    uint64_t token;
+    int64_t ttl_ns;     /* as granted */
+    int64_t release_ns; /* of a holder */
+    int64_t resume_ns;  /* the end of its pause */
+    bool is_busy;
+    bool is_holder;
+    bool will_pause;
+};
+
+struct contenders {
+    struct workload *workload;
+    const struct spec_lock *spec;
+    uint32_t turn;
+    struct contender items[];
+};
+
+struct contenders *contenders_new(struct workload *workload)
+{
+    const struct spec_lock *spec = &workload->spec->lock;
+    ASSERT(spec->contender_count > 0);
+    struct contenders *contenders =
+        calloc(1, sizeof(*contenders) + spec->contender_count * sizeof(struct contender));
+    if (contenders == NULL) {
+        machine_refused("out of memory (%u contenders of a load)", spec->contender_count);
+    }
+    contenders->workload = workload;
+    contenders->spec = spec;
+    return contenders;
+}
+
+void contenders_free(struct contenders *contenders)
+{
+    free(contenders);
+}
+
+static void begin(struct contenders *contenders, struct contender *contender,
+                  struct workload_source *source)
+{
+    *contender = (struct contender){.next = SQ_STEP_GRANT,
+                                    .lease = workload_new_value(contenders->workload)};
+    contender->key = keys_draw(&contenders->workload->law, &source->keys);
+    contender->will_pause = rng_chance(&source->kinds, contenders->spec->pause_proportion);
+}
+
+bool contenders_draw(struct contenders *contenders, struct workload_source *source, int64_t now_ns,
+                     struct workload_call *call)
+{
+    const struct spec_lock *spec = contenders->spec;
+    for (uint32_t i = 0; i < spec->contender_count; i++) {
+        const uint32_t actor = contenders->turn;
+        struct contender *contender = &contenders->items[actor];
+        contenders->turn = (actor + 1) % spec->contender_count;
+        if (contender->is_busy || now_ns < contender->resume_ns) {
+            continue;
+        }
+        if (contender->next == 0) {
+            begin(contenders, contender, source);
+        }
+        struct sq_step *step = workload_add_step(call, contender->next, contender->key);
+        step->value = contender->lease;
+        if (step->kind == SQ_STEP_GRANT) {
+            step->other = (uint64_t)((spec->ttl_ns + NS_PER_MS - 1) / NS_PER_MS);
+        } else if (step->kind == SQ_STEP_SWAP && spec->is_fenced) {
+            step->other = contender->token;
+        }
+        contender->is_busy = true;
+        call->actor = actor;
+        return true;
+    }
+    return false;
+}
+
+static uint32_t after_grant(struct contender *contender, const struct sq_operation *operation)
+{
+    /* A late attempt could create the lease again after it has expired. */
+    if (!spec_has_results(operation) || operation->attempts > 1) {
+        return 0;
+    }
+    const uint64_t ttl_ms = spec_results(operation, 0)[0];
+    contender->ttl_ns = (ttl_ms < TTL_MS_MAX ? (int64_t)ttl_ms : TTL_MS_MAX) * NS_PER_MS;
+    return SQ_STEP_LOCK;
+}
+
+static uint32_t after_renewal(struct contender *contender, const struct sq_operation *operation)
+{
+    if (operation->status == SQ_E_PRECONDITION) {
+        return SQ_STEP_REVOKE;
+    }
+    if (operation->outcome != SQ_OUTCOME_OK) {
+        const bool is_late = contender->is_holder && operation->completed >= contender->release_ns;
+        return is_late ? SQ_STEP_REVOKE : SQ_STEP_RENEW;
+    }
+    if (contender->is_holder && contender->will_pause) {
+        contender->will_pause = false;
+        contender->resume_ns = time_add(operation->completed, PAUSE_TTLS * contender->ttl_ns);
+    }
+    return contender->is_holder ? SQ_STEP_SWAP : SQ_STEP_LOCK;
+}
+
+static uint32_t next_step(const struct spec_lock *spec, struct contender *contender,
+                          const struct sq_operation *operation)
+{
+    switch (contender->next) {
+    case SQ_STEP_GRANT:
+        return after_grant(contender, operation);
+    case SQ_STEP_RENEW:
+        return after_renewal(contender, operation);
+    case SQ_STEP_LOCK:
+        if (!spec_has_results(operation)) {
+            return SQ_STEP_RENEW;
+        }
+        contender->is_holder = true;
+        contender->token = spec_results(operation, 0)[0];
+        contender->release_ns = time_add(operation->completed, spec->hold_ns);
+        return SQ_STEP_SWAP;
+    case SQ_STEP_SWAP:
+        contender->swaps++;
+        return operation->status == SQ_E_PRECONDITION ||
+                       (contender->swaps >= SWAPS_MIN &&
+                        operation->completed >= contender->release_ns)
+                   ? SQ_STEP_REVOKE
+                   : SQ_STEP_RENEW;
+    default: /* if the revocation has failed, the lease expires */
+        return 0;
+    }
+}
+
+void contenders_complete(struct contenders *contenders, uint32_t actor,
+                         const struct sq_operation *operation)
+{
+    struct contender *contender = &contenders->items[actor];
+    ASSERT(contender->is_busy);
+    contender->is_busy = false;
+    contender->next = next_step(contenders->spec, contender, operation);
+}
