@@ -22,8 +22,9 @@ const struct models_absent models_absent[] = {
     {NULL, NULL},
 };
 
-/* Their nodes keep a bit or a row for each other. */
+/* Their nodes keep a bit or a row for each other, or do not replicate. */
 const struct models_limit models_limits[] = {
     {"content", 64},     {"primary-backup", 64}, {"quorum", 64}, {"raft", 64},
-    {"raft-sqlite", 64}, {"raft-dqlite", 64},    {"tree", 64},   {NULL, 0},
+    {"raft-sqlite", 64}, {"raft-dqlite", 64},    {"tree", 64},   {"mvcc", 1},
+    {NULL, 0},
 };

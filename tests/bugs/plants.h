@@ -69,6 +69,13 @@
     X(UNSENT_FORGOTTEN, "unsent-forgotten")                                                        \
     /* models/merging/facts */                                                                     \
     X(CAUSES_FORGOTTEN, "causes-forgotten")                                                        \
+    /* models/mvcc */                                                                              \
+    X(REVISION_FROM_LAST_PUT, "revision-from-last-put")                                            \
+    X(PAST_READS_LATEST, "past-reads-latest")                                                      \
+    X(TOMBSTONE_COMPACTED, "tombstone-compacted")                                                  \
+    X(PROGRESS_OVERTAKES, "progress-overtakes")                                                    \
+    X(RENEWAL_FORGOTTEN, "renewal-forgotten")                                                      \
+    X(TOKEN_IGNORED, "token-ignored")                                                              \
     /* models/sqlite */                                                                            \
     X(JOURNAL_NOT_SYNCED, "journal-not-synced")                                                    \
     X(WAL_NOT_SYNCED, "wal-not-synced")                                                            \
