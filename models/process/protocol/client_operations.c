@@ -264,6 +264,168 @@ static const char *read_transaction(struct client_results *results,
     return item == NULL ? NULL : altered;
 }
 
+/* ------------------------------------------------------------- revisions, watches, leases, locks */
+
+static void write_changes(struct line *line, const struct client_request *request)
+{
+    put(line, ",\"value\":[");
+    for (uint32_t i = 0; i < request->step_count; i++) {
+        const struct sq_step *step = &request->steps[i];
+        const char *name = step->kind == SQ_STEP_PUT   ? "put"
+                           : step->kind == SQ_STEP_GET ? "get"
+                                                       : "delete";
+        put(line, "%s[\"%s\",%" PRIu64 ",", i > 0 ? "," : "", name, step->key);
+        put_optional(line, step->value);
+        put(line, "]");
+    }
+    put(line, "]");
+}
+
+static void write_revision(struct line *line, const struct client_request *request)
+{
+    put(line, ",\"value\":%" PRIu64, request->steps[0].value);
+}
+
+static void write_watch(struct line *line, const struct client_request *request)
+{
+    const struct sq_step *step = &request->steps[0];
+    if (step->key == SQ_KEY_ALL) {
+        put(line, ",\"key\":null");
+    } else {
+        write_key(line, request);
+    }
+    put(line, ",\"watch\":%" PRIu64 ",\"progress\":%s,\"value\":", step->other,
+        request->step_count > 1 ? "true" : "false");
+    put_optional(line, step->value);
+}
+
+static void write_lease(struct line *line, const struct client_request *request)
+{
+    write_key(line, request);
+    put(line, ",\"lease\":%" PRIu64 ",\"value\":", request->steps[0].value);
+    put_optional(line, request->steps[0].other);
+}
+
+static uint64_t pin_watch(const struct client_request *request)
+{
+    return request->steps[0].other;
+}
+
+static uint64_t pin_lease(const struct client_request *request)
+{
+    return request->steps[0].value;
+}
+
+static const char *next_or_null(const char *item)
+{
+    return item != NULL ? json_next(item) : NULL;
+}
+
+static bool add_unsigned(struct client_results *results, const char *value)
+{
+    return add_integer(results, value) && *value != '-';
+}
+
+/* The result of a get, or of a delete. */
+static bool add_found(struct client_results *results, uint32_t kind, const char *item)
+{
+    if (kind == SQ_STEP_DELETE) {
+        add(results, *item == 't');
+        return *item == 't' || *item == 'f';
+    }
+    if (is_null(item)) {
+        add(results, 0);
+        add(results, 0);
+        return true;
+    }
+    const char *first = json_first(item);
+    return add_unsigned(results, first) && add_unsigned(results, json_next(first));
+}
+
+static const char *read_changes(struct client_results *results,
+                                const struct client_request *request, const char *value)
+{
+    static const char wrong[] =
+        "\"value\" must be the store's revision and a result for each step, in one array: null for "
+        "a put, true or false for a delete, and [value,revision] or null for a get";
+    const char *revision = json_first(value);
+    const char *item = next_or_null(revision);
+    for (uint32_t i = 0; i < request->step_count; i++, item = json_next(item)) {
+        const uint32_t kind = request->steps[i].kind;
+        add(results, kind == SQ_STEP_PUT ? 1 : kind == SQ_STEP_DELETE ? 2 : 3);
+        if (item == NULL || !add_unsigned(results, revision) ||
+            (kind != SQ_STEP_PUT && !add_found(results, kind, item))) {
+            return wrong;
+        }
+    }
+    return item == NULL ? NULL : wrong;
+}
+
+/* A progress step may follow. It has no results. */
+static const char *read_number(struct client_results *results, const struct client_request *request,
+                               const char *value)
+{
+    add(results, 1);
+    const bool is_valid = add_unsigned(results, value);
+    if (request->step_count > 1) {
+        add(results, 0);
+    }
+    return is_valid ? NULL : "\"value\" must be an integer from 0";
+}
+
+static const char *read_old_value(struct client_results *results,
+                                  const struct client_request *request, const char *value)
+{
+    return read_number(results, request, is_null(value) ? "0" : value) == NULL
+               ? NULL
+               : "\"value\" must be the old value, or null if there was none";
+}
+
+static bool add_event(struct client_results *results, const char *event)
+{
+    static const struct {
+        const char *name;
+        uint32_t kind;
+        uint32_t numbers;
+    } kinds[] = {{"put", SQ_EVENT_PUT, 3},
+                 {"delete", SQ_EVENT_DELETE, 2},
+                 {"progress", SQ_EVENT_PROGRESS, 1},
+                 {"compacted", SQ_EVENT_COMPACTED, 1}};
+    const char *item = json_first(event);
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if (!json_is(item, kinds[i].name)) {
+            continue;
+        }
+        bool is_valid = true;
+        add(results, kinds[i].kind);
+        for (uint32_t k = 0; k + 1 < SQ_WATCH_EVENT_WORDS; k++) {
+            item = next_or_null(item);
+            is_valid = add_unsigned(results, k < kinds[i].numbers ? item : "0") && is_valid;
+        }
+        return is_valid;
+    }
+    return false;
+}
+
+static const char *read_events(struct client_results *results, const struct client_request *request,
+                               const char *value)
+{
+    const size_t head = results->count;
+    bool is_valid = is_array(value);
+    add(results, 0);
+    for (const char *item = json_first(value); item != NULL && is_valid; item = json_next(item)) {
+        is_valid = add_event(results, item);
+    }
+    results->words[head] = results->count - head - 1;
+    if (request->step_count > 1) {
+        add(results, 0);
+    }
+    return is_valid ? NULL
+                    : "\"value\" must be an array of [\"put\",revision,key,value], "
+                      "[\"delete\",revision,key], [\"progress\",revision] and "
+                      "[\"compacted\",revision]";
+}
+
 /* ---------------------------------------------------------------------------------- operations */
 
 /* The first row that matches a request applies. */
@@ -284,6 +446,18 @@ static const struct client_operation operations[] = {
     {"dequeue", NULL, SQ_STEP_TAKE, write_key, read_optional, NULL},
     {"scan", NULL, SQ_STEP_SCAN, write_value, read_pairs, NULL},
     {"generate", NULL, SQ_STEP_ID, write_nothing, read_id, NULL},
+    {"mvcc", NULL, SQ_STEP_PUT, write_changes, read_changes, NULL},
+    {"mvcc", NULL, SQ_STEP_DELETE, write_changes, read_changes, NULL},
+    {"mvcc", NULL, SQ_STEP_GET, write_changes, read_changes, NULL},
+    {"compact", NULL, SQ_STEP_COMPACT, write_revision, read_conditional, NULL},
+    {"watch", NULL, SQ_STEP_WATCH, write_watch, read_number, pin_watch},
+    {"poll", NULL, SQ_STEP_POLL, write_watch, read_events, pin_watch},
+    {"cancel", NULL, SQ_STEP_CANCEL, write_watch, read_nothing, pin_watch},
+    {"grant", NULL, SQ_STEP_GRANT, write_lease, read_number, pin_lease},
+    {"renew", NULL, SQ_STEP_RENEW, write_lease, read_conditional, pin_lease},
+    {"revoke", NULL, SQ_STEP_REVOKE, write_lease, read_nothing, pin_lease},
+    {"lock", NULL, SQ_STEP_LOCK, write_lease, read_number, pin_lease},
+    {"swap", NULL, SQ_STEP_SWAP, write_lease, read_old_value, pin_lease},
 };
 
 static const struct client_operation *find_operation(const char *workload, uint32_t kind)

@@ -292,7 +292,8 @@ static void redis_request(struct process *process, const struct sq_request *requ
     struct sq_env *env = process->env;
     struct sq_kv_request asked = {.kind = 0};
     const uint32_t steps = sq_steps_count(request->data, request->size, &asked);
-    const bool is_known = steps > 0 || sq_kv_decode(request->data, request->size, &asked);
+    const bool is_known = steps > 0 ? sq_steps_at(request->data, 0).kind <= SQ_STEP_ID
+                                    : sq_kv_decode(request->data, request->size, &asked);
     struct writing writing = {.process = process, .reply_to = request->reply_to};
     enum sq_status status = is_known ? SQ_E_REFUSED : SQ_E_NOT_SUPPORTED;
     if (is_known) {

@@ -1,0 +1,80 @@
+#!/bin/sh
+# The workloads watch and lock: no false alarms under faults, fencing, messages, export and refusals.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+cat >store.yaml <<'END'
+squall: 2
+name: store
+time: {warmup: 0s, limit: 8s}
+system: {model: mvcc, nodes: 1, host: {clock: {drift: 200ppm}}}
+network:
+  default: {latency: 1ms, jitter: 8ms, distribution: exponential, order: any, loss: 3%}
+load:
+  changes: {rate: 100/s, workload: {type: watch, watch: {duration: 500ms}}}
+  more: {vus: 2, thinkTime: 20ms, workload: {type: watch, recordCount: 3}}
+  locks: {rate: 100/s, workload: {type: lock, lock: {ttl: 300ms, holdTime: 200ms, pauseProportion: 30%}}}
+  users: {vus: 4, workload: {type: lock, lock: {contenders: 2, ttl: 200ms}}}
+client: {timeout: 40ms, deadline: 200ms, retry: {maxAttempts: 3}}
+faults:
+  - {name: power, kind: NodeChaos, action: power-loss, every: 2s, between: [1s, 7s], duration: 100ms}
+  - {name: pause, kind: NodeChaos, action: pause, at: 1500ms, duration: 400ms}
+  - {name: jump, kind: TimeChaos, action: clock, timeOffset: 1s, clockIds: [CLOCK_MONOTONIC], at: 4s, duration: 300ms}
+checks: [{always: revisions}, {always: watch}, {always: lease}, {always: lock}]
+seeds: 1..20
+END
+expect 0 'PASS' -- squall run store.yaml
+expect 0 'PASS' -- squall run store.yaml --out duplicates --set network.default.duplicate=5%
+expect 0 'PASS' -- squall run store.yaml --out hedged --set client.retry.maxAttempts=1 --set client.hedging.enabled=true \
+    --set client.hedging.hedgingDelay=10ms
+
+# A holder that pauses breaks the lock of a correct store, unless it sends a fencing token.
+expect 1 'interleaved-holders: lease [0-9]+ wrote to the resource of lock [01] in #[0-9]+ on n1 .* without a fencing token' \
+    '!always +lease .*failed' -- squall run store.yaml --seed 1 --out unfenced --set load.locks.workload.lock.fencing=false
+expect 1 'write under lock [01] as lease [0-9]+ -> old value' -- squall replay unfenced --seed 1
+
+# A store that loses its disk reuses revisions.
+expect 1 'revision-(decreased|reused): #[0-9]+ on n1' -- squall run store.yaml --seed 1 --out wiped --set 'faults[0].action=wipe'
+
+expect 0 '^\{:type :ok, :f :txn, :value \[\[:put [0-9]+ [0-9]+ 100 \[[0-9]+\]\]' ':f :poll, :value \[\[:poll :all .*\[\[:delete ' \
+    'operations of the workloads watch and lock$' -- squall history unfenced --seed 1
+holds 'the JSON export has an invocation and a completion for each operation' sh -c \
+    'squall history unfenced --seed 1 --to json | python3 -c "
+import json, sys
+types = [json.loads(line)[\"type\"] for line in sys.stdin]
+assert 2 * types.count(\"invoke\") == len(types) > 1000"'
+expect 2 'have no Jepsen model' -- squall history unfenced --seed 1 --model register
+
+# Other checks do not pass on these operations, and these checks do not pass without them.
+expect 3 'linearizable .*compared nothing' -- squall run store.yaml --seed 1 --out other --set 'checks=[{always: linearizable}]'
+expect 3 'watch .*compared nothing' -- squall run store.yaml --seed 1 --out none --set 'load.more.workload.watch.pollProportion=0%' \
+    --set 'load.changes.workload.watch.pollProportion=0%' --set 'checks=[{always: watch}]'
+
+expect 2 "does not support the steps of this workload, 'put'.*: use mvcc" -- squall run store.yaml --set system.model=quorum
+expect 2 'add up to more than 100%' -- squall run store.yaml --set load.changes.workload.watch.fromPast=90%
+expect 2 'has 1 node' -- squall run store.yaml --set load.changes.workload.watch.node=2
+expect 2 'needs a single store' -- squall run store.yaml --set 'system={groups: [{name: db, model: mvcc, nodes: 1, copies: 2}]}'
+
+# The same operations through `protocol: client`.
+if [ -x /usr/bin/python3 ]; then
+    cp "$root/tests/process/mvcc_client.py" .
+    cat >client.yaml <<'END'
+squall: 2
+name: client
+time: {warmup: 0s, limit: 3s}
+system: {model: process, nodes: 1, options: {protocol: client, copies: 1, command: [/usr/bin/python3, ./mvcc_client.py]}}
+load:
+  changes: {rate: 100/s, workload: {type: watch, watch: {duration: 500ms}}}
+  locks: {rate: 100/s, workload: {type: lock, lock: {ttl: 300ms, holdTime: 200ms, pauseProportion: 30%}}}
+checks: [{always: revisions}, {always: watch}, {always: lease}, {always: lock}]
+seeds: 1..1
+END
+    expect 0 PASS -- squall run client.yaml --allow-processes
+    expect 1 'had not delivered the delete of key' -- squall run client.yaml --allow-processes --out skips \
+        --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, skip-deletes]'
+    expect 1 'must be an array of \["put",revision,key,value\]' -- squall run client.yaml --allow-processes --out bare \
+        --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, bare-events]'
+else
+    echo 'not run: protocol client needs /usr/bin/python3'
+fi
+finish
