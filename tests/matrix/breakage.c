@@ -13,16 +13,32 @@
 #define REPLICA_LAG    (300 * MS)
 #define FLAPPING       (400 * MS) /* for this long every third read is still fresh */
 
+/* Of the workloads watch and lock, only put, delete and swap count as writes. */
+#define COORDINATION_READS                                                                         \
+    (1U << SQ_STEP_GET | 1U << SQ_STEP_WATCH | 1U << SQ_STEP_POLL | 1U << SQ_STEP_PROGRESS |       \
+     1U << SQ_STEP_CANCEL | 1U << SQ_STEP_RENEW)
+#define COORDINATION_OTHERS                                                                        \
+    (1U << SQ_STEP_COMPACT | 1U << SQ_STEP_GRANT | 1U << SQ_STEP_REVOKE | 1U << SQ_STEP_LOCK)
+
+/* Moves a step to another range of keys. A lease moves with its lock. */
+static void move(struct sq_step *step, uint64_t offset)
+{
+    step->key += step->key != SQ_KEY_ALL ? offset : 0;
+    step->value += (SQ_LEASE_STEPS >> step->kind & 1) != 0 && step->kind != SQ_STEP_SWAP ? offset : 0;
+}
+
 /* Taking the head of a queue and generating an ID are both reads and writes. */
 static bool is_read(const struct sq_step *step)
 {
     return step->kind == SQ_STEP_READ || step->kind == SQ_STEP_LIST || step->kind == SQ_STEP_ID ||
-           (step->kind == SQ_STEP_TAKE && step->value == 0);
+           (step->kind == SQ_STEP_TAKE && step->value == 0) ||
+           (COORDINATION_READS >> step->kind & 1) != 0;
 }
 
 static bool is_write(const struct sq_step *step)
 {
-    return step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST;
+    return step->kind != SQ_STEP_READ && step->kind != SQ_STEP_LIST &&
+           ((COORDINATION_READS | COORDINATION_OTHERS) >> step->kind & 1) == 0;
 }
 
 /* The steps that change a key, moved by `offset` keys. */
@@ -47,17 +63,22 @@ static void forget(struct breakage *breakage, sq_time now, struct breakage_plan 
     }
     for (uint32_t i = 0; i < plan->request.count; i++) {
         struct sq_step *step = &plan->request.steps[i];
-        step->key += epoch * KEY_RANGE;
+        move(step, epoch * KEY_RANGE);
         plan->patches[i] = step->kind == SQ_STEP_ID ? PATCH_NEXT_ID : PATCH_NONE;
     }
 }
 
-/* Turns a write into a read, whose results are patched to look like those of the write. */
+/* Turns a write into a read, whose results are patched to look like those of the write. A write
+ * that returns a revision or an old value goes to an unused key instead. */
 static enum breakage_patch drop(struct sq_step *step)
 {
     const uint32_t kind = step->kind;
     if (kind == SQ_STEP_ID) {
         return PATCH_SAME_ID;
+    }
+    if (kind == SQ_STEP_PUT || kind == SQ_STEP_DELETE || kind == SQ_STEP_SWAP) {
+        *step = (struct sq_step){.kind = kind, .key = KEY_RANGE, .value = step->value};
+        return PATCH_NONE;
     }
     const bool is_list = kind == SQ_STEP_APPEND || kind == SQ_STEP_INCLUDE || kind == SQ_STEP_TAKE;
     *step = (struct sq_step){.kind = is_list ? SQ_STEP_LIST : SQ_STEP_READ, .key = step->key};
@@ -78,9 +99,12 @@ static enum breakage_patch break_step(struct breakage *breakage, sq_time now, st
 {
     switch (breakage->kind) {
     case BREAKAGE_CONSTANT:
-        return is_read(step) ? PATCH_CONSTANT : PATCH_NONE;
+        if ((COORDINATION_READS >> step->kind & 1) != 0) {
+            return PATCH_VALUES;
+        }
+        return is_read(step) || step->kind == SQ_STEP_SWAP ? PATCH_CONSTANT : PATCH_NONE;
     case BREAKAGE_OTHER_KEY:
-        step->key ^= is_read(step) ? 1 : 0;
+        step->key ^= (is_read(step) && step->key != SQ_KEY_ALL) || step->kind == SQ_STEP_SWAP;
         return PATCH_NONE;
     case BREAKAGE_DROPS_WRITES:
         if (step->kind == SQ_STEP_TAKE || !is_write(step)) {
@@ -93,7 +117,7 @@ static enum breakage_patch break_step(struct breakage *breakage, sq_time now, st
         if (!is_read(step) || (++breakage->reads % 3 == 0 && now < breakage->onset + FLAPPING)) {
             return PATCH_NONE;
         }
-        step->key += KEY_RANGE;
+        move(step, KEY_RANGE);
         return step->kind == SQ_STEP_ID ? PATCH_SAME_ID : PATCH_NONE;
     default:
         return PATCH_NONE;
@@ -152,9 +176,14 @@ size_t breakage_patch(struct breakage *breakage, const struct breakage_plan *pla
     for (uint32_t i = 0; i < plan->request.count; i++) {
         const enum breakage_patch patch = plan->patches[i];
         const uint64_t count = *results++;
-        if (patch == PATCH_NONE) {
+        if (patch == PATCH_NONE || patch == PATCH_VALUES) {
+            const bool is_get = plan->request.steps[i].kind == SQ_STEP_GET;
             to[0] = count;
             memcpy(to + 1, results, count * sizeof(*to));
+            for (uint64_t k = is_get ? 2 : SQ_WATCH_EVENT_WORDS; patch == PATCH_VALUES && k <= count;
+                 k += SQ_WATCH_EVENT_WORDS) {
+                to[k] = CONSTANT_VALUE;
+            }
         } else {
             to[0] = patch != PATCH_EMPTY;
             to[1] = patch == PATCH_LENGTH     ? count
