@@ -678,6 +678,9 @@ contexts:
   - {keys: model.process.environment, values: [{EXTRA: more}]}
   - {keys: model.process.requires, values: [{sh: dash}]}
   - {keys: model.process.files, values: [{log: more}]}
+  - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}
+  - {keys: model.process.ready, values: [{command: sleep 1}]}
+  - {keys: model.process.readyTimeout, with: {system.options.ready: {command: sleep 1}}, values: [100ms]}
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
   - {keys: model.process.tell, values: [[PING]]}
   - {keys: model.process.services, values: [store]}
