@@ -20,6 +20,7 @@ int own_clock_nanosleep(clockid_t clock, int flags, const struct timespec *wante
 int own_usleep(useconds_t wanted_us) AS(usleep);
 unsigned own_sleep(unsigned wanted_s) AS(sleep);
 pid_t own_getpid(void) AS(getpid);
+int own_setrlimit(int resource, const void *limit) AS(setrlimit64);
 int own_clock_gettime(clockid_t clock, struct timespec *result) AS(clock_gettime);
 int own_gettimeofday(struct timeval *restrict result, void *restrict zone) AS(gettimeofday);
 time_t own_time(time_t *result) AS(time);
@@ -34,6 +35,12 @@ unsigned int own_random_device(void *device) AS(_ZNSt13random_device9_M_getvalEv
 int own_sched_yield(void)
 {
     return (int)DISPATCH(SYS_sched_yield, 0);
+}
+
+/* Redis searches for the descriptor limit with hundreds of calls. */
+int own_setrlimit(int resource, const void *limit)
+{
+    return (int)DISPATCH(SYS_prlimit64, 0, resource, ARG(limit));
 }
 
 pid_t own_getpid(void)

@@ -20,6 +20,8 @@ ssize_t own_writev(int file, const struct iovec *parts, int count) AS(writev);
 ssize_t own_recv(int file, void *data, size_t size, int flags) AS(recv);
 ssize_t own_send(int file, const void *data, size_t size, int flags) AS(send);
 int own_close(int file) AS(close);
+int own_accept4(int file, void *address, socklen_t *size, int flags) AS(accept4);
+int own_setsockopt(int file, int level, int name, const void *value, socklen_t size) AS(setsockopt);
 int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout) AS(epoll_wait);
 int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event) AS(epoll_ctl);
 int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
@@ -63,6 +65,16 @@ ssize_t own_recv(int file, void *data, size_t size, int flags)
 ssize_t own_send(int file, const void *data, size_t size, int flags)
 {
     return DISPATCH_BLOCKING(SYS_sendto, file, ARG(data), (long)size, flags);
+}
+
+int own_accept4(int file, void *address, socklen_t *size, int flags)
+{
+    return (int)DISPATCH_BLOCKING(SYS_accept4, file, ARG(address), ARG(size), flags);
+}
+
+int own_setsockopt(int file, int level, int name, const void *value, socklen_t size)
+{
+    return (int)DISPATCH(SYS_setsockopt, file, level, name, ARG(value), size);
 }
 
 int own_close(int file)
