@@ -239,7 +239,7 @@ static void change_peer(struct shm_socket *socket, struct shm_socket *target)
 {
     struct shm_socket *old = peer_of(socket);
     const bool loses_data = old != NULL && old != target && socket->queue.first != 0;
-    if (loses_data && old->state != SOCKET_CLOSED && peer_of(old) == socket) {
+    if (loses_data && old != socket && old->state != SOCKET_CLOSED && peer_of(old) == socket) {
         old->error = ECONNRESET;
         shm_notify(shm, old->description, SHM_ALL_EVENTS);
     }

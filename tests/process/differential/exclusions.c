@@ -26,6 +26,13 @@ static bool is_fifo(const char *path)
     return stat(path, &status) == 0 && S_ISFIFO(status.st_mode);
 }
 
+static bool is_same_file(long file, long other)
+{
+    struct stat status[2];
+    return fstat((int)file, &status[0]) == 0 && fstat((int)other, &status[1]) == 0 &&
+           status[0].st_ino == status[1].st_ino;
+}
+
 static bool is_removed(long file)
 {
     struct stat status;
@@ -136,6 +143,9 @@ static const char *file_exclusion_of(long number, const long *arg)
     }
     if (number == SYS_sendfile && has_type(arg[1], S_IFIFO)) {
         return "limit: sendfile fails with EINVAL unless its input is seekable";
+    }
+    if (number == SYS_sendfile && is_same_file(arg[0], arg[1])) {
+        return "host: the result of an overlapping copy depends on the page cache";
     }
     if (number == SYS_lseek && has_type(arg[0], S_IFDIR)) {
         return "host: the offsets of a directory depend on the file system";

@@ -85,17 +85,21 @@ static const char *read_status(const char *name)
     return text;
 }
 
-/* Linux marks a process as runnable before the call that wakes it returns. A process also has the
- * state S while it checks whether it must sleep, but then its `syscall` reads "running". */
+static bool is_sleeping(void)
+{
+    const char *name_end = strrchr(read_status("stat"), ')');
+    require(name_end != NULL && (name_end[2] != 'Z' || shared->has_returned), "find the peer");
+    return name_end[2] == 'S';
+}
+
+/* Linux changes the state of a process before the call that wakes it returns. A process also has
+ * the state S while it checks whether it must sleep, but then its `syscall` reads "running". */
 static bool is_idle(void)
 {
     if (is_simulated) {
         return usleep(VIRTUAL_WAIT_US) == 0;
     }
-    const bool is_in_call = shared->is_in_call && read_status("syscall")[0] != 'r';
-    const char *name_end = strrchr(read_status("stat"), ')');
-    require(name_end != NULL && (name_end[2] != 'Z' || shared->has_returned), "find the peer");
-    return is_in_call && name_end[2] == 'S';
+    return shared->is_in_call && is_sleeping() && read_status("syscall")[0] != 'r' && is_sleeping();
 }
 
 bool peer_settle(void)
