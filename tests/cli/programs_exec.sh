@@ -24,6 +24,7 @@ script()
     printf '%s\nexec sleep 1000\n' "$1" >node.sh
 }
 
+# shellcheck disable=SC2120 # `expect` passes arguments
 replay()
 {
     squall replay node.yaml --allow-processes --seed 1 --program-log "$@"
@@ -85,7 +86,7 @@ elsewhere=$work/a-directory-with-a-much-longer-name
 mkdir -p "$elsewhere/bin" "$elsewhere/lib/squall"
 cp "$squall_path" "$elsewhere/bin"
 cp "${squall_path%/*}/squall-node.so" "${squall_path%/*}/squall-load" "$elsewhere/lib/squall"
-PATH=$elsewhere/bin:$PATH replay | grep -E 'addresses|digest' >there
+"$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1 --program-log | grep -E 'addresses|digest' >there
 holds 'addresses do not depend on where squall is installed' cmp here there
 rm "$elsewhere/lib/squall/squall-load"
 expect 5 'squall-load is missing; reinstall squall' -- "$elsewhere/bin/squall" replay node.yaml --allow-processes --seed 1

@@ -156,7 +156,8 @@ static void check_errors(void)
     MUST(error_of("plain", words) == EACCES && error_of(".", words) == EACCES);
     MUST(error_of("text", words) == ENOEXEC && error_of("loop", words) == ELOOP);
     MUST(error_of("text/below", words) == ENOTDIR);
-    MUST(error_of(own_path, WORDS(huge)) == E2BIG && error_of(own_path, WORDS((char *)8)) == EFAULT);
+    MUST(error_of(own_path, WORDS(huge)) == E2BIG &&
+         error_of(own_path, WORDS((char *)8)) == EFAULT);
     MUST(wait(NULL) == -1 && errno == ECHILD);
 }
 
@@ -222,7 +223,8 @@ int main(int count, char **words)
         return 0;
     }
     if (strcmp(role, "pause") != 0) {
-        MUST(stat(own_path, &own) == 0 && stat(words[0], &named) == 0 && own.st_ino == named.st_ino);
+        MUST(stat(own_path, &own) == 0 && stat(words[0], &named) == 0 &&
+             own.st_ino == named.st_ino);
         check_inheritance();
         check_errors();
         check_scripts();
