@@ -1,0 +1,91 @@
+# Does PostgreSQL keep my commits?
+squall: 2
+name: postgres
+summary: PostgreSQL with a standby keeps its commits through a power loss
+description: >
+  Does PostgreSQL keep acknowledged commits when the primary loses power? With the default
+  settings it does, because it syncs its write-ahead log (WAL) before it acknowledges a commit.
+  This file is the recipe that the other PostgreSQL scenarios extend.
+labels: {class: durability, tier: server}
+time: {warmup: 0s, limit: 4s}
+
+system:
+  groups:
+    - name: db
+      model: process
+      nodes: 2  # db-1 starts as the primary, and all others as its standbys
+      options:
+        protocol: none
+        requires: {postgres: postgresql-15}
+        # Each lowercase name is a PostgreSQL setting. Add your own, or sweep one:
+        #   sweep: {system.groups.db.options.environment.synchronous_commit: ["on", "off"]}
+        environment:
+          synchronous_commit: "on"
+          synchronous_standby_names: ""  # such as ANY 1 (*)
+          default_transaction_isolation: serializable
+          listen_addresses: 0.0.0.0
+          unix_socket_directories: /tmp
+          shared_buffers: 16MB
+          recovery_init_sync_method: syncfs
+          deadlock_timeout: 20ms
+          wal_keep_size: 64MB
+          wal_receiver_timeout: 2s
+          wal_retrieve_retry_interval: 100ms
+          PGDATA: data
+          PGHOST: /tmp
+          PGUSER: postgres
+        # Runs once. Every node starts from a copy of the result, so standbys need no base backup.
+        setup:
+          - sh
+          - -ec
+          - |
+            initdb --username=postgres --auth=trust --no-locale --encoding=UTF8 --wal-segsize=1 --no-sync
+            printf 'host %s all all trust\n' all replication >>data/pg_hba.conf
+            pg_ctl start -o '-k /tmp --listen_addresses='
+            psql -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value bigint, list bigint[])'
+            pg_ctl stop
+            echo "include '/tmp/settings.conf'" >>data/postgresql.conf
+            touch data/standby.signal
+        # A standby streams from whichever node is the primary, so it follows a failover.
+        command:
+          - sh
+          - -ec
+          - |
+            export primary_conninfo="host=${{others}} target_session_attrs=primary \
+              application_name=${{name}} tcp_user_timeout=300"
+            env | sed -n "s/^\([a-z][^=]*\)=\(.*\)/\1 = '\2'/p" >/tmp/settings.conf
+            [ ${{index}} != 1 ] || rm -f data/standby.signal
+            exec postgres
+        ready: {log: ready to accept connections|started streaming WAL}
+        roles: {leader: ready to accept connections, follower: ready to accept read-only}
+        commands: {promote: pg_ctl promote, checkpoint: psql -c CHECKPOINT}
+        stopSignal: SIGINT  # fast shutdown
+
+    - name: app
+      model: process
+      nodes: 1
+      options:
+        protocol: client
+        requires: {/usr/lib/python3/dist-packages/psycopg2: python3-psycopg2}
+        command: [/usr/bin/python3, ./postgres_client.py]
+        copies: 2
+        environment:
+          PGHOST: ${{nodes db}}
+          READS: primary  # `both` sends every second read-only transaction to a standby
+
+load:
+  # The client also supports the workloads compare-and-set, list-append and rw-register.
+  app: {rate: 40/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+
+faults:
+  # For a failover, add {name: promote, kind: AppChaos, signal: promote, selector: {node: db-2}, at: 3s}
+  # and keep the old primary down with `duration: forever`.
+  - {name: blackout, kind: NodeChaos, action: power-loss, selector: {role: leader}, at: 2s, duration: 200ms}
+
+checks:
+  - always: {invariant: no-lost-acked-write}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..5

@@ -1,0 +1,68 @@
+"""A squall client (`protocol: client`) for PostgreSQL. Each operation is one transaction."""
+import json
+import os
+import sys
+from typing import Any
+
+import psycopg2
+
+# libpq tries each host of $PGHOST. The TCP timeouts detect a host that has lost power.
+OPTIONS = ("user=postgres sslmode=disable gssencmode=disable "
+           "tcp_user_timeout=300 keepalives_idle=1 keepalives_interval=1")
+INSERT = "INSERT INTO kv VALUES (%(key)s, %(new)s) ON CONFLICT (key) DO "
+SQL = {
+    "r": "SELECT value, list FROM kv WHERE key = %(key)s",
+    "w": INSERT + "UPDATE SET value = %(new)s",
+    "create": INSERT + "NOTHING",
+    "cas": "UPDATE kv SET value = %(new)s WHERE key = %(key)s AND value = %(old)s",
+    "append": "INSERT INTO kv VALUES (%(key)s, NULL, ARRAY[%(new)s]) "
+              "ON CONFLICT (key) DO UPDATE SET list = kv.list || excluded.list",
+}
+connections: dict[str, Any] = {}
+
+
+def step(cursor: Any, f: str, key: int, value: Any) -> Any:
+    cursor.execute(SQL[f], {"key": key, "new": value})
+    if f != "r":
+        return value
+    number, elements = cursor.fetchone() or (None, None)
+    return elements or number
+
+
+def perform(cursor: Any, op: dict[str, Any]) -> dict[str, Any]:
+    if op["f"] == "txn":
+        return {"type": "ok", "value": [[f, key, step(cursor, f, key, value)] for f, key, value in op["value"]]}
+    if op["f"] in ("read", "write"):
+        return {"type": "ok", "value": step(cursor, op["f"][0], op["key"], op.get("value"))}
+    if op["f"] == "cas":
+        old, new = op["value"]
+        cursor.execute(SQL["create" if old is None else "cas"], {"key": op["key"], "old": old, "new": new})
+        return {"type": "ok"} if cursor.rowcount else {"type": "fail", "error": "precondition-failed"}
+    return {"type": "fail", "error": "not-supported"}
+
+
+def transact(op: dict[str, Any]) -> dict[str, Any]:
+    read_only = op["f"] == "read" or op["f"] == "txn" and all(f == "r" for f, _, _ in op["value"])
+    role = "standby" if read_only and os.environ["READS"] == "both" and op["id"] % 2 else "primary"
+    connection = connections.get(role)
+    may_have_committed = False
+    try:
+        if connection is None or connection.closed:
+            connection = connections[role] = psycopg2.connect(OPTIONS, target_session_attrs=role)
+        connection.rollback()  # ends the previous transaction if it failed
+        response = perform(connection.cursor(), op)
+        may_have_committed = not read_only
+        connection.notices.clear()
+        connection.commit()
+        # A canceled wait for a synchronous standby is only a warning, although a failover may undo the commit.
+        return {"type": "info", "error": connection.notices[0]} if connection.notices else response
+    except psycopg2.Error as error:
+        if error.pgcode in ("40001", "40P01"):  # a serialization failure or a deadlock
+            return {"type": "fail", "error": "txn-conflict"}
+        reason = str(error).partition("\n")[0].rpartition(" failed: ")[2]
+        return {"type": "info" if may_have_committed else "fail", "error": reason}
+
+
+for line in sys.stdin:
+    request = json.loads(line)
+    print(json.dumps({"id": request["id"], **transact(request)}), flush=True)
