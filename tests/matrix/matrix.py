@@ -94,12 +94,13 @@ def choose_stores(programs: Programs, workload: str) -> dict[str, Controls]:
     """Returns the checks that run on each store, with the result of each one's control.
 
     A check whose control passes nowhere stays on the first model: it must not start to pass when the store breaks."""
-    first = run_controls(programs, stores.MODELS[0], workload, CHECKS)
+    models = [store for store in stores.MODELS if stores.supports(store, workload)]
+    first = run_controls(programs, models[0], workload, CHECKS)
     passed = [check for check in CHECKS if first[check].verdicts[check] == 'pass']
-    chosen = {stores.MODELS[0]: first}
-    for store in stores.MODELS[1:]:
+    chosen = {models[0]: first}
+    for store in models[1:]:
         remaining = tuple(check for check in first if check not in passed)
-        if remaining and stores.supports(store, workload):
+        if remaining:
             trial = evaluate(programs, store, workload, [Case(remaining)], {})
             found = [row.check for row in trial if row.verdict == 'pass']
             chosen[store] = run_controls(programs, store, workload, found)

@@ -12,7 +12,8 @@ LOAD_MS = 2410  # the last request of the load leaves at 2400 ms
 ONSETS_MS = {'start': 0, 'middle': 1200, 'end': 2401}  # only the final reads come after 'end'
 
 # A check runs on the first of these models on which its control passes. It also runs on the programs.
-MODELS = ['sqlite-single', 'raft-sqlite', 'crdt']
+MODELS = ['sqlite-single', 'raft-sqlite', 'crdt', 'mvcc']
+COORDINATION = ('watch', 'lock')  # the workloads of mvcc, which no other model supports
 PROGRAM = 'program'
 CLIENT = 'client'
 CLIENT_WORKLOADS = ('compare-and-set', 'list-append')
@@ -68,13 +69,18 @@ def system_of(build: pathlib.Path, store: str, workload: str, case: Case) -> dic
         options |= {'electionTimeout': '150ms', 'heartbeatTimeout': '50ms', 'preVote': 'true'}
     if store == 'crdt':
         options |= {'type': CRDT_TYPES.get(workload, 'last-writer'), 'interval': '100ms'}
-    nodes = {'sqlite-single': 1, 'raft-sqlite': 3, 'crdt': 2}[store]
+    nodes = {'sqlite-single': 1, 'raft-sqlite': 3, 'crdt': 2, 'mvcc': 1}[store]
     return {'model': str(build / f'broken-{store}.so'), 'nodes': nodes, 'options': options}
 
 
 def scenario_of(build: pathlib.Path, store: str, workload: str, cases: list[Case]) -> dict[str, Any]:
     has_one_key = workload == 'unique-ids' or (store == PROGRAM and workload in ('set', 'counter'))
     updates = 70 if workload == 'mixed' else 50  # its only queue must not be empty at the end
+    settings: dict[str, Any] = {'readProportion': f'{100 - updates}%', 'updateProportion': f'{updates}%'}
+    if workload == 'lock':
+        settings = {'lock': {'contenders': 2, 'ttl': '200ms', 'holdTime': '150ms', 'pauseProportion': '0%'}}
+    if workload == 'watch':
+        settings |= {'watch': {'watchers': 2, 'duration': '500ms', 'maxDistance': 4}}
     witness = {'plugin': str(build / 'matrix-witness.so'), 'name': 'witness'}
     sweep: dict[str, list[Any]] = {
         'labels.case': [str(index) for index in range(len(cases))],
@@ -88,7 +94,7 @@ def scenario_of(build: pathlib.Path, store: str, workload: str, cases: list[Case
         'system': sweep['system'][0],
         'load': {'clients': {'rate': '50/s', 'workload': {
             'type': workload, 'recordCount': 1 if has_one_key else 4, 'requestDistribution': 'uniform',
-            'readProportion': f'{100 - updates}%', 'updateProportion': f'{updates}%'}}},
+            **settings}}},
         'client': {'count': 2, 'timeout': '300ms', 'deadline': '300ms', 'retry': {'maxAttempts': 1},
                    'route': 'random' if store == 'crdt' else 'leader'},
         'faults': FAULTS.get(store, []),
@@ -116,7 +122,9 @@ def read_results(path: pathlib.Path) -> list[Result]:
 def supports(store: str, workload: str) -> bool:
     if store == CLIENT:
         return workload in CLIENT_WORKLOADS
-    return workload in MAELSTROM_WORKLOADS if store == PROGRAM else (store, workload) != ('crdt', 'unique-ids')
+    if store == PROGRAM:
+        return workload in MAELSTROM_WORKLOADS
+    return (store, workload) != ('crdt', 'unique-ids') and (store == 'mvcc') == (workload in COORDINATION)
 
 
 def run(programs: Programs, store: str, workload: str, cases: list[Case]) -> list[Result]:
