@@ -3,6 +3,7 @@
 
 #include "analysis/history/record.h"
 #include "sim/base/base.h"
+#include "sim/spec/coordination.h"
 
 #define OPERATIONS_MAX (UINT32_C(1) << 28)
 
@@ -21,7 +22,7 @@ static void on_complete(void *context, const struct sq_operation *operation)
     struct ordering *order = context;
     record_on_complete(&order->op_history, operation);
     *(bool *)vec_at(&order->conditions, (uint32_t)operation->id) =
-        operation->status == SQ_E_PRECONDITION;
+        operation->status == SQ_E_PRECONDITION && !spec_is_coordination(operation);
 }
 
 static void on_seen(void *context, const struct sq_seen *seen)

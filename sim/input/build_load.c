@@ -171,11 +171,11 @@ static const struct schema_key workload_keys[] = {
     {.name = "watch",
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
-     .description = "Settings of the workload type 'watch'. The type's loads share one set of keys"},
+     .description = "Settings of the workload type 'watch', whose loads share their keys"},
     {.name = "lock",
      .form = SCHEMA_OBJECT,
      .object = &lock_object,
-     .description = "Settings of the workload type 'lock'. The type's loads share one set of locks"},
+     .description = "Settings of the workload type 'lock', whose loads share their locks"},
 };
 const struct schema_object workload_object = OBJECT("workload", workload_keys);
 

@@ -24,7 +24,8 @@
 static void move(struct sq_step *step, uint64_t offset)
 {
     step->key += step->key != SQ_KEY_ALL ? offset : 0;
-    step->value += (SQ_LEASE_STEPS >> step->kind & 1) != 0 && step->kind != SQ_STEP_SWAP ? offset : 0;
+    step->value +=
+        (SQ_LEASE_STEPS >> step->kind & 1) != 0 && step->kind != SQ_STEP_SWAP ? offset : 0;
 }
 
 /* Taking the head of a queue and generating an ID are both reads and writes. */
@@ -180,8 +181,8 @@ size_t breakage_patch(struct breakage *breakage, const struct breakage_plan *pla
             const bool is_get = plan->request.steps[i].kind == SQ_STEP_GET;
             to[0] = count;
             memcpy(to + 1, results, count * sizeof(*to));
-            for (uint64_t k = is_get ? 2 : SQ_WATCH_EVENT_WORDS; patch == PATCH_VALUES && k <= count;
-                 k += SQ_WATCH_EVENT_WORDS) {
+            for (uint64_t k = is_get ? 2 : SQ_WATCH_EVENT_WORDS;
+                 patch == PATCH_VALUES && k <= count; k += SQ_WATCH_EVENT_WORDS) {
                 to[k] = CONSTANT_VALUE;
             }
         } else {

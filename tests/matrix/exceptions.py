@@ -25,6 +25,8 @@ ISOLATION = 'read-uncommitted read-committed repeatable-read snapshot-isolation 
 DURABILITY = ('no-lost-acked-write linearizable strict-serializable set counter queue log bank sound-by-type '
               'convergence confluence')
 WEAK = f'{SESSIONS} {ISOLATION} sequential'
+KEY_VALUE = ('register compare-and-set append set counter queue log unique-ids bank list-append rw-register members '
+             'text mixed')
 
 OUTAGE = ' '.join(f'{breakage}@{onset}' for breakage in ('silent', 'errors', 'not-found', 'empty')
                   for onset in ('middle', 'end'))
@@ -39,7 +41,7 @@ PERMITTED = [
     Rule('These safety checks need no final reads, and the history before the outage is valid.',
          f'{WEAK} {REPLICAS} unique-ids', breakages=OUTAGE),
     Rule('A store that turns read-only loses nothing. Thresholds on the error rate detect it.',
-         f'{WEAK} {REPLICAS} {DURABILITY} unique-ids', breakages='rejects-writes@middle'),
+         f'{WEAK} {REPLICAS} {DURABILITY} unique-ids revisions watch', breakages='rejects-writes@middle'),
     Rule('Generated IDs are not stored under a key, so there are no final reads.',
          'linearizable strict-serializable convergence', 'unique-ids', f'{OUTAGE} *@end'),
     Rule('Without final reads, no request reaches the broken store.',
@@ -66,12 +68,24 @@ PERMITTED = [
          'sound-by-type', 'register compare-and-set rw-register', 'forgets@middle drops-writes writes-twice stale'),
     Rule('The total is 0 in an empty bank and after any whole transfer. The counter check follows each account.',
          'bank', 'bank', 'forgets writes-twice stale'),
+    Rule('Leases and locks have no final reads, and the history before the outage is valid.',
+         'lease lock', 'lock', '*@end silent@middle errors@middle not-found@middle'),
+    Rule('Wrong values of a protected resource end no lease. The lock check finds them.',
+         'lease', 'lock', 'constant drops-writes'),
+    Rule('A store that rejects valid holders still excludes the others. The lease check finds it.',
+         'lock', 'lock', 'other-key stale rejects-writes@middle'),
+    Rule('The watchers were up to date, and only the final gets are wrong. The revisions check finds that.',
+         'watch', 'watch', 'forgets@end constant@end other-key@end'),
 ]
 
 # The control does not pass.
 INAPPLICABLE = [
     Rule('These checks belong to other workloads. They compare nothing here, so the run is unknown.',
          'bank counter log queue set unique-ids no-lost-acked-write'),
+    Rule('These checks compare only the operations of the workload watch.', 'revisions watch', f'{KEY_VALUE} lock'),
+    Rule('These checks compare only the operations of the workload lock.', 'lease lock', f'{KEY_VALUE} watch'),
+    Rule('These checks ignore revisions, watches, leases and locks, and mvcc has no replicas or database.',
+         f'{WEAK} {DURABILITY} {REPLICAS} {RAFT} sqlite.integrity', 'watch lock'),
     Rule('Overwrites, removals and conditional updates are not confluent, and IDs have no final state.',
          'confluence', 'register compare-and-set bank rw-register members text mixed unique-ids'),
     Rule('Only registers, and lists and sets that grow, are checked per island.',
@@ -89,6 +103,8 @@ HARMLESS = [
          workloads='set', breakages='writes-twice'),
     Rule('Generating an ID uses no key and stores no value.',
          workloads='unique-ids', breakages='other-key writes-twice'),
+    Rule('A repeated write under a lock has the same value, or its fencing token is stale.',
+         workloads='lock', breakages='writes-twice'),
 ]
 
 ALL = PERMITTED + INAPPLICABLE + HARMLESS

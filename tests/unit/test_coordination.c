@@ -10,7 +10,8 @@
 #define FINAL_READS    1 /* the load index of the audit */
 #define WATCH_ID       900
 
-#define WORDS(...)                      (const uint64_t[]){__VA_ARGS__}, sizeof((uint64_t[]){__VA_ARGS__}) / 8
+#define WORDS(...) (const uint64_t[]){__VA_ARGS__}, sizeof((uint64_t[]){__VA_ARGS__}) / 8
+
 #define PUT_EVENT(revision, key, value) SQ_EVENT_PUT, revision, key, value
 #define DELETE_EVENT(revision, key)     SQ_EVENT_DELETE, revision, key, 0
 #define PROGRESS_EVENT(revision)        SQ_EVENT_PROGRESS, revision, 0, 0

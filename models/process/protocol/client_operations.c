@@ -264,7 +264,8 @@ static const char *read_transaction(struct client_results *results,
     return item == NULL ? NULL : altered;
 }
 
-/* ------------------------------------------------------------- revisions, watches, leases, locks */
+/* ------------------------------------------------------------- revisions, watches, leases, locks
+ */
 
 static void write_changes(struct line *line, const struct client_request *request)
 {
