@@ -8,6 +8,7 @@
 #include "sim/input/language.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 static const struct schema_key watch_keys[] = {
     {.name = "watchers",
@@ -216,6 +217,27 @@ static void check_target(struct build *build, struct view view, const struct spe
     }
 }
 
+/* The model `process` declares the steps of all its protocols together. */
+static void check_protocol(struct build *build, struct view view, const struct spec_load *load)
+{
+    const struct spec_group *group = &build->spec->groups[load->client.target_group];
+    const struct sq_model *model = group->model;
+    if (model == NULL || group->options == NULL || build->catalog->is_program == NULL ||
+        !build->catalog->is_program(model)) {
+        return;
+    }
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        const char *text = group->options[i].text;
+        if (strcmp(model->options[i].name, "protocol") == 0 && text != NULL &&
+            strcmp(text, "client") != 0 && strcmp(text, "etcd") != 0) {
+            build_complain(build, view, "type",
+                           "the protocol '%s' does not support the type %s: use the protocol "
+                           "'client' or 'etcd'",
+                           text, spec_workload_row(load->workload)->word);
+        }
+    }
+}
+
 void build_coordination(struct build *build, struct view view, struct spec_load *load)
 {
     if (!spec_workload_is_coordination(load->workload) ||
@@ -223,6 +245,7 @@ void build_coordination(struct build *build, struct view view, struct spec_load 
         return;
     }
     check_target(build, view, load);
+    check_protocol(build, view, load);
     if (load->workload == SPEC_WORKLOAD_WATCH) {
         read_watch(build, view_at(view, "watch"), load);
         return;

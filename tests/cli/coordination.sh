@@ -70,6 +70,8 @@ checks: [{always: revisions}, {always: watch}, {always: lease}, {always: lock}]
 seeds: 1..1
 END
     expect 0 PASS -- squall run client.yaml --allow-processes
+    expect 2 "the protocol 'redis' does not support the type watch" -- squall check client.yaml \
+        --set 'system.options={protocol: redis, command: [/usr/bin/python3]}'
     expect 1 'had not delivered the delete of key' -- squall run client.yaml --allow-processes --out skips \
         --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, skip-deletes]'
     expect 1 'must be an array of \["put",revision,key,value\]' -- squall run client.yaml --allow-processes --out bare \

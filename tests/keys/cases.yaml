@@ -217,6 +217,7 @@ contexts:
     with:
       system: {model: mvcc, nodes: 1}
       load.*: {rate: 200/s, workload: {type: lock, lock: {ttl: 60ms, holdTime: 150ms}}}
+  - {keys: load.*.workload.lock.pauseProportion, values: [100%]}
 
   # ------------------------------------------------------------------------------------------------ clients
   - keys: "client.* presets"
