@@ -20,10 +20,11 @@ static long change(long directory, long text, struct fs_call call, int refusal)
     }
     struct stat status;
     if (call.op == FS_MAKE && path.place == PATH_HOST &&
+        (path.text == NULL || !python_is_cache(path.text)) &&
         host_stat(&path, AT_SYMLINK_NOFOLLOW, &status) == 0) {
         return -EEXIST;
     }
-    return outbox_refuse(REFUSAL_CHANGE, path.given, refusal);
+    return host_refuse_change(REFUSAL_CHANGE, &path, refusal);
 }
 
 static long change_descriptor(long descriptor, struct fs_call call)

@@ -3,14 +3,18 @@
  * Files of the host. A program may read them, and squall records which ones it depends on. Their
  * owners, times, inode numbers and order in a directory differ between machines, so they are
  * replaced. */
+#include "kernel.h"
 #include "system_file.h"
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <link.h>
+#include <linux/magic.h>
+#include <sys/statfs.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
-#define HOST_DEVICE   0x802     /* /dev/sda2 */
-#define HOST_DATE     946684800 /* 2000-01-01 */
+#define HOST_DEVICE   0x802 /* /dev/sda2 */
 #define BLOCK_BYTES   4096
 #define LISTING_BYTES (64L << 20) /* address space for the entries of one directory */
 #define ENTRY_MIN     24          /* bytes of the shortest entry */
@@ -37,23 +41,66 @@ long host_path_of(long descriptor, char name[FS_PATH_SIZE])
     return length == -ENOENT ? -EBADF : length;
 }
 
-long host_open(struct path *path, long flags)
+/* Python tries to write its caches wherever it runs, and does without them. */
+long host_refuse_change(enum shm_refusal reason, const struct path *path, int error)
+{
+    if (path->text != NULL && python_is_cache(path->text)) {
+        syscall_uncounted();
+        return -error;
+    }
+    return outbox_refuse(reason, path->given, error);
+}
+
+/* Devices have their numbers in Linux, whatever path leads to them. */
+static enum fd_kind kind_of_device(const struct stat *status)
+{
+    const dev_t device = S_ISCHR(status->st_mode) ? status->st_rdev : 0;
+    return device == makedev(1, 3)                              ? FD_EMPTY
+           : device == makedev(1, 5)                            ? FD_ZERO
+           : device == makedev(1, 8) || device == makedev(1, 9) ? FD_RANDOM
+                                                                : FD_FREE;
+}
+
+/* True for a file of the real /proc or /sys that a symbolic link has led to. */
+static bool is_of_kernel(const struct path *path, long file, const struct stat *status)
+{
+    struct statfs system;
+    return major(status->st_dev) == 0 && !path_begins(path->text, "/proc/") &&
+           REAL(SYS_fstatfs, file, ARG(&system)) == 0 &&
+           (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC);
+}
+
+static long open_readable(const struct path *path, long flags)
 {
     struct stat status;
+    const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(path->text), flags));
+    const bool has_content =
+        file >= 0 && (flags & O_PATH) == 0 && REAL(SYS_fstat, file, ARG(&status)) == 0;
+    if (has_content && kind_of_device(&status) != FD_FREE) {
+        return fd_adopt(file, &(struct shm_description){.kind = kind_of_device(&status),
+                                                        .flags = (uint32_t)flags});
+    }
+    if (has_content && is_of_kernel(path, file, &status)) {
+        REAL(SYS_close, file);
+        return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
+    }
+    host_report_input(path->text, has_content && S_ISDIR(status.st_mode));
+    if (has_content) {
+        python_redate(path->text, file, flags);
+    }
+    return file;
+}
+
+long host_open(struct path *path, long flags)
+{
     const long system = system_open(path, flags);
-    if (system != SYSTEM_NOT_MINE) {
-        syscall_uncounted();
-        return system;
+    if (system == SYSTEM_NOT_MINE && (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
+        return host_refuse_change(REFUSAL_WRITE, path, EACCES);
     }
-    if ((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
-        return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
-    }
-    const long file = REAL(SYS_openat, AT_FDCWD, ARG(path->text), flags);
-    const bool is_listed = file >= 0 && (flags & O_PATH) == 0 &&
-                           REAL(SYS_fstat, file, ARG(&status)) == 0 && S_ISDIR(status.st_mode);
-    host_report_input(path->text, is_listed);
     syscall_uncounted();
-    return host_checked(file);
+    return system != SYSTEM_NOT_MINE      ? system
+           : python_is_hidden(path->text) ? -ENOENT
+                                          : open_readable(path, flags);
 }
 
 /* ---------------------------------------------------------------------------------------- stat */
@@ -76,35 +123,38 @@ static uint64_t number_of(uint64_t device, uint64_t inode)
     }
 }
 
-/* Python compiles a module again unless its modification time is the one in the cached copy. */
-static bool is_installed(const char *path)
-{
-    return path_begins(path, "/usr/") || strstr(path, "/lib/python") != NULL ||
-           strstr(path, "/lib64/python") != NULL || strstr(path, "-packages/") != NULL;
-}
-
 /* The dynamic linker recognizes the libraries that it loaded at startup by their real numbers. */
-static bool is_library(const char *path)
+static bool is_called_by_linker(void)
 {
-    const char *name = strrchr(path, '/');
-    const char *suffix = name != NULL ? strstr(name, ".so") : NULL;
-    return suffix != NULL && (suffix[3] == '\0' || suffix[3] == '.');
+    const Elf64_Ehdr *header = POINTER(const Elf64_Ehdr, _r_debug.r_ldbase);
+    const ucontext_t *context = private_self()->context;
+    if (header == NULL || context == NULL) {
+        return false;
+    }
+    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, _r_debug.r_ldbase + header->e_phoff);
+    const uint64_t caller = (uint64_t)context->uc_mcontext.gregs[REG_RIP] - _r_debug.r_ldbase;
+    uint32_t i = 0;
+    while (i < header->e_phnum &&
+           (segments[i].p_type != PT_LOAD || caller - segments[i].p_vaddr >= segments[i].p_memsz)) {
+        i++;
+    }
+    return i < header->e_phnum;
 }
 
-static void normalize(const char *path, struct stat *status)
+static void normalize(struct stat *status)
 {
-    if (!is_library(path)) {
+    if (!is_called_by_linker()) {
         status->st_ino = number_of(status->st_dev, status->st_ino);
         status->st_dev = HOST_DEVICE;
     }
-    if (!is_installed(path)) {
-        status->st_mtim = (struct timespec){HOST_DATE, 0};
+    if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) {
+        status->st_mode &= ~(mode_t)(S_IWGRP | S_IWOTH); /* they depend on the user's umask */
     }
     if (S_ISDIR(status->st_mode)) {
         status->st_size = BLOCK_BYTES;
-        status->st_nlink = 1; /* "unknown", as on btrfs */
     }
-    status->st_atim = status->st_ctim = status->st_mtim;
+    status->st_nlink = 1; /* for a directory, it means "unknown", as on btrfs */
+    status->st_atim = status->st_ctim = status->st_mtim = (struct timespec){HOST_DATE, 0};
     status->st_uid = status->st_gid = 0;
     status->st_blksize = BLOCK_BYTES;
     status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
@@ -112,33 +162,32 @@ static void normalize(const char *path, struct stat *status)
 
 long host_stat(struct path *path, long flags, struct stat *status)
 {
-    char name[FS_PATH_SIZE];
     long error = path->text != NULL ? system_stat(path, flags, status) : SYSTEM_NOT_MINE;
     syscall_uncounted();
     if (error != SYSTEM_NOT_MINE) {
         return error;
     }
-    if (path->text != NULL) {
+    if (path->text == NULL) {
+        error = REAL(SYS_newfstatat, path->descriptor, ARG(""), ARG(status), AT_EMPTY_PATH);
+    } else if (python_is_hidden(path->text)) {
+        error = -ENOENT;
+    } else {
         error = REAL(SYS_newfstatat, AT_FDCWD, ARG(path->text), ARG(status),
                      flags & AT_SYMLINK_NOFOLLOW);
         host_report_input(path->text, false);
-    } else {
-        error = REAL(SYS_newfstatat, path->descriptor, ARG(""), ARG(status), AT_EMPTY_PATH);
-        host_path_of(path->descriptor, name);
     }
     if (error == 0) {
-        normalize(path->text != NULL ? path->text : name, status);
+        normalize(status);
     }
     return error;
 }
 
 /* ------------------------------------------------------------------------------------- listing */
 
-/* All entries of a directory. `order` and `positions` have one element for each. */
+/* All entries of a directory. */
 struct listing {
     char *data;
-    uint32_t *order;    /* offsets in `data` */
-    int64_t *positions; /* of the host, after each entry in its own order */
+    uint32_t *order; /* offsets in `data` */
     uint32_t count;
 };
 
@@ -156,7 +205,6 @@ static long read_listing(long descriptor, struct listing *listing)
         size += got;
     }
     for (uint32_t at = 0; at < size; at += entry_at(listing, at)->d_reclen) {
-        listing->positions[listing->count] = entry_at(listing, at)->d_off;
         listing->order[listing->count++] = at;
     }
     return got;
@@ -180,47 +228,53 @@ static void sort_listing(const struct listing *listing)
     }
 }
 
-/* The host's position counts the entries that were returned: after n of them, it is the position
- * behind the host's own nth entry. */
+/* Some file systems of the host report no types. */
+static uint8_t type_of(long descriptor, const struct dirent64 *entry)
+{
+    struct stat status;
+    const bool is_looked_up =
+        entry->d_type == DT_UNKNOWN && REAL(SYS_newfstatat, descriptor, ARG(entry->d_name),
+                                            ARG(&status), AT_SYMLINK_NOFOLLOW) == 0;
+    return is_looked_up ? (uint8_t)IFTODT(status.st_mode) : entry->d_type;
+}
+
+/* The position of the real descriptor is the number of entries that were returned. */
 static long list_sorted(long descriptor, struct listing *listing, char *data, size_t size)
 {
     struct stat status;
-    int64_t position = REAL(SYS_lseek, descriptor, 0, SEEK_CUR);
+    int64_t next = REAL(SYS_lseek, descriptor, 0, SEEK_CUR);
     const long error = read_listing(descriptor, listing);
-    uint32_t next = 0;
     size_t used = 0;
-    while (position != 0 && next < listing->count && listing->positions[next++] != position) {
-    }
     REAL(SYS_fstat, descriptor, ARG(&status));
     if (next < listing->count) {
         sort_listing(listing);
     }
-    for (; error == 0 && next < listing->count; next++) {
+    for (; error == 0 && next >= 0 && next < listing->count; next++) {
         struct dirent64 *entry = entry_at(listing, listing->order[next]);
         if (used + entry->d_reclen > size) {
             break;
         }
         entry->d_ino = number_of(status.st_dev, entry->d_ino);
-        entry->d_off = position = listing->positions[next];
+        entry->d_off = next + 1;
+        entry->d_type = type_of(descriptor, entry);
         memcpy(data + used, entry, entry->d_reclen);
         used += entry->d_reclen;
     }
-    REAL(SYS_lseek, descriptor, position, SEEK_SET);
+    REAL(SYS_lseek, descriptor, next, SEEK_SET);
     return error != 0 ? error : used == 0 && next < listing->count ? -EINVAL : (long)used;
 }
 
 long host_list(long descriptor, char *data, size_t size)
 {
     const long entries = LISTING_BYTES / ENTRY_MIN;
-    const long bytes = LISTING_BYTES + entries * (long)(sizeof(int64_t) + sizeof(uint32_t));
+    const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
     const long memory = host_checked(REAL(SYS_mmap, 0, bytes, PROT_READ | PROT_WRITE,
                                           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
     if (memory < 0) {
         return memory;
     }
     struct listing listing = {.data = POINTER(char, memory),
-                              .positions = POINTER(int64_t, memory + LISTING_BYTES)};
-    listing.order = (uint32_t *)(listing.positions + entries);
+                              .order = POINTER(uint32_t, memory + LISTING_BYTES)};
     const long result = list_sorted(descriptor, &listing, data, size);
     REAL(SYS_munmap, memory, bytes);
     syscall_uncounted();

@@ -160,5 +160,7 @@ static inline struct timespec time_split(int64_t ns)
 
 /* Replaces the host's random bytes, identity and vDSO in the auxiliary vector and in libc. */
 void auxv_rewrite(Elf64_auxv_t *vector);
+/* The vector that it has rewritten. */
+extern const Elf64_auxv_t *auxv_vector;
 
 #endif

@@ -152,6 +152,16 @@ long sys_sched_interval(const long *arg)
     return result;
 }
 
+/* The mask has no effect, but it must have a CPU of the node. */
+long sys_sched_setaffinity(const long *arg)
+{
+    uint64_t mask = 0;
+    const long error = sys_sched_target(arg);
+    memcpy(&mask, POINTER(const void, arg[2]),
+           (uint32_t)arg[1] < sizeof(mask) ? (uint32_t)arg[1] : sizeof(mask));
+    return error == 0 && mask << (64 - shm->files.cpus) == 0 ? -EINVAL : error;
+}
+
 long sys_sched_getaffinity(const long *arg)
 {
     if ((uint32_t)arg[1] < sizeof(long) || (uint32_t)arg[1] % sizeof(long) != 0) {

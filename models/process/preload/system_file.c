@@ -204,6 +204,9 @@ static long look_up(struct path *path, struct entry *entry)
 {
     char name[NAME_SIZE];
     simplify(path->text, name);
+    if (strcmp(name, "/dev/fd") == 0) {
+        stpcpy(name, "/proc/self/fd");
+    }
     const bool is_kernel = (path_begins(name, "/proc") && (name[5] == '/' || name[5] == '\0')) ||
                            (path_begins(name, "/sys") && (name[4] == '/' || name[4] == '\0'));
     for (uint16_t row = 0;
