@@ -10,12 +10,14 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/cli/doctor_host.h"
 #include "sim/debug/recording.h"
 #include "sim/debug/trace_text.h"
 
 #include <argp.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -24,11 +26,15 @@
 
 static const char doc[] =
     "Check that a scenario is deterministic: replay one seed in different host environments.\v"
+    "For a scenario with programs, it also varies the working directory, the file system, the user "
+    "and the size of squall's preloaded library. It names the variations that this machine does "
+    "not allow.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown.";
 enum { KEY_SET = 256 };
 
-#define NOWHERE "/dev/null"
+#define NOWHERE    "/dev/null"
+#define NOT_VARIED 125 /* the exit status of a child that could not change its host */
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "the seed (default 1)", 0},
@@ -42,6 +48,7 @@ struct arguments {
     const char *seed;
     const char *sets[32];
     uint32_t set_count;
+    struct doctor_host host; /* `scenario` is NULL unless it has programs */
 };
 
 /* A way in which a process can differ. Variables are "NAME=VALUE". */
@@ -49,19 +56,26 @@ struct variant {
     const char *name;
     const char *variables[4];
     const char *flags[4];
+    doctor_change *change; /* not NULL: the variant is only for programs */
 };
 
 static const struct variant variants[] = {
-    {"baseline", {NULL}, {NULL}},
-    {"address randomization on, other heap addresses", {"SQUALL_KEEP_ASLR=1"}, {"--heap-slot=9"}},
-    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}},
-    {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, {"--heap-fill=170"}},
+    {.name = "baseline"},
+    {"address randomization on, other heap addresses", {"SQUALL_KEEP_ASLR=1"}, {"--heap-slot=9"}, NULL},
+    {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}, NULL},
+    {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, {"--heap-fill=170"}, NULL},
     {"different time zone, locale and HOME",
      {"TZ=Asia/Kathmandu", "LC_ALL=tr_TR.UTF-8", "HOME=/nonexistent"},
-     {NULL}},
+     {NULL},
+     NULL},
     {"CPU without FMA and AVX2",
      {"GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2,-AVX2_Usable,-FMA_Usable"},
-     {NULL}},
+     {NULL},
+     NULL},
+    {"another working directory", .change = doctor_change_directory},
+    {"the scenario's directory on tmpfs", .change = doctor_change_file_system},
+    {"another user", .change = doctor_change_user},
+    {"a larger squall-node.so", .change = doctor_change_library},
 };
 
 static error_t parse(int key, char *argument, struct argp_state *state)
@@ -89,15 +103,27 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
+/* In the child. A change that is not possible is reported on the child's own output. */
+static void change_host(const struct variant *variant, struct doctor_host *host)
+{
+    const char *obstacle = variant->change(host);
+    if (obstacle != NULL) {
+        printf("%s", obstacle);
+        fflush(stdout);
+        _exit(NOT_VARIED);
+    }
+}
+
 /* Runs this program with `words`; its output goes to the file `output`, its complaints to stderr
  * unless it `is_silent`. Returns the exit status, or -1. */
-static int run_self(const char *const *words, const char *const *variables, const char *output,
-                    bool is_silent)
+static int run_self(const struct arguments *arguments, const char *const *words,
+                    const struct variant *variant, const char *output, bool is_silent)
 {
+    struct doctor_host host = arguments->host;
     fflush(stdout);
     pid_t pid = fork();
     if (pid == 0) {
-        for (; variables != NULL && *variables != NULL; variables++) {
+        for (const char *const *variables = variant->variables; *variables != NULL; variables++) {
             char *copy = strdup(*variables);
             ASSERT(copy != NULL);
             putenv(copy);
@@ -107,7 +133,11 @@ static int run_self(const char *const *words, const char *const *variables, cons
         if (is_silent) {
             dup2(nowhere, STDERR_FILENO);
         }
-        execv("/proc/self/exe", (char *const *)(uintptr_t)words);
+        if (variant->change != NULL) {
+            change_host(variant, &host);
+        }
+        execv(variant->change != NULL ? host.program : "/proc/self/exe",
+              (char *const *)(uintptr_t)words);
         _exit(127);
     }
     int status = 0;
@@ -133,10 +163,34 @@ static uint32_t add_settings(const struct arguments *arguments, const char **wor
     return count;
 }
 
-static int record_variant(const struct arguments *arguments, const struct variant *variant,
-                          const char *path)
+static const char *scenario_for(const struct arguments *arguments, const struct variant *variant)
 {
-    const char *words[128] = {"squall",       "replay", arguments->scenario, "--out",
+    return variant->change != NULL ? arguments->host.scenario : arguments->scenario;
+}
+
+static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *place)
+{
+    (void)status, (void)type, (void)place;
+    remove(path);
+    return 0;
+}
+
+static void remove_folder(const char *folder)
+{
+    nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+}
+
+/* Gives the next replay an empty directory. */
+static void renew_directory(const struct arguments *arguments)
+{
+    remove_folder(arguments->host.directory);
+    mkdir(arguments->host.directory, 0700);
+}
+
+static int record_variant(const struct arguments *arguments, const struct variant *variant,
+                          const char *path, const char *output)
+{
+    const char *words[128] = {"squall",       "replay", scenario_for(arguments, variant), "--out",
                               "/nonexistent", "--seed", arguments->seed};
     uint32_t count = 7;
     words[count++] = "--record";
@@ -146,7 +200,7 @@ static int record_variant(const struct arguments *arguments, const struct varian
         words[count++] = variant->flags[i];
     }
     words[count] = NULL;
-    return run_self(words, variant->variables, NOWHERE, variant != variants);
+    return run_self(arguments, words, variant, output, variant != variants);
 }
 
 static void show_record(const char *whose, const struct trace_record *record, bool is_there)
@@ -183,15 +237,17 @@ static void show_call(const struct arguments *arguments, const struct variant *v
     char lines[2][512];
     FILE *files[2];
     for (uint32_t i = 0; i < 2; i++) {
-        const char *words[128] = {"squall",       "replay", arguments->scenario, "--out",
-                                  "/nonexistent", "--seed", arguments->seed,     "--log=all"};
+        const char *words[128] = {"squall", "replay",        scenario_for(arguments, sides[i]),
+                                  "--out",  "/nonexistent",  "--log=all",
+                                  "--seed", arguments->seed};
         uint32_t count = add_settings(arguments, words, 8);
         for (uint32_t k = 0; sides[i]->flags[k] != NULL; k++) {
             words[count++] = sides[i]->flags[k];
         }
         words[count] = NULL;
         snprintf(paths[i], sizeof(paths[i]), "%s/calls%u", folder, i);
-        run_self(words, sides[i]->variables, paths[i], true);
+        renew_directory(arguments);
+        run_self(arguments, words, sides[i], paths[i], true);
         files[i] = fopen(paths[i], "r");
     }
     while (files[0] != NULL && files[1] != NULL && fgets(lines[0], sizeof(lines[0]), files[0]) &&
@@ -267,7 +323,7 @@ static int compare_jobs(const struct arguments *arguments, const char *folder)
                                   "--quiet", "--seed", "1..8",
                                   jobs[i],   "--out",  out};
         words[add_settings(arguments, words, 9)] = NULL;
-        int status = run_self(words, NULL, NOWHERE, true);
+        int status = run_self(arguments, words, variants, NOWHERE, true);
         struct err err = {0};
         if (status < 0 || status == EXIT_USAGE || status == EXIT_INTERNAL ||
             !digest_of(out, digests[i], &err)) {
@@ -281,15 +337,40 @@ static int compare_jobs(const struct arguments *arguments, const char *folder)
     return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
 }
 
-static int examine(const struct arguments *arguments, const char *folder)
+/* `output` holds the reason if the status is NOT_VARIED. */
+static void show_not_varied(const struct variant *variant, int status, const char *output)
 {
+    char reason[256] = "squall cannot load the scenario after this change";
+    FILE *file = status == NOT_VARIED ? fopen(output, "r") : NULL;
+    if (file != NULL) {
+        reason[fread(reason, 1, sizeof(reason) - 1, file)] = '\0';
+        fclose(file);
+    }
+    printf("  %-50s not varied: %s\n", variant->name, reason);
+}
+
+static int examine(const struct arguments *arguments, const char *folder, uint32_t *not_varied)
+{
+    char output[4100];
+    snprintf(output, sizeof(output), "%s/output", folder);
     int status = EXIT_HELD;
     char base[4100];
     snprintf(base, sizeof(base), "%s/0", folder);
     for (uint32_t i = 0; i < ARRAY_COUNT(variants); i++) {
         char path[4100];
-        snprintf(path, sizeof(path), "%s/%u", folder, i);
-        int one = record_variant(arguments, &variants[i], path);
+        const bool changes_host = variants[i].change != NULL;
+        if (changes_host && arguments->host.scenario == NULL) {
+            continue;
+        }
+        snprintf(path, sizeof(path), "%s/%u", i == 0 ? folder : arguments->host.directory, i);
+        renew_directory(arguments);
+        chmod(folder, variants[i].change == doctor_change_user ? 0711 : 0700);
+        int one = record_variant(arguments, &variants[i], path, output);
+        if (changes_host && (one == NOT_VARIED || one == EXIT_USAGE)) {
+            show_not_varied(&variants[i], one, output);
+            ++*not_varied;
+            continue;
+        }
         if (one == EXIT_USAGE) {
             return one;
         }
@@ -307,24 +388,29 @@ static int examine(const struct arguments *arguments, const char *folder)
                 show_call(arguments, &variants[i], folder);
             }
         }
-        if (i > 0) {
-            unlink(path);
-        }
     }
     return exit_worse(status, compare_jobs(arguments, folder));
 }
 
-static void remove_folder(const char *folder)
+/* Fills arguments->host if the scenario has programs. Returns the status of opening it. */
+static int find_programs(struct arguments *arguments)
 {
-    static const char *const files[] = {"j1/results.sqlite", "j4/results.sqlite", "j1", "j4", "0"};
-    for (uint32_t i = 0; i < ARRAY_COUNT(files); i++) {
-        char path[4200];
-        snprintf(path, sizeof(path), "%s/%s", folder, files[i]);
-        if (unlink(path) != 0) {
-            rmdir(path);
-        }
+    static char path[PATH_MAX];
+    char room[PATH_MAX];
+    struct opened opened;
+    const struct plan_options settings = {.sets = arguments->sets,
+                                          .set_count = arguments->set_count};
+    const int status = open_plan(&opened, arguments->scenario, &settings);
+    if (status != EXIT_HELD) {
+        return status;
     }
-    rmdir(folder);
+    const char *file = find_scenario(arguments->scenario, room, sizeof(room));
+    if (catalog_runs_programs(&opened.plan.cells[0].spec) && file != NULL &&
+        realpath("/proc/self/exe", arguments->host.program) != NULL) {
+        arguments->host.scenario = realpath(file, path);
+    }
+    close_plan(&opened);
+    return EXIT_HELD;
 }
 
 int cmd_doctor(int argc, char **argv)
@@ -335,6 +421,9 @@ int cmd_doctor(int argc, char **argv)
     if (are_only_results(arguments.scenario)) { /* replay takes them, and the rest does not */
         fprintf(stderr, "squall: '%s' holds results; pass the scenario file instead\n",
                 arguments.scenario);
+        return EXIT_USAGE;
+    }
+    if (catalog_allows_programs() && find_programs(&arguments) != EXIT_HELD) {
         return EXIT_USAGE;
     }
     const char *temporary = getenv("TMPDIR");
@@ -348,9 +437,18 @@ int cmd_doctor(int argc, char **argv)
         return fail(&err);
     }
     printf("%s, seed %s\n", arguments.scenario, arguments.seed);
-    int status = examine(&arguments, folder);
+    char absolute[PATH_MAX];
+    char directory[4064];
+    snprintf(directory, sizeof(directory), "%.4000s/variant",
+             realpath(folder, absolute) != NULL ? absolute : folder);
+    arguments.host.directory = directory;
+    uint32_t not_varied = 0;
+    int status = examine(&arguments, folder, &not_varied);
     remove_folder(folder);
-    if (status == EXIT_HELD) {
+    if (status == EXIT_HELD && not_varied > 0) {
+        printf("deterministic: all replays are identical, but %u %s not possible here\n",
+               not_varied, not_varied == 1 ? "variation was" : "variations were");
+    } else if (status == EXIT_HELD) {
         printf("deterministic: all replays are identical\n");
     } else if (status == EXIT_NONDETERMINISM) {
         printf("NONDETERMINISM (exit 4)\n");
