@@ -141,7 +141,7 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash)
     add(&libraries, path);
     for (uint32_t i = 0; i < libraries.count; i++) {
         const char *name = libraries.paths[i];
-        const int file = open(name, O_RDONLY | O_CLOEXEC);
+        const int file = open(name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
         struct stat status = {.st_size = 0};
         if (file < 0 || fstat(file, &status) != 0 || status.st_size == 0) {
             close(file);
