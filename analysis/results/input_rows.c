@@ -172,8 +172,15 @@ static const char conflicts_sql[] =
     "USING(kind, path) WHERE x.set_id=a.set_id AND y.set_id=b.set_id AND x.state<>y.state);"
     "INSERT INTO temp.outdated SELECT there FROM temp.conflict WHERE is_older";
 
-bool input_rows_merge(struct results *results, struct err *err)
+static const char other_cpus_sql[] =
+    "SELECT count(*) FROM temp.conflict JOIN main.run_input a ON a.run_id=here JOIN "
+    "other.run_input b ON b.run_id=there JOIN main.input x ON x.set_id=a.set_id JOIN other.input y "
+    "ON y.set_id=b.set_id AND y.path=x.path WHERE x.path='" INPUT_CPU_FEATURES
+    "' AND x.state<>y.state";
+
+bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct err *err)
 {
+    int64_t count = 0;
     int64_t has_table = 0;
     if (!store_execute(results,
                        "CREATE TEMP TABLE IF NOT EXISTS conflict(cell_id, here, there, is_older);"
@@ -187,7 +194,9 @@ bool input_rows_merge(struct results *results, struct err *err)
     if (has_table == 0) {
         return true;
     }
-    bool is_fine = store_execute(results, conflicts_sql, "write", err);
+    bool is_fine = store_execute(results, conflicts_sql, "write", err) &&
+                   store_integer(results, other_cpus_sql, &count, err);
+    *of_other_cpus = (uint64_t)count;
     for (int64_t cell_id = 0; is_fine;) {
         char sql[128];
         (void)snprintf(sql, sizeof(sql),

@@ -8,6 +8,9 @@
 #include "analysis/result.h"
 #include "analysis/results/results.h"
 
+/* The path of the input whose state is the set of the host's CPU features. */
+#define INPUT_CPU_FEATURES "/proc/cpuinfo"
+
 struct input_test {
     bool (*has_changed)(void *context, const struct result_input *input);
     void *context;
@@ -24,7 +27,8 @@ bool input_rows_drop(struct results *results, int64_t cell_id, const struct inpu
                      bool needs_inputs, uint64_t *dropped, struct err *err);
 /* Copies the sets of the attached file `other`, before its runs are merged. If both files have a
  * run, and its digests differ because an input does, only the later run is kept: the earlier one
- * is deleted here, or listed in temp.outdated if it is the other file's. */
-bool input_rows_merge(struct results *results, struct err *err);
+ * is deleted here, or listed in temp.outdated if it is the other file's.
+ * `of_other_cpus` gets the number of those runs whose CPU features differ. */
+bool input_rows_merge(struct results *results, uint64_t *of_other_cpus, struct err *err);
 
 #endif

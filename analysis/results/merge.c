@@ -273,7 +273,8 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
     int64_t added = 0;
     int64_t there = 0;
     if (!store_begin(results, err) || !store_execute(results, plan_sql, "write", err) ||
-        !input_rows_merge(results, err) || !find_strange(results, merge, err) ||
+        !input_rows_merge(results, &merge->of_other_cpus, err) ||
+        !find_strange(results, merge, err) ||
         !store_execute(results, ids_sql, "write", err) ||
         !store_integer(results, "SELECT total(is_new) FROM temp.id", &added, err) ||
         !store_integer(results, "SELECT total(NOT is_new) FROM temp.id", &there, err) ||

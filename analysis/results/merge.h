@@ -18,6 +18,7 @@ struct merge {
     const void *context;
     uint64_t added;
     uint64_t known; /* runs that were already present */
+    uint64_t of_other_cpus; /* runs of both files that differ, as their CPU features do */
 };
 
 /* Adds the runs of a file's newest campaign: all of them, or none on failure. A campaign with

@@ -234,6 +234,7 @@ static bool add_file(struct shard_merge *joining, struct results *results, struc
     }
     joining->added += merge->added;
     joining->known += merge->known;
+    joining->of_other_cpus += merge->of_other_cpus;
     return true;
 }
 

@@ -14,6 +14,7 @@
 struct shard_merge {
     uint64_t added;   /* runs */
     uint64_t known;   /* runs that were already present */
+    uint64_t of_other_cpus; /* as in struct merge */
     uint64_t dropped; /* surplus runs: a gate has decided, or estimates are precise enough */
     uint64_t asked;
     uint64_t missing;

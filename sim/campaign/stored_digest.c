@@ -141,6 +141,11 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     is_fine = is_fine &&
               (!stored->is_ours || inputs_have_changed(results, search.run_id, &is_stale, err));
     stored->is_ours = stored->is_ours && !is_stale;
+    if (is_fine && stored->hex[0] != '\0') {
+        text_clear(&settings);
+        is_fine = inputs_compare_cpu_features(results, search.run_id, &settings, err);
+        (void)snprintf(stored->other_cpu, sizeof(stored->other_cpu), "%s", text_of(&settings));
+    }
     text_release(&settings);
     text_release(&sql);
     return is_fine;

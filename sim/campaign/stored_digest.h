@@ -21,6 +21,8 @@ struct stored_digest {
     char hex[17]; /* "": the file has none */
     /* stored by this build of squall from the same code under test, so it must match */
     bool is_ours;
+    /* How this CPU differs from that of the stored run, which is then not ours; "": it does not. */
+    char other_cpu[512];
 };
 
 bool stored_digest_find(struct results *results, const struct stored_question *question,

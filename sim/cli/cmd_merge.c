@@ -124,6 +124,12 @@ static void print(const struct arguments *arguments, const struct shard_merge *j
     if (joining->dropped > 0 && !arguments->is_quiet) {
         printf("  %llu were not needed and were omitted\n", (unsigned long long)joining->dropped);
     }
+    if (joining->of_other_cpus > 0) {
+        printf("  CPU features differ between the machines, and %llu %s different digests; the "
+               "later run was kept\n",
+               (unsigned long long)joining->of_other_cpus,
+               joining->of_other_cpus == 1 ? "run has" : "runs have");
+    }
     if (joining->missing > 0) {
         printf("  %llu of %llu runs are missing\n%s", (unsigned long long)joining->missing,
                (unsigned long long)joining->asked, text_of(&joining->absent));

@@ -84,6 +84,12 @@ static int judge_stored(const char *hex, const struct stored_digest *stored, con
     if (stored->hex[0] == '\0') {
         return EXIT_HELD;
     }
+    if (stored->other_cpu[0] != '\0' && strcmp(hex, stored->hex) != 0) {
+        printf("  CPU features differ from those of the stored run, which has the digest %s: %s\n"
+               "  to repeat that run, replay it on a machine with the same CPU features\n",
+               stored->hex, stored->other_cpu);
+        return EXIT_HELD;
+    }
     if (!stored->is_ours && strcmp(hex, stored->hex) != 0) {
         printf("  the stored run used different code and has the digest %s\n", stored->hex);
         if (command != NULL) { /* earlier versions stored some sweeps with wrong defaults */

@@ -10,6 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/code_hash.h"
+#include "sim/worker/cpu_features.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -167,16 +168,38 @@ void inputs_finish(struct inputs *inputs, struct run_result *result)
     vec_release(&sorted);
 }
 
+void inputs_add_cpu_features(struct run_result *result)
+{
+    result_add_input(
+        result, &(struct result_input){SQ_INPUT_FILE, cpu_features_of_host(), INPUT_CPU_FEATURES});
+}
+
 /* ---------------------------------------------------------------------------------- stored runs */
 
 struct comparison {
     struct map hashes;
     struct text changed; /* the first path that has changed */
+    struct text other_cpu;
 };
+
+/* `context` is a text, which gets the first difference. */
+static bool has_other_cpu(void *context, const struct result_input *input)
+{
+    struct text *difference = context;
+    const bool differs =
+        strcmp(input->path, INPUT_CPU_FEATURES) == 0 && input->state != cpu_features_of_host();
+    if (differs && difference->length == 0) {
+        cpu_features_describe(input->state, difference);
+    }
+    return differs;
+}
 
 static bool has_changed(void *context, const struct result_input *input)
 {
     struct comparison *comparison = context;
+    if (strcmp(input->path, INPUT_CPU_FEATURES) == 0) {
+        return has_other_cpu(&comparison->other_cpu, input);
+    }
     const bool is_same =
         inputs_state(&comparison->hashes, input->kind, input->path, NULL) == input->state;
     if (!is_same && comparison->changed.length == 0) {
@@ -193,6 +216,7 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
     bool is_fine = true;
     map_init(&comparison.hashes);
     text_init(&comparison.changed);
+    text_init(&comparison.other_cpu);
     const struct input_test test = {has_changed, &comparison};
     for (uint32_t i = 0; i < plan->cell_count && is_fine; i++) {
         uint64_t dropped = 0;
@@ -202,11 +226,17 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
         }
         total += dropped;
     }
-    if (is_fine && comparison.changed.length > 0) {
+    if (is_fine && comparison.other_cpu.length > 0) {
+        (void)fprintf(stderr,
+                      "squall: CPU features differ (%s); rerunning %" PRIu64 " stored %s of '%s'\n",
+                      text_of(&comparison.other_cpu), total, total == 1 ? "run" : "runs",
+                      plan->name);
+    } else if (is_fine && comparison.changed.length > 0) {
         (void)fprintf(stderr, "squall: '%s' has changed; rerunning %" PRIu64 " stored %s of '%s'\n",
                       text_of(&comparison.changed), total, total == 1 ? "run" : "runs", plan->name);
     }
     text_release(&comparison.changed);
+    text_release(&comparison.other_cpu);
     map_release(&comparison.hashes);
     return is_fine;
 }
@@ -217,9 +247,19 @@ bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_cha
     struct comparison comparison;
     map_init(&comparison.hashes);
     text_init(&comparison.changed);
+    text_init(&comparison.other_cpu);
     const bool is_fine = input_rows_test(
         results, run_id, &(struct input_test){has_changed, &comparison}, have_changed, err);
     text_release(&comparison.changed);
+    text_release(&comparison.other_cpu);
     map_release(&comparison.hashes);
     return is_fine;
+}
+
+bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct text *difference,
+                                 struct err *err)
+{
+    bool differs = false;
+    return input_rows_test(results, run_id, &(struct input_test){has_other_cpu, difference},
+                           &differs, err);
 }

@@ -8,6 +8,7 @@
 #include "analysis/result.h"
 #include "analysis/results/results.h"
 #include "sim/base/map.h"
+#include "sim/base/text.h"
 #include "sim/input/plan.h"
 
 #include <time.h>
@@ -32,6 +33,8 @@ void inputs_begin(struct inputs *inputs);
 void inputs_add(struct inputs *inputs, const struct vec *paths);
 /* Fills result->inputs. A file that changed during the run gets a state that never matches. */
 void inputs_finish(struct inputs *inputs, struct run_result *result);
+/* Adds the host's CPU features (cpu_features.h) to result->inputs. */
+void inputs_add_cpu_features(struct run_result *result);
 
 /* Deletes the stored runs of the plan whose inputs have changed, and says so on stderr. `found`:
  * the plan's cells in the results file. */
@@ -40,5 +43,9 @@ bool inputs_drop_stale(struct results *results, const struct plan *plan,
 /* Has an input of this stored run changed? */
 bool inputs_have_changed(struct results *results, int64_t run_id, bool *have_changed,
                          struct err *err);
+/* Describes how this CPU differs from that of a stored run. It appends nothing if they are equal,
+ * or if the run has no CPU features. */
+bool inputs_compare_cpu_features(struct results *results, int64_t run_id, struct text *difference,
+                                 struct err *err);
 
 #endif

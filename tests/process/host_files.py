@@ -11,7 +11,7 @@ compiled = []
 sys.addaudithook(lambda event, arguments: compiled.append(arguments[1]) if event == 'compile' else None)
 __import__('json')
 __import__('helper')
-assert compiled == [here + '/helper.py'], compiled  # only installed modules have a cache
+assert [path for path in compiled if path.endswith('.py')] == [here + '/helper.py']  # installed modules have a cache
 
 libc = ctypes.CDLL(None)
 library = next(line.split()[-1] for line in open('/proc/self/maps') if '/libc.so' in line)

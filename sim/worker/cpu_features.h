@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The features of the host's CPU. Programs read them with an instruction that squall cannot
+ * intercept, and choose code by them: Go orders its maps differently without AES. They are
+ * therefore an input (inputs.h) of every run with programs. */
+#ifndef SQUALL_WORKER_CPU_FEATURES_H
+#define SQUALL_WORKER_CPU_FEATURES_H
+
+#include "sim/base/text.h"
+
+#include <stdint.h>
+
+/* A set, with one bit for each feature. */
+uint64_t cpu_features_of_host(void);
+/* Appends how the host differs from a stored set: "this CPU lacks aes, avx2 and adds sha_ni". */
+void cpu_features_describe(uint64_t stored, struct text *text);
+
+#endif
