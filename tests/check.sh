@@ -138,8 +138,8 @@ for suite in "$@"; do
     extra)
         build_release planted build/release/bench
         step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 all build/debug/unit build/debug/fuzz
-        step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 build/clang/release/squall
-        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 build/plain/squall
+        step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 all
+        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 all
         in_parallel extra_first extra_second
         ;;
     *) step "unknown suite '$suite'" false ;;

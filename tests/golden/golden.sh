@@ -11,10 +11,23 @@ header=sim/core/engine.h
 action=$1
 shift
 
-# digest SQUALL SCENARIO SEED UNTIL: prints it.
+# The scenario with programs runs next to a build of program.c. Its digests must not depend on the compiler's choices.
+programs=tests/golden/programs.yaml
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+for level in O2 O0; do
+    mkdir "$work/$level" && cp "$programs" "$work/$level/" &&
+        ${CC:-cc} "-$level" -D_GNU_SOURCE -ffreestanding -fno-stack-protector -nostdlib -static \
+            -o "$work/$level/program" tests/golden/program.c || exit 2
+done
+
+# digest SQUALL SCENARIO SEED UNTIL [LEVEL]: prints it.
 digest()
 {
-    "$1" replay "$2" --out /nonexistent --seed "$3" --until "$4" 2>/dev/null | sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p'
+    path=$2
+    [ "$path" != "$programs" ] || path=$work/${5:-O2}/programs.yaml
+    "$1" replay "$path" --allow-processes --out /nonexistent --seed "$3" --until "$4" 2>/dev/null |
+        sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p'
 }
 
 hash_of()
@@ -76,7 +89,7 @@ while read -r scenario seed until golden; do
         expect "$golden" "$(digest "$squall" "$scenario" "$seed" "$until")" "$squall $scenario seed $seed"
     done
     export GLIBC_TUNABLES=glibc.cpu.hwcaps=-FMA,-AVX2
-    expect "$golden" "$(digest "$1" "$scenario" "$seed" "$until")" "$1 $scenario seed $seed without FMA"
+    expect "$golden" "$(digest "$1" "$scenario" "$seed" "$until" O0)" "$1 $scenario seed $seed without FMA"
     unset GLIBC_TUNABLES
 done <"$file"
 echo "$passed passed, $failed failed"
