@@ -70,6 +70,8 @@ def proc():
     assert os.cpu_count() == len(os.sched_getaffinity(0)) == read('/proc/cpuinfo').count('processor') == cpus
     assert sum(name[3:].isdigit() for name in os.listdir('/sys/devices/system/cpu')) == cpus
     assert len(read('/proc/self/stat').split()) == 52
+    signal.pthread_sigmask(signal.SIG_SETMASK, [signal.SIGUSR1])
+    assert 'SigBlk:\t0000000000000200\nSigIgn:\t0000000001001000\n' in read('/proc/self/status')  # Python's own
     with open('/proc/uptime', 'rb', buffering=0) as file:
         before = float(file.read().split()[0])
         time.sleep(0.25)
