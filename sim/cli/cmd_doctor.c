@@ -61,7 +61,10 @@ struct variant {
 
 static const struct variant variants[] = {
     {.name = "baseline"},
-    {"address randomization on, other heap addresses", {"SQUALL_KEEP_ASLR=1"}, {"--heap-slot=9"}, NULL},
+    {"address randomization on, other heap addresses",
+     {"SQUALL_KEEP_ASLR=1"},
+     {"--heap-slot=9"},
+     NULL},
     {"node memory filled with 0x00", {"MALLOC_PERTURB_=0"}, {"--heap-fill=0"}, NULL},
     {"node memory filled with 0xaa", {"MALLOC_PERTURB_=170"}, {"--heap-fill=170"}, NULL},
     {"different time zone, locale and HOME",

@@ -35,7 +35,7 @@ sed -n 's/^  \(.*[^ ]\)  *not varied: /not run: doctor with \1: /p' "$log"
 expect 0 '!another user' -- squall doctor tiny.yaml --allow-processes
 
 # squall passes a host file's permission bits, but the host decides who may read it.
-sed 's|\[python3.*\]|[sh, -c, "read -r x <$0; sleep 100", ./secret]|' app/host.yaml >app/secret.yaml
+sed 's|\[python3.*\]|[sh, -c, "read -r x <'"\$0"'; sleep 100", ./secret]|' app/host.yaml >app/secret.yaml
 echo secret >app/secret
 chmod 600 app/secret
 if [ "$is_other_user" -eq 1 ]; then
@@ -47,7 +47,7 @@ fi
 # The copy on tmpfs leaves out FIFOs.
 if [ "$is_on_tmpfs" -eq 1 ]; then
     mkfifo app/fifo
-    sed 's|\[python3.*\]|[sh, -c, "[ -p $0 ] \&\& sleep 100", ./fifo]|' app/host.yaml >app/fifo.yaml
+    sed 's|\[python3.*\]|[sh, -c, "[ -p '"\$0"' ] \&\& sleep 100", ./fifo]|' app/host.yaml >app/fifo.yaml
     expect 4 'on tmpfs +DIFFERS' -- squall doctor app/fifo.yaml --allow-processes
     holds 'the mount is private' [ -p app/fifo ]
 fi

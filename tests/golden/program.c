@@ -104,8 +104,7 @@ static void test_threads(void)
     }
     CALL(SYS_pipe, ARG(ends));
     const long child = CALL(SYS_fork, 0);
-    while (child == 0) {
-        CALL(SYS_write, ends[1], ARG("child"), 5);
+    while (child == 0 && CALL(SYS_write, ends[1], ARG("child"), 5) > 0) {
     }
     keep(buffer, CALL(SYS_read, ends[0], ARG(buffer), sizeof(buffer)));
     CALL(SYS_kill, child, SIGTERM);

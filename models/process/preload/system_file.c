@@ -202,7 +202,7 @@ static long redirect(struct path *path, const struct entry *entry)
 /* Returns 0, -errno or SYSTEM_NOT_MINE. The length of the entry is 0 if no row has the path. */
 static long look_up(struct path *path, struct entry *entry)
 {
-    char name[NAME_SIZE];
+    char name[NAME_SIZE] = "";
     simplify(path->text, name);
     if (strcmp(name, "/dev/fd") == 0) {
         stpcpy(name, "/proc/self/fd");
