@@ -169,6 +169,13 @@ static int check_digest(const struct failure *failure, const char *path, uint64_
     if (strcmp(hex, stored.hex) == 0) {
         return EXIT_HELD;
     }
+    if (stored.other_cpu[0] != '\0') {
+        fprintf(stderr,
+                "squall: CPU features differ from those of the stored run (%s); this history is "
+                "from this machine\n",
+                stored.other_cpu);
+        return EXIT_HELD;
+    }
     if (!stored.is_ours) {
         fprintf(
             stderr,
