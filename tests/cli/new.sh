@@ -41,8 +41,11 @@ for template in $(squall new | awk '$1 == "squall" {print $3}'); do
         continue
     fi
     expect 0 ': valid' '!warning' -- squall check "listed-$template.yaml" --allow-processes
-    for script in $(grep -v '^ *#' "listed-$template.yaml" | grep -o '[[ ]\./[[:alnum:]_.-]*' | cut -c4-); do
-        holds "$template comes with $script" cmp "$script" "$root/scenarios/servers/$script"
+    for source in "$root"/scenarios/servers/*; do
+        script=$(basename "$source")
+        if grep -qF "./$script" "listed-$template.yaml"; then
+            holds "$template comes with $script" cmp "$script" "$source"
+        fi
     done
 done
 mkdir recipe

@@ -167,7 +167,7 @@ static void note_error(struct process *process, const char *error, const char *t
     size_t size = 0;
     for (const char *at = error; *at != '\0' && size + 1 < sizeof(kind);) {
         const size_t digits = memchr(kind, ' ', size) != NULL ? strspn(at, "0123456789") : 0;
-        kind[size++] = digits > 0 ? (char)'N' : *at;
+        kind[size++] = *(digits > 0 ? "N" : at);
         at += digits > 0 ? digits : 1;
     }
     kind[size] = '\0';
@@ -266,6 +266,7 @@ static void read_line(struct process *process, struct copy *copy)
         reject_line(process, copy, wrong);
         return;
     }
+    SHM_ASSERT(job != NULL);
     const enum sq_status status =
         json_is(type, "ok") ? SQ_OK : read_failure(process, copy, json_is(type, "fail"));
     process->env->trace->always(process->env, true, "process.replies", NULL);
