@@ -10,6 +10,7 @@
 #include "sim/input/build_coordination.h"
 #include "sim/input/language.h"
 #include "sim/input/no_effect.h"
+#include "sim/spec/client_group.h"
 #include "sim/spec/model.h"
 
 #include <inttypes.h>
@@ -644,8 +645,11 @@ static void check_steps(struct build *build, struct view view, const struct spec
     const struct sq_model *model =
         group < build->spec->group_count ? build->spec->groups[group].model : NULL;
     /* Version 0: it is not there, and old results are only read again. */
-    const uint32_t missing =
+    uint32_t missing =
         model == NULL || model->abi_version == 0 ? 0 : spec_load_steps(load) & ~spec_steps(model);
+    if (missing != 0 && spec_is_client_group(&build->spec->groups[group])) {
+        missing &= ~(UINT32_C(1) << SQ_STEP_SCAN); /* no other protocol of programs has scans */
+    }
     const char *names = "";
     for (uint32_t i = 0; i < ARRAY_COUNT(steps); i++) {
         if ((missing & steps[i].bit) != 0) {

@@ -56,6 +56,9 @@ members sound-by-type
 text sound-by-type
 mixed linearizable
 END
+scans='register, recordCount: 4, readProportion: 0%, updateProportion: 50%, scanProportion: 50%'
+expect 0 ' 100.0+% ' -- workload "$scans" strict-serializable pass
+expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
 # Outcomes. The operation has always taken effect.

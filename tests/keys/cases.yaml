@@ -683,6 +683,9 @@ contexts:
   - {keys: model.process.ready, values: [{command: sleep 1}]}
   - {keys: model.process.readyTimeout, with: {system.options.ready: {command: sleep 1}}, values: [100ms]}
   - {keys: model.process.topology, switch: {system.options.workload: broadcast}}
+  - keys: "model.process.{copies,stuckTimeout}"
+    with: {system.options: {command: [sh, -c, "while read -r line; do :; done"], protocol: client}}
+  - {keys: model.process.stuckTimeout, values: [50ms]}
   - {keys: model.process.tell, values: [[PING]]}
   - {keys: model.process.services, values: [store]}
   - keys: model.process.roles

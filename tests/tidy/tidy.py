@@ -148,8 +148,8 @@ def check_protocols(texts):
     protocols = re.findall(r'^PROTOCOL\((\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
     if not protocols:
         yield f'{PROTOCOLS}: no protocol found'
-    # "none" is also an ordinary word, and redis-server is a program.
-    words = '|'.join('protocol_none' if word == 'none' else word for word in protocols)
+    # "none" and "client" are also ordinary words, and redis-server is a program.
+    words = '|'.join(f'protocol_{word}' if word in ('none', 'client') else word for word in protocols)
     named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h|protocols\.def)\w+\.h', re.I)
     for name, text in texts.items():
         if name.startswith('models/process/') and not name.startswith(os.path.dirname(PROTOCOLS)):
