@@ -629,6 +629,9 @@ static long receive_stream(struct shm_socket *socket, struct socket_call *call)
         }
         if (done >= target || (call->io.size == 0 && page != 0) ||
             (done > 0 && (socket->is_ended || error != 0))) {
+            if (done > 0 && done < target) {
+                socket_take_error(socket); /* Linux drops it after a partial receive */
+            }
             break;
         }
         if (socket->is_ended || error != 0) {
