@@ -151,6 +151,8 @@ server()
 }
 expect 0 '100\.0000%' -- server 100% '+OK|'
 expect 0 '100\.0000%' -- server 0% "\$-1|"
+expect 0 '100\.0000%' 'does not report its role' -- server 0% "\$-1|\$-1|" --set system.options.reads=primary
+expect 1 'process.replies: .*ROLE must return' -- server 0% "*1|:1|\$-1|" --set system.options.reads=primary
 expect 1 'process.replies: .*SET must return \+OK. Reply \(not RESP\): ERROR\\r\\n' '!100\.0000%' -- server 100% 'ERROR|'
 for reply in '+QUEUED|' ':1|' '|' 'no line end'; do
     expect 1 'process.replies: .*SET must return' -- server 100% "$reply"

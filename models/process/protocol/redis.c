@@ -624,6 +624,13 @@ static enum sq_status check_answer(struct process *process, const struct awaited
     if (answered->kind == '-') {
         return status_of(answered);
     }
+    /* A minimal server may take any command that it does not know for a GET. */
+    if (awaited->expected == EXPECT_ROLE && answered->kind != '*' && answered->kind != 0) {
+        env->trace->note(env, SQ_NOTE_SERVER_ERROR, "ROLE",
+                         "the server does not report its role, so it serves all reads; "
+                         "set `reads: any` to omit ROLE");
+        return SQ_OK;
+    }
     if (!fits(awaited, answered, words)) {
         report_mismatch(env, awaited, answered);
         return SQ_E_CRASH; /* outcome unknown */
