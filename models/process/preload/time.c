@@ -11,6 +11,11 @@
 #define CPU_CLOCK_THREAD 4
 #define CPU_CLOCK_FILE   3
 
+/* A short sleep ends late by Linux's default timer slack. Go's runtime sleeps for 20 us at a time
+ * whenever it has work, and would otherwise wake three times as often as it does on Linux. */
+#define SHORT_SLEEP_NS 100000
+#define SLACK_NS       50000
+
 static enum clock_kind read_cpu_clock(int clock, int64_t *ns)
 {
     const int id = ~(clock >> CPU_CLOCK_BITS);
@@ -114,7 +119,8 @@ long sys_clock_nanosleep(const long *arg)
         scheduler_yield();
         return 0;
     }
-    if (scheduler_sleep(until_ns) == 0 || until_ns <= shm->now_ns) {
+    const int64_t slack_ns = until_ns - shm->now_ns < SHORT_SLEEP_NS ? SLACK_NS : 0;
+    if (scheduler_sleep(until_ns + slack_ns) == 0 || until_ns <= shm->now_ns) {
         return 0;
     }
     if (!is_absolute && arg[3] != 0) {
