@@ -11,7 +11,9 @@ import (
 	"hash/crc32"
 	"net"
 	"os"
+	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -170,6 +172,15 @@ func network() string {
 	return text + " from " + connection.RemoteAddr().String()
 }
 
+// os/exec uses vfork.
+func child() string {
+	self, err := os.Executable()
+	must(err)
+	output, err := exec.Command(self, "child").Output()
+	must(err)
+	return string(output) + " of " + filepath.Base(self)
+}
+
 func serveEcho() {
 	listener, err := net.Listen("tcp", ":7000")
 	must(err)
@@ -185,6 +196,10 @@ func serveEcho() {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "child" {
+		fmt.Print("child")
+		return
+	}
 	if len(os.Args) > 1 {
 		serveEcho()
 	}
@@ -194,7 +209,7 @@ func main() {
 	}{
 		{"map", mapOrder}, {"entropy", entropy}, {"clock", clock}, {"select", selectOrder},
 		{"garbage", garbageAndThreads}, {"nil", nilPanic}, {"signal", signals}, {"loop", atomicLoop},
-		{"files", files}, {"network", network},
+		{"files", files}, {"network", network}, {"exec", child},
 	}
 	for _, each := range cases {
 		fmt.Println("ok", each.name, each.run())

@@ -1,0 +1,50 @@
+# Does my etcd cluster stay consistent through crashes and partitions?
+squall: 2
+name: etcd
+summary: etcd stays linearizable through a leader crash, a partition and a power loss
+description: >
+  Does etcd stay linearizable when its leader is killed, the next leader is partitioned, and then
+  all members lose power? Yes. This file is the recipe that the other etcd scenarios extend.
+labels: {class: replication, tier: server}
+time: {warmup: 0s, limit: 14s, window: 100ms}
+
+system:
+  model: process
+  nodes: 3  # any number
+  options:
+    protocol: etcd
+    requires: {etcd: etcd-server}
+    command: [etcd]
+    environment:  # each flag of etcd has a variable, such as ETCD_ELECTION_TIMEOUT
+      ETCD_NAME: ${{name}}
+      ETCD_DATA_DIR: data
+      ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+      ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
+      ETCD_ADVERTISE_CLIENT_URLS: http://${{name}}:2379
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: http://${{name}}:2380
+      ETCD_INITIAL_CLUSTER: ${{nodes "{name}=http://{name}:2380"}}
+    ready: {log: ready to serve client requests}
+    reads: primary  # `any` makes reads serializable
+
+network:
+  default: {latency: 500us, jitter: 200us}
+
+load:
+  # All workloads work, also `watch` and `lock`. `squall explain load.*.workload.type` has their checks.
+  clients: {rate: 20/s, workload: {type: compare-and-set, recordCount: 5}}
+
+client: {route: random, timeout: 1s, deadline: 1s, retry: {maxAttempts: 1}}
+
+faults:
+  - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 2s}
+  - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 6s, duration: 3s}
+  - {name: blackout, kind: NodeChaos, action: power-loss, mode: all, at: 11s, duration: 500ms}
+
+checks:
+  - always: {consistency: linearizable}
+  - always: {invariant: process.replies}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..10
