@@ -58,6 +58,9 @@ func clock() string {
 	time.Sleep(100 * time.Millisecond)
 	slept := time.Since(begin)
 	require(slept >= 100*time.Millisecond && slept < 102*time.Millisecond, "slept for "+slept.String())
+	short := time.Now()
+	must(syscall.Nanosleep(&syscall.Timespec{Nsec: 20000}, nil))
+	require(time.Since(short) >= 70*time.Microsecond, "a short sleep had no timer slack")
 	return begin.UTC().Format("2006-01-02T15:04")
 }
 
