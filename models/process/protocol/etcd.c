@@ -44,7 +44,7 @@ static enum sq_status status_of(struct etcd *etcd, const char *error)
     const uint64_t code =
         etcd_read_number(etcd, error, "code") | etcd_read_number(etcd, error, "grpc_code");
     etcd_expect(etcd, message != NULL && code != 0, "the error has no gRPC code and message");
-    if (etcd->problem != NULL) {
+    if (message == NULL || etcd->problem != NULL) {
         return SQ_E_CRASH;
     }
     const size_t length = json_length(message);
