@@ -51,6 +51,8 @@ expect 0 "no node matches 'db-1'; the first node is n1" -- logs --program-log=db
 expect 2 'omit it with --program-log' -- logs --trace text
 given 1 'command: [./service, "out:\e[31mlast words", "exit:3"]'
 expect 1 'n1 exited with status 3; its last output: \\x1b\[31mlast words' -- run
+given 1 'command: [sh, -c, "test -p /dev/stdout && test -p /dev/stderr && echo two pipes; exec sleep 9"]'
+expect 0 'n1 +two pipes$' -- logs
 
 # ---------------------------------------------------------------------------------------------- roles
 kill_leader='{name: kill, kind: NodeChaos, action: kill, selector: {role: leader}, at: 2s, duration: 1s}'

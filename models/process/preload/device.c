@@ -86,6 +86,15 @@ static long stat_device(struct shm_description *description, struct stat *status
     return 0;
 }
 
+/* The log and consoles look like pipes, because some programs take a character device for a
+ * terminal and color their output. */
+static long stat_pipe(struct shm_description *description, struct stat *status)
+{
+    status->st_mode |= S_IFIFO;
+    status->st_ino = fd_index(description);
+    return 0;
+}
+
 const struct fd_ops empty_ops = {
     .read = read_nothing, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
 const struct fd_ops zero_ops = {
@@ -95,11 +104,8 @@ const struct fd_ops random_device_ops = {.read = read_endless,
                                          .seek = fd_seek_nowhere,
                                          .poll = always_ready,
                                          .stat = stat_device};
-const struct fd_ops log_ops = {.read = read_nothing,
-                               .write = write_records,
-                               .seek = fd_seek_nowhere,
-                               .poll = always_ready,
-                               .stat = stat_device};
+const struct fd_ops log_ops = {
+    .read = read_nothing, .write = write_records, .poll = always_ready, .stat = stat_pipe};
 
 /* ------------------------------------------------------------------------------------- console */
 
@@ -125,13 +131,6 @@ static uint32_t poll_console(struct shm_description *description)
     return (shm_unread(socket) > 0 ? POLLIN | POLLRDNORM : 0) | (socket->is_ended ? POLLHUP : 0);
 }
 
-static long stat_console(struct shm_description *description, struct stat *status)
-{
-    status->st_mode |= S_IFIFO;
-    status->st_ino = fd_index(description);
-    return 0;
-}
-
 static long ioctl_console(struct shm_description *description, const long *arg)
 {
     if ((uint32_t)arg[1] != FIONREAD) {
@@ -154,6 +153,6 @@ static void close_console(struct shm_description *description)
 const struct fd_ops console_ops = {.read = read_console,
                                    .write = write_records,
                                    .poll = poll_console,
-                                   .stat = stat_console,
+                                   .stat = stat_pipe,
                                    .ioctl = ioctl_console,
                                    .close = close_console};
