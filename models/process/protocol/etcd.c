@@ -71,6 +71,7 @@ const char *etcd_result_of(struct etcd *etcd, const struct http_call *call, cons
 {
     const char *error = json_find(text, "error");
     const char *result = json_find(text, "result");
+    SHM_ASSERT(text != NULL);
     etcd->problem = NULL;
     if (error != NULL || call->status != 200) {
         *status = status_of(etcd, error != NULL && *error == '{' ? error : text);
