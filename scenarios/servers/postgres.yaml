@@ -47,18 +47,27 @@ system:
             echo "include '/tmp/settings.conf'" >>data/postgresql.conf
             touch data/standby.signal
         # A standby streams from whichever node is the primary, so it follows a failover.
+        # An old primary that restarts after a failover stays down.
         command:
           - sh
           - -ec
           - |
-            export primary_conninfo="host=${{others}} target_session_attrs=primary \
-              application_name=${{name}} tcp_user_timeout=300"
+            export primary_conninfo="application_name=${{name}} tcp_user_timeout=300 \
+              target_session_attrs=primary host=${{others}}"
             env | sed -n "s/^\([a-z][^=]*\)=\(.*\)/\1 = '\2'/p" >/tmp/settings.conf
-            [ ${{index}} != 1 ] || rm -f data/standby.signal
+            if [ -e data/standby.signal ]; then
+              [ ${{index}} != 1 ] || rm data/standby.signal
+            elif psql "$primary_conninfo" -c '' 2>/dev/null; then
+              echo 'fenced: another node has become the primary'
+              exec sleep infinity
+            fi
             exec postgres
         ready: {log: ready to accept connections|started streaming WAL}
         roles: {leader: ready to accept connections, follower: ready to accept read-only}
-        commands: {promote: pg_ctl promote, checkpoint: psql -c CHECKPOINT}
+        commands:
+          promote: pg_ctl promote
+          checkpoint: psql -c CHECKPOINT
+          stop-waiting: psql -c "ALTER SYSTEM SET synchronous_standby_names = ''" && pg_ctl reload
         stopSignal: SIGINT  # fast shutdown
 
     - name: app
@@ -78,8 +87,8 @@ load:
   app: {rate: 40/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
 
 faults:
-  # For a failover, add {name: promote, kind: AppChaos, signal: promote, selector: {node: db-2}, at: 3s}
-  # and keep the old primary down with `duration: forever`.
+  # For a failover, set `duration: forever` and add:
+  #   {name: promote, kind: AppChaos, signal: promote, selector: {node: db-2}, at: 2200ms}
   - {name: blackout, kind: NodeChaos, action: power-loss, selector: {role: leader}, at: 2s, duration: 200ms}
 
 checks:
