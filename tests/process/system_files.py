@@ -55,6 +55,7 @@ def etc():
     name = socket.gethostname()
     assert read('/etc/hosts') == '127.0.0.1\tlocalhost\n10.0.0.1\tn1\n10.0.0.2\tn2\n'
     assert read('//etc/../etc/./hostname') == name + '\n' == read('/proc/sys/kernel/hostname')
+    assert read('/proc/sys/kernel/cap_last_cap') == '40\n'
     assert os.stat('/etc/hostname').st_size == 3
     assert socket.gethostbyaddr('10.0.0.2')[0] == 'n2'
     assert pwd.getpwuid(os.getuid()).pw_name == 'nobody' and len(pwd.getpwall()) == 2
