@@ -9,6 +9,8 @@
 #include "sim/base/map.h"
 #include "sim/base/text.h"
 
+#include <string.h>
+
 static uint64_t key_of(const struct outcome_claim *claim)
 {
     return hash_mix(hash_text(claim->name), (uint64_t)claim->status);
@@ -45,6 +47,26 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     text_release(&text);
 }
 
+/* Prints either the error responses of servers, which faults normally cause, or all other entries.
+ */
+static void print_section(const struct outcome *outcome, struct map *counts, bool is_errors,
+                          const char *heading, FILE *out)
+{
+    static const char prefix[] = "server-error: ";
+    for (uint32_t i = 0; i < outcome->claim_count; i++) {
+        const struct outcome_claim *claim = &outcome->claims[i];
+        const uint64_t *count =
+            claim->kind == OUTCOME_UNMET ? map_find(counts, key_of(claim)) : NULL;
+        if (count != NULL && *count > 0 &&
+            (strncmp(claim->name, prefix, sizeof(prefix) - 1) == 0) == is_errors) {
+            fputs(heading, out);
+            heading = "";
+            print_entry(outcome, claim, *count, out);
+            map_put(counts, key_of(claim), 0);
+        }
+    }
+}
+
 void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
 {
     struct map counts; /* by key_of: cells; 0 once the entry is printed */
@@ -56,17 +78,7 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
         }
     }
-    bool needs_heading = !is_quiet;
-    for (uint32_t i = 0; i < outcome->claim_count; i++) {
-        const struct outcome_claim *claim = &outcome->claims[i];
-        const uint64_t *count =
-            claim->kind == OUTCOME_UNMET ? map_find(&counts, key_of(claim)) : NULL;
-        if (count != NULL && *count > 0) {
-            fputs(needs_heading ? "\n  REQUESTED BUT NOT DONE\n" : "", out);
-            needs_heading = false;
-            print_entry(outcome, claim, *count, out);
-            map_put(&counts, key_of(claim), 0);
-        }
-    }
+    print_section(outcome, &counts, false, is_quiet ? "" : "\n  REQUESTED BUT NOT DONE\n", out);
+    print_section(outcome, &counts, true, is_quiet ? "" : "\n  ERROR RESPONSES\n", out);
     map_release(&counts);
 }

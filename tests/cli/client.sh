@@ -64,6 +64,8 @@ expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values
 # Outcomes. The operation has always taken effect.
 expect 0 'server-error: lost N$' 'reported info, first with .lost 10., 10 times' -- \
     client 'if op["id"] % 10 == 0: response.update(type="info", error="lost %d" % op["id"])'
+expect 0 '^  ERROR RESPONSES$' '!NOT DONE' 'server-error: no "café" in C:\\dir$' -- \
+    client 'if op["id"] == 10: response.update(type="info", error="no \"caf\xe9\" in C:\\dir")'
 expect 1 '✗ always +linearizable' -- client 'if op["id"] % 10 == 0: response.update(type="fail")'
 expect 0 ': [0-9]+ txn-conflict$' -- client 'if op["f"] == "read" and op["id"] < 20: response.update(type="fail", error="txn-conflict")'
 refuse='if op["f"] == "cas" and response["type"] == "ok" and op["id"] % 2:
@@ -160,5 +162,15 @@ expect 0 'timed out' -- fault 'kind: NetworkChaos, action: partition, selector: 
 expect 0 'timed out' -- fault 'kind: NetworkChaos, action: partition, selector: {node: db-1}, target: {group: app}'
 awk '/name: db/ {db = $0; next} {print} /name: app/ {print db}' faults.yaml >swapped.yaml
 expect 2 'list the servers first' -- squall check swapped.yaml --allow-processes --set 'availability={mttf: 1y, mttr: 1h}'
+
+# A scenario in another directory finds the script of its base, unless it has its own.
+mkdir mine
+for base in ../memory.yaml "$work/memory.yaml"; do
+    printf 'extends: %s\ntime: {limit: 200ms}\n' "$base" >mine/extended.yaml
+    expect 0 ' 100.0+% ' -- squall run mine/extended.yaml --allow-processes --recheck 0% --out extended --restart
+    expect 0 'digest matches' -- squall replay extended --allow-processes --seed 1
+done
+echo 'raise SystemExit("my own client")' >mine/memory_client.py
+expect 1 'my own client' -- squall run mine/extended.yaml --allow-processes --recheck 0% --out extended --restart
 
 finish

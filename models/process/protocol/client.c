@@ -79,7 +79,7 @@ struct client {
     uint32_t error_count;
     char errors[ERROR_KINDS][ERROR_SIZE];
     struct sq_reply_to recent[RECENT_COUNT]; /* by ID */
-    uint32_t turn; /* the search for a free copy starts here */
+    uint32_t turn;                           /* the search for a free copy starts here */
     uint32_t copy_count;
     struct copy copies[];
 };
@@ -210,9 +210,7 @@ static enum sq_status read_failure(struct process *process, const struct copy *c
         return status;
     }
     if (error != NULL && *error != 'n') {
-        const size_t quotes = *error == '"' ? 1 : 0;
-        const size_t size = json_length(error) - 2 * quotes;
-        memcpy(shown, error + quotes, size < sizeof(shown) ? size : sizeof(shown) - 1);
+        json_display(error, shown, sizeof(shown));
     }
     if (shown[0] != '\0') {
         (void)snprintf(text, sizeof(text), "the client reported %s, first with `%s`", type, shown);

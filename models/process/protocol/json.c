@@ -359,6 +359,20 @@ char *json_canonical(const char *value)
     return text;
 }
 
+void json_display(const char *value, char *text, size_t room)
+{
+    char *canonical = json_canonical(value);
+    const bool is_string = canonical[0] == '"';
+    const char *end = canonical + strlen(canonical) - (is_string ? 1 : 0);
+    size_t size = 0;
+    for (const char *at = canonical + (is_string ? 1 : 0); at < end && size + 1 < room; at++) {
+        at += is_string && at[0] == '\\' && (at[1] == '"' || at[1] == '\\') ? 1 : 0;
+        text[size++] = *at;
+    }
+    text[size] = '\0';
+    free(canonical);
+}
+
 uint64_t json_hash(const char *value)
 {
     char *text = json_canonical(value);

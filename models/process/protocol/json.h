@@ -24,6 +24,10 @@ uint64_t json_number(const char *value);
 /* Writes the form that equal values share: no whitespace, sorted members, and only the necessary
  * escapes and zeros. Returns a string that the caller frees. */
 char *json_canonical(const char *value);
+/* Writes a value for a message: a string without its quotes and with its escapes decoded, apart
+ * from those of control characters, and any other value in canonical form. Cuts it to fit `room`.
+ */
+void json_display(const char *value, char *text, size_t room);
 /* An odd hash of the canonical form. */
 uint64_t json_hash(const char *value);
 /* The length of a value in bytes, without trailing whitespace. */
