@@ -555,9 +555,9 @@ static long send_unix(struct shm_socket *socket, const struct socket_call *call)
     if (error != 0) {
         return error;
     }
-    if (socket->type == SOCK_DGRAM
-            ? call->address == NULL || call->address->size > PATH_OFFSET
-            : socket->type == SOCK_SEQPACKET && socket->state == SOCKET_OPEN && socket->error == 0) {
+    const bool is_usable = socket->state == SOCKET_OPEN && socket->error == 0;
+    if (socket->type == SOCK_DGRAM ? call->address == NULL || call->address->size > PATH_OFFSET
+                                   : socket->type == SOCK_SEQPACKET && is_usable) {
         bind_for_credentials(socket);
     }
     message.pid = (int32_t)sys_getpid(NULL);

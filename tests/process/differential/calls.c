@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The generated calls and the values of their arguments. Only the calls of the peer can block. Modes
- * keep the owner's permissions, so that the results are the same for root and for other users. */
+ * The generated calls and the values of their arguments. Only the calls of the peer can block.
+ * Modes keep the owner's permissions, so that root and other users get the same results. */
 #include "differential.h"
 
 #include <linux/sockios.h>

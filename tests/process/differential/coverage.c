@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Records which simulated calls and flags of squall's tables the sequences have used. A new row is
- * reported as missing until calls.c generates it, and a new set of flags also needs a place here. */
+ * reported as missing until calls.c generates it, and a new set of flags also needs a place here.
+ */
 #include "differential.h"
 
 #include <linux/sockios.h>
@@ -55,6 +56,7 @@ static const struct place {
     {"MSG", SYS_recvfrom, 3, true, 0},
     {"MSG", SYS_recvmmsg, 3, true, 0},
     {"SOCKET_OPTION", SYS_getsockopt, 2, false, SOL_SOCKET},
+    {"SOCKET_OPTION", SYS_setsockopt, 2, false, SOL_SOCKET},
     {"TCP_OPTION", SYS_getsockopt, 2, false, SOL_TCP},
     {"IP_OPTION", SYS_getsockopt, 2, false, SOL_IP},
 };
@@ -67,7 +69,7 @@ void cover(long number, const long *arg)
     }
     is_known[number] = true;
     for (const struct place *place = places; place < places + COUNT(places); place++) {
-        if (place->number != number || (number == SYS_getsockopt && place->level != arg[1])) {
+        if (place->number != number || (strstr(place->set, "OPTION") && place->level != arg[1])) {
             continue;
         }
         for (struct row *row = rows; row < rows + COUNT(rows); row++) {

@@ -73,7 +73,7 @@ enum type {
     INTERFACE,    /* a query about the loopback interface */
     PROCESS_ROOM, /* for a result that begins with a process id */
     WORDS_ROOM,   /* for two 64-bit words */
-    OPAQUE, /* room for a result that describes the host */
+    OPAQUE,       /* room for a result that describes the host */
 };
 
 /* A call has at most one invalid argument, because Linux does not specify the order of errors. */

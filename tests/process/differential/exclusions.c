@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Everything that is not compared, each with its reason. "limit" is a known difference of squall.
- * "host" is a result that varies between versions of Linux or between file systems. "peer" is a call
- * that would block the sequence or race with the peer. */
+ * "host" is a result that varies between versions of Linux or between file systems. "peer" is a
+ * call that would block the sequence or race with the peer. */
 #include "differential.h"
 
 #include <linux/sockios.h>
@@ -189,7 +189,8 @@ static const char *peer_exclusion_of(long number)
             return "peer: the descriptor blocks";
         }
     }
-    return number == SYS_sendmmsg || number == SYS_close_range ? "peer: it could run halfway" : NULL;
+    return number == SYS_sendmmsg || number == SYS_close_range ? "peer: it could run halfway"
+                                                               : NULL;
 }
 
 /* Whether another listener has the port of this socket. */
@@ -217,6 +218,9 @@ static const char *option_exclusion_of(long number, const long *arg)
     if (number == SYS_ioctl && (arg[1] == SIOCOUTQ || arg[1] == SIOCOUTQNSD) && !has_peer(arg[0]) &&
         option_of(arg[0], SOL_SOCKET, SO_ACCEPTCONN) == 0) {
         return "limit: SIOCOUTQ is always 0, also for bytes that a reset has discarded";
+    }
+    if (number == SYS_ioctl && arg[1] == FIOASYNC && kind_of(arg[0]) != A_PIPE) {
+        return "limit: FIOASYNC succeeds for every kind of descriptor";
     }
     if (number == SYS_listen && family == TCP && option_of(arg[0], SOL_SOCKET, SO_REUSEPORT) == 1 &&
         shares_port(arg[0])) {
