@@ -37,7 +37,7 @@ int own_sched_yield(void)
     return (int)DISPATCH(SYS_sched_yield, 0);
 }
 
-/* Redis searches for the descriptor limit with hundreds of calls. */
+/* Some servers search for the descriptor limit with hundreds of calls. */
 int own_setrlimit(int resource, const void *limit)
 {
     return (int)DISPATCH(SYS_prlimit64, 0, resource, ARG(limit));

@@ -89,7 +89,7 @@ static bool is_sleeping(void)
 {
     const char *name_end = strrchr(read_status("stat"), ')');
     require(name_end != NULL && (name_end[2] != 'Z' || shared->has_returned), "find the peer");
-    return name_end[2] == 'S';
+    return name_end != NULL && name_end[2] == 'S';
 }
 
 /* Linux changes the state of a process before the call that wakes it returns. A process also has
