@@ -35,12 +35,16 @@ const char *const metastability_checks[] = {
 const char *metastability_description(const char *name)
 {
     static const char *const texts[] = {
-        "the system does not recover from the trigger on its own, but does after the mitigation",
-        "the system does not recover from the trigger, even after the mitigation",
-        "the system recovers only partly from the trigger",
-        "the system cannot serve the load even without the trigger",
-        "the system does not recover, and it is unknown whether that is metastable or permanent",
-        "the verdict of the run differs from 'expect: {verdicts: ...}'",
+        "the system does not recover by itself from a temporary fault or load spike, but recovers "
+        "after a mitigation such as load shedding",
+        "the system does not recover from a temporary fault or load spike, even after a mitigation "
+        "such as load shedding",
+        "the system recovers only partly from a temporary fault or load spike",
+        "the system cannot serve the load even without the triggering fault or load spike",
+        "the system does not recover, and squall could not determine whether a mitigation would "
+        "end the overload",
+        "the run's verdict in the recovery test differs from the verdict that 'expect.verdicts' "
+        "lists",
     };
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         if (strcmp(metastability_checks[i], name) == 0) {
@@ -609,19 +613,19 @@ static void add_probe(struct text *out, const struct run_spec *spec,
     const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
     char after[32];
     if (probe == NULL) {
-        text_add(out, "set metastability.probe to tell metastable from permanent");
+        text_add(out, "Set metastability.probe to tell metastable from permanent");
         return;
     }
     if (probe->outcome == ARM_RECOVERED) {
-        text_add(out, "it recovers after ");
+        text_add(out, "The system recovered after ");
     } else if (probe->outcome == ARM_STUCK) {
-        text_add(out, "it does not recover after ");
+        text_add(out, "The system did not recover after ");
     } else if (probe->outcome == ARM_DRAINING) {
-        text_add(out, "a backlog remains after ");
+        text_add(out, "A backlog remained after ");
     } else if (probe->outcome == ARM_DEGRADED) {
-        text_add(out, "it recovers only partly or briefly after ");
+        text_add(out, "The system recovered only partly or briefly after ");
     } else {
-        text_add(out, "a CPU or event limit ended the probe, ");
+        text_add(out, "A CPU or event limit ended the run that tested ");
     }
     add_mitigation(out, spec, result);
     if (probe->outcome == ARM_DRAINING || probe->outcome == ARM_DEGRADED) {
@@ -650,12 +654,12 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
         return;
     }
     text_printf(out,
-                "for %s after the trigger, goodput is %.1f%% of the control run's, with %.1f "
-                "attempts per request by the outermost clients",
+                "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
+                "The load's clients made %.1f attempts per request",
                 units_format_duration(arm->looked_ns, time, sizeof(time)),
                 100 * metastability_ratio(arm), metastability_amplification(arm));
     if (result->metastability != METASTABILITY_DEGRADED) {
-        text_add(out, "; ");
+        text_add(out, ". ");
         add_probe(out, spec, result);
     }
 }
@@ -665,7 +669,7 @@ static void add_doubt(struct text *out, const struct run_spec *spec,
                       const struct run_result *result)
 {
     if (is_unlabelled(result)) {
-        text_add(out, "it did not recover, but the expected verdict is not confirmed: ");
+        text_add(out, "the system did not recover, but the expected verdict is not confirmed. ");
         add_probe(out, spec, result);
     } else if (result->is_cut) {
         text_add(out, "a CPU or event limit ended the run");

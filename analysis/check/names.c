@@ -27,23 +27,24 @@ const struct sq_name checks_shown[] = {
 #undef PROBE
     {SQ_NAME_GAUGE, "process.memory", "memory allocated by a process, in bytes"},
     {SQ_NAME_GAUGE, FRESHNESS_GAUGE,
-     "1 for a stale read (one that misses an acknowledged write), otherwise 0"},
+     "whether a read missed an acknowledged write: 1 for such a stale read, otherwise 0"},
     {SQ_NAME_GAUGE, FRESHNESS_VERSIONS,
-     "number of acknowledged writes to its key that a read definitely missed"},
+     "number of acknowledged writes to the same key that a read definitely missed"},
     {SQ_NAME_GAUGE, FRESHNESS_AGE,
-     "time since the value that a read returned was overwritten, in microseconds; 0 for a current "
-     "value"},
+     "time since the value that a read returned was overwritten, in microseconds. A read of the "
+     "current value reports 0"},
     {SQ_NAME_COUNTER, FRESHNESS_LOST,
      "lost writes: acknowledged writes that are missing at the end and were not overwritten"},
     {SQ_NAME_GAUGE, TAKES_AGAIN,
-     "1 for a queue element that had already been dequeued, otherwise 0"},
+     "whether a dequeued element had already been dequeued before: 1 if so, otherwise 0"},
     {SQ_NAME_GAUGE, ELECTIONS_TIME,
      "time from the loss of a leader to the election of the next, in microseconds"},
-    {SQ_NAME_COUNTER, ELECTIONS_SPLIT, "terms in which no leader was elected"},
+    {SQ_NAME_COUNTER, ELECTIONS_SPLIT, "number of Raft terms in which no leader was elected"},
     {SQ_NAME_GAUGE, AGREEMENT_TIME,
      "time for all nodes to converge after they diverged or the last fault ended, in microseconds"},
-    {SQ_NAME_GAUGE, PRESENCE_GHOSTS, "users that a node shows as online although they have left"},
-    {SQ_NAME_GAUGE, PRESENCE_MISSING, "online users that a node does not show"},
+    {SQ_NAME_GAUGE, PRESENCE_GHOSTS,
+     "number of users that a node shows as online although they have left"},
+    {SQ_NAME_GAUGE, PRESENCE_MISSING, "number of online users that a node does not show"},
     {SQ_NAME_GAUGE, NULL, NULL},
 };
 
@@ -63,7 +64,8 @@ static const struct row *row_named(const char *name)
          "goodput returns to its level before the first fault soon after the last fault ends, and "
          "stays there until the end of the run"},
         {"plugin", EVIDENCE_OF_PLUGIN,
-         "your own checker plugin passes; squall_check.h explains how to write one"},
+         "your own checker plugin finds no violation. The header squall_check.h explains how to "
+         "write a checker"},
         {"sql", EVIDENCE_OF_SQL,
          "an SQL query on the nodes' databases returns the result that the scenario specifies"},
     };

@@ -69,16 +69,16 @@ static const char *subject_of(struct arena *arena, const struct outcome_downtime
                                        : count;
 }
 
-/* "2.5 minutes" and the unit, or what is known without an observed outage. */
-static const char *amount_of(struct arena *arena, const struct outcome_downtime *row,
-                             const char *unit)
+/* "the downtime is 2.5 minutes per year", or what is known without an observed outage. */
+static const char *clause_of(struct arena *arena, const struct outcome_downtime *row)
 {
     if (isnan(row->seconds.value)) {
         return "no outage was observed";
     }
-    return arena_printf(arena, "%s%s%s",
-                        row->seconds.is_bound ? "no outage was observed, so at most " : "",
-                        downtime_words(arena, row->seconds.value), unit);
+    return arena_printf(arena, "%s %s per year",
+                        row->seconds.is_bound ? "no outage was observed, so the downtime is at most"
+                                              : "the downtime is",
+                        downtime_words(arena, row->seconds.value));
 }
 
 static void say_smaller_counts(struct answering *answering, const struct outcome_downtime *largest)
@@ -89,8 +89,8 @@ static void say_smaller_counts(struct answering *answering, const struct outcome
     }
     for (const struct outcome_downtime *row = largest->fewer; row != NULL; row = row->fewer) {
         if (count <= COUNTS_SAID || row->fewer == NULL) {
-            answer_say(answering, "%u replica%s: %s", row->replicas, row->replicas == 1 ? "" : "s",
-                       amount_of(answering->arena, row, ""));
+            answer_say(answering, "With %u replica%s, %s", row->replicas,
+                       row->replicas == 1 ? "" : "s", clause_of(answering->arena, row));
         }
     }
 }
@@ -100,8 +100,8 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
     struct arena *arena = answering->arena;
     const struct outcome_downtime *row = extremes->worst;
     const struct downtime_cause *cause = downtime_largest_cause(row);
-    answer_say(answering, "%s: %s", subject_of(arena, row, extremes->has_services),
-               amount_of(arena, row, " of downtime per year"));
+    answer_say(answering, "With %s, %s", subject_of(arena, row, extremes->has_services),
+               clause_of(arena, row));
     say_smaller_counts(answering, row);
     if (row->cause_count > 1 && row->fewer != NULL) {
         answer_say(answering, "The largest cause with %u replicas is %s (%.0f%%)", row->replicas,
@@ -111,9 +111,9 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
     }
     /* A loose upper bound does not show that its row is better. */
     if (extremes->best != row && extremes->best->seconds.value < row->seconds.value) {
-        answer_say(answering, "The best case is %s: %s",
+        answer_say(answering, "The best case is %s, where %s",
                    subject_of(arena, extremes->best, extremes->has_services),
-                   amount_of(arena, extremes->best, ""));
+                   clause_of(arena, extremes->best));
     }
 }
 

@@ -367,8 +367,8 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     power->discarded += effect->power.discarded;
     if (power->counted > 0) {
         row->effect = arena_printf(
-            arena, "%s; unsynced data in %lld of %lld %s, some discarded in %lld", row->effect,
-            (long long)power->unsynced, (long long)power->counted,
+            arena, "%s. %lld of %lld %s found unsynced data, and %lld discarded some of it",
+            row->effect, (long long)power->unsynced, (long long)power->counted,
             power->counted == 1 ? "injection" : "injections", (long long)power->discarded);
     }
 }

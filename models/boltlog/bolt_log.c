@@ -47,17 +47,19 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"entryBytes", SQ_OPTION_SIZE, "4000B", "32B..1MiB", "size of a log entry, at least 32B"},
     {"batch", SQ_OPTION_COUNT, "64", "..65536",
      "maximum number of queued entries appended in one transaction"},
-    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt", "number of entries that remain in the log "
-                                                         "after a truncation"},
+    {"keep", SQ_OPTION_COUNT, "10240", "1..<truncateAt",
+     "number of entries that remain in the log "
+     "after a truncation"},
     {"truncateAt", SQ_OPTION_COUNT, "16384", NULL,
-     "log length, in entries, that triggers truncation; 0: never truncate"},
+     "log length, in entries, that triggers truncation. With 0, the log is never truncated"},
     {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,
-     "do not write the freelist with every transaction (bbolt's NoFreelistSync)"},
+     "do not write the list of free pages with every transaction, like the option NoFreelistSync "
+     "of the Go library bbolt"},
     {"commitCost", SQ_OPTION_DURATION, "20us", NULL, "CPU time per transaction"},
     {"listCost", SQ_OPTION_DURATION, "600ns", NULL,
      "additional CPU time per transaction for every 1,000 free pages"},
     {"queueLimit", SQ_OPTION_COUNT, "100000", NULL,
-     "maximum number of queued updates; further ones are rejected as overloaded"},
+     "maximum number of queued updates. Further updates are rejected as overloaded"},
 };
 
 struct update {
@@ -341,11 +343,11 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
+     .description = "suspends log truncation if the signal's `value` is 0, as a blocked snapshot "
+                    "does, and resumes truncation if it is 1"},
+    {.name = "compact",
      .description =
-         "`value` 0 suspends log truncation, as a blocked snapshot does; `value` 1 resumes "
-         "truncation"},
-    {.name = "compact", .description =
-     "compacts the Raft log by copying it into a new file; the signal's `value` is ignored"},
+         "compacts the Raft log by copying it into a new file. The signal's `value` is ignored"},
 };
 
 static const struct sq_name names[] = {

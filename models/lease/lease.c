@@ -49,21 +49,19 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "manager", NULL,
-         "group that grants the leases; by default, the group named in this group's "
-         "`client.target`"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
+                       "group that grants the leases. The default is the group named in this "
+                       "group's `client.target`"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
-                           "lease duration; 0: a lease lasts until the node restarts"},
+                           "duration of a lease. With 0, a lease lasts until the node restarts"},
     [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
                              "how long before its lease expires a member renews it"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
                             "how long a lease holder waits to request a lease again after a "
                             "request and all its retries have failed"},
-    [OPTION_JOIN_TIME] =
-        {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "period over which the lease holders spread their first lease requests evenly, at the "
-         "first boot"},
+    [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
+                          "period after the first boot over which the lease holders evenly spread "
+                          "their first lease requests"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
          "period over which the lease holders spread their lease requests evenly after a node "
@@ -263,9 +261,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lapse",
-     .description =
-         "revokes the leases of `value` per million lease holders, which then request new leases "
-         "immediately"},
+     .description = "revokes a fraction of the leases, given in parts per million by the signal's "
+                    "`value`. The affected lease holders request new leases immediately"},
 };
 
 static const struct sq_name names[] = {

@@ -91,7 +91,7 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
         note_unreachable(env, reason, argument);
     } else {
         (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
-        (void)snprintf(text, sizeof(text), "first for `%s`", argument);
+        (void)snprintf(text, sizeof(text), "refused (the first call was for `%s`)", argument);
         env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, text);
     }
 }

@@ -81,48 +81,47 @@ enum storage { STORAGE_MEMORY, STORAGE_DISK };
 enum observe { OBSERVE_NONE, OBSERVE_REPLICAS };
 
 #define LAW_FORM                                                                                   \
-    "; a mixture of constant, uniform, exponential and pareto distributions, such as '38% pareto " \
-    "1.05ms 1.51 + 62% exponential 5.464481ms'"
+    ". The value is a mixture of constant, uniform, exponential and pareto distributions, such "   \
+    "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms'"
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_REPLICAS] = {"replicas", SQ_OPTION_COUNT, "3", "1..16|1..nodes",
                          "replicas per key (N)"},
     [OPTION_WRITE_QUORUM] = {"writeQuorum", SQ_OPTION_COUNT, "2", "1..replicas",
-                             "replicas that must have a write before it is acknowledged (W)"},
+                             "number of replicas that must store a write (write quorum W)"},
     [OPTION_READ_QUORUM] = {"readQuorum", SQ_OPTION_COUNT, "2", "1..replicas",
-                            "replicas that must respond to a read (R)"},
+                            "number of replicas that must respond to a read (the read quorum R)"},
     [OPTION_READ_REPAIR] = {"readRepair", SQ_OPTION_CHOICE, "async", "none|async|blocking",
                             "when a read sends the newest version to stale replicas: never (none), "
                             "after responding (async), or before responding (blocking)"},
     [OPTION_HINTS] = {"hints", SQ_OPTION_CHOICE, "coordinator", "none|coordinator|sloppy",
-                      "hinted handoff: which node stores writes for an unresponsive replica. With "
-                      "`sloppy`, the next nodes on the ring store the writes and count towards the "
-                      "quorum"},
+                      "which node keeps the writes for an unresponsive replica and delivers them "
+                      "later (hinted handoff). With `sloppy`, the next nodes on the ring store the "
+                      "writes and count towards the quorum"},
     [OPTION_HINT_INTERVAL] = {"hintInterval", SQ_OPTION_DURATION, "1s", NULL,
-                              "time between attempts to deliver hints"},
+                              "time between attempts to hand kept writes to their replica"},
     [OPTION_REPLICA_TIMEOUT] = {"replicaTimeout", SQ_OPTION_DURATION, "100ms", NULL,
-                                "how long a coordinator waits for a replica"},
+                                "how long a request's coordinator waits for a replica"},
     [OPTION_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1s", NULL,
                         "time after which an operation fails if it has not reached its quorum"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "disk", "memory|disk",
-                        "where rows and hints are stored; with `memory`, a crash loses them"},
-    [OPTION_MAX_IN_FLIGHT] =
-        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of in-flight operations per coordinator; further requests get the error "
-         "`overloaded`"},
+                        "where a node stores its data and the writes that it keeps for other "
+                        "replicas. With `memory`, a crash loses both"},
+    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+                              "maximum number of in-flight operations per coordinator. Further "
+                              "requests get the error `overloaded`"},
     [OPTION_WRITE_DELAY] = {"writeDelay", SQ_OPTION_TEXT, "", NULL,
-                            "delay of a write to a replica (W in the paper on Probabilistically "
-                            "Bounded Staleness)" LAW_FORM},
+                            "delay of a write on its way to a replica, called W in the paper on "
+                            "Probabilistically Bounded Staleness (PBS)" LAW_FORM},
     [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL,
-                          "delay of a write acknowledgement (A in the PBS paper)"},
+                          "like `writeDelay`, but for a replica's acknowledgement (A in PBS)"},
     [OPTION_READ_DELAY] = {"readDelay", SQ_OPTION_TEXT, "", NULL,
-                           "delay of a read request to a replica (R in the PBS paper)"},
+                           "like `writeDelay`, but for a read sent to a replica (R in PBS)"},
     [OPTION_RESPONSE_DELAY] = {"responseDelay", SQ_OPTION_TEXT, "", NULL,
-                               "delay of a read response (S in the PBS paper)"},
-    [OPTION_OBSERVE] =
-        {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
-         "with `replicas`, each replica records when writes and reads arrive, which the "
-         "`visibility` threshold requires"},
+                               "like `writeDelay`, but for a read's response (S in PBS)"},
+    [OPTION_OBSERVE] = {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
+                        "with `observe: replicas`, each replica records when writes and reads "
+                        "arrive. A threshold on the metric `visibility` needs these records"},
 };
 
 /* ------------------------------------------------------------------------------------- messages */

@@ -12,27 +12,28 @@
  * from 1. */
 #define OPERATOR_SIGNALS                                                                           \
     {"add",                                                                                        \
-     "the leader adds the node whose number (from 1) is the signal's `value` to the cluster as a " \
-     "spare, which neither replicates the log nor votes (raft_add)",                               \
+     "the leader adds a node to the cluster as a spare, which neither replicates the log nor "     \
+     "votes (raft_add). The signal's `value` is the node's number, starting at 1",                 \
      NULL, NULL},                                                                                  \
         {"assign",                                                                                 \
-         "the leader promotes the node whose number is the signal's `value` to voter once that "   \
-         "node has caught up (raft_assign)", NULL,                                                 \
-         NULL},                                                                                    \
+         "the leader promotes a node to voter once that node has caught up (raft_assign). The "    \
+         "signal's `value` is the node's number",                                                  \
+         NULL, NULL},                                                                              \
         {"assign-standby",                                                                         \
-         "the leader makes the node whose number is the signal's `value` a standby, which "        \
-         "replicates the log but does not vote",                                                   \
+         "the leader makes a node a standby, which replicates the log but does not vote. The "     \
+         "signal's `value` is the node's number",                                                  \
          NULL, NULL},                                                                              \
         {"assign-spare",                                                                           \
-         "the leader makes the node whose number is the signal's `value` a spare, which neither "  \
-         "replicates the log nor votes",                                                           \
+         "the leader makes a node a spare, which neither replicates the log nor votes. The "       \
+         "signal's `value` is the node's number",                                                  \
          NULL, NULL},                                                                              \
-        {"remove", "the leader removes the node whose number is the signal's `value` from the "    \
-                   "cluster (raft_remove)", NULL,                                                  \
-         NULL},                                                                                    \
+        {"remove",                                                                                 \
+         "the leader removes a node from the cluster (raft_remove). The signal's `value` is the "  \
+         "node's number",                                                                          \
+         NULL, NULL},                                                                              \
         {"transfer",                                                                               \
-         "the leader transfers leadership to the node whose number is the signal's `value`; if "   \
-         "`value` is 0, the leader chooses its successor (raft_transfer)",                         \
+         "the leader transfers leadership to another node (raft_transfer). The signal's `value` "  \
+         "is that node's number, or 0 to let the leader choose",                                   \
          NULL, NULL},                                                                              \
         {"recover",                                                                                \
          "the node stops, then restarts as the only member of the cluster (raft_recover)", NULL,   \
@@ -48,7 +49,8 @@
      "a membership change requested by a signal was committed"},                                   \
     {                                                                                              \
         SQ_NAME_PROBE, "raft.transferred",                                                         \
-            "the old leader saw the target of a leadership transfer become leader"                 \
+            "a leadership transfer succeeded: the old leader saw its chosen successor become "     \
+            "leader"                                                                               \
     }
 
 /* Handles a signal. False: it is not an operator signal. */

@@ -50,16 +50,17 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     REPLICA_OPTIONS,
     {"batch", SQ_OPTION_COUNT, "1", "1..",
-     "maximum number of updates per transaction; only one transaction is in flight, so the value 1 "
-     "allows only one update per replication round trip"},
+     "maximum number of updates per transaction. Only one transaction is in flight at a time, so "
+     "the value 1 allows only one update per replication round trip"},
     {"backlog", SQ_OPTION_COUNT, "10000", "1..",
-     "maximum number of queued updates; the leader rejects further updates as overloaded"},
+     "maximum number of queued updates. The leader rejects further updates as overloaded"},
     {"checkpointPages", SQ_OPTION_COUNT, "1000", "1..",
      "WAL size, in pages, at which a node checkpoints"},
     {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB", "size of the replicated pages"},
     {"localReads", SQ_OPTION_BOOLEAN, "false", NULL,
-     "with `reads: log`, a leader that has applied its whole log serves reads locally without "
-     "first committing a barrier entry, as dqlite's server 1.11 does; such reads can be stale"},
+     "with `reads: log`, let a leader that has applied its whole log serve reads without first "
+     "committing a barrier entry. Version 1.11 of dqlite's server takes this shortcut, which can "
+     "return stale data"},
 };
 
 struct update {

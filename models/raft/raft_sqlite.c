@@ -66,19 +66,21 @@ static const struct sq_option options[OPTION_COUNT] = {
     REPLICA_OPTIONS,
     {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES, "SQLite's journal mode"},
     {"synchronous", SQ_OPTION_CHOICE, "normal", KV_SYNCHRONOUS_CHOICES,
-     "SQLite's PRAGMA synchronous; this option does not affect syncing of the Raft log"},
+     "value of SQLite's PRAGMA synchronous. This option does not affect syncing of the Raft log"},
     {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum number of commands per transaction"},
     {"backlog", SQ_OPTION_COUNT, "10000", NULL,
-     "maximum number of committed commands waiting to be applied; at this limit the leader rejects "
-     "requests as overloaded"},
+     "maximum number of committed commands waiting to be applied. At this limit, the leader "
+     "rejects requests as overloaded"},
     {"rebuild", SQ_OPTION_BOOLEAN, "false", NULL,
-     "rebuild a corrupt database from the snapshot and the log; false: a node with a corrupt "
-     "database stops"},
+     "whether a node rebuilds a corrupt database from the Raft snapshot and log. With false, a "
+     "node with a corrupt database stops"},
     {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
-     "deduplicate client retries; false: a retried request is applied again"},
+     "whether the store recognizes a retried request and applies it only once. With false, a "
+     "retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
-     "isolation level. With `snapshot`, a transaction reads the state from before its batch, "
-     "unless it writes a key that an earlier transaction of the batch wrote"},
+     "isolation level. With `snapshot`, a transaction sees the data as it was before the current "
+     "batch of transactions, unless it writes a key that an earlier transaction of that batch "
+     "wrote"},
 };
 
 enum item_kind {

@@ -67,54 +67,59 @@ enum {
 
 #define REPLICA_OPTIONS                                                                            \
     {"electionTimeout", SQ_OPTION_DURATION, "1s", NULL,                                            \
-     "base election timeout; each timeout is random between 1 and 2 times this value, and "        \
-     "libraft detects its expiry at the next timer tick (`tickInterval`)"},                        \
+     "minimum election timeout. Each actual timeout is random between 1 and 2 times this value, "  \
+     "and libraft notices an expired timeout at its next timer tick (`tickInterval`)"},            \
         {"heartbeatTimeout", SQ_OPTION_DURATION, "100ms", "1ms..<electionTimeout",                 \
-         "time between an idle leader's heartbeats, and the default tick interval"},               \
+         "time between the heartbeats of an idle leader. This value is also the default of "       \
+         "`tickInterval`"},                                                                        \
         {"snapshotThreshold", SQ_OPTION_COUNT, "1024", "1..",                                      \
          "number of log entries applied between two snapshots"},                                   \
         {"snapshotTrailing", SQ_OPTION_COUNT, "2048", NULL,                                        \
-         "entries kept in the log after a snapshot; with 0 the snapshot replaces the whole log, "  \
-         "so a power loss loses entries that arrived while it was written"},                       \
+         "number of entries that remain in the log after a snapshot. With 0, the snapshot "        \
+         "replaces the whole log, so a power loss loses the entries that arrived while the "       \
+         "snapshot was being written"},                                                            \
         {"preVote", SQ_OPTION_BOOLEAN, "false", NULL,                                              \
          "run a pre-vote round before starting an election"},                                      \
         {"segmentSize", SQ_OPTION_SIZE, "1MiB", NULL,                                              \
          "size at which a new log segment file is started"},                                       \
         {"reads", SQ_OPTION_CHOICE, "log", "log|lease",                                            \
-         "with `log`, reads go through the Raft log; with `lease`, the leader serves reads "       \
-         "locally while it holds a lease"},                                                        \
+         "with `log`, reads go through the Raft log. With `lease`, the leader serves reads from "  \
+         "its own copy while it holds a lease"},                                                   \
         {"emptyDisk", SQ_OPTION_CHOICE, "join", "join|bootstrap",                                  \
          "behaviour of a node that restarts with an empty disk: wait for the leader (join), or "   \
          "start again as a founding member (bootstrap)"},                                          \
         {"logStore", SQ_OPTION_CHOICE, "segments", "segments|bolt",                                \
-         "storage of the Raft log: append-only segment files, or one B+tree file with a "          \
-         "freelist, as in BoltDB (bolt)"},                                                         \
+         "how the Raft log is stored: in append-only segment files, or (`bolt`) in one B+tree "    \
+         "file with a list of free pages, as in BoltDB"},                                          \
         {"appendBytes", SQ_OPTION_SIZE, "0B", NULL,                                                \
-         "maximum bytes per write to the leader's log; 0B: one write takes all pending entries"},  \
+         "maximum number of bytes in one write to the leader's log. With 0B, one write includes "  \
+         "all pending entries"},                                                                   \
         {"noFreelistSync", SQ_OPTION_BOOLEAN, "false", NULL,                                       \
-         "with `logStore: bolt`, do not write the freelist (bbolt's NoFreelistSync)"},             \
+         "with `logStore: bolt`, do not write the list of free pages to disk, like the option "    \
+         "NoFreelistSync of the Go library bbolt"},                                                \
         {"noSync", SQ_OPTION_BOOLEAN, "false", NULL,                                               \
-         "deliberate bug: entries are acknowledged when written and are never synced; with "       \
-         "`logStore: bolt` (BoltDB's NoSync), the term and the vote are not synced either"},       \
+         "enables a deliberate bug: log entries are acknowledged once written, and are never "     \
+         "synced. With `logStore: bolt`, the Raft term and vote are not synced either, as with "   \
+         "BoltDB's NoSync"},                                                                       \
         {"agedNodes", SQ_OPTION_COUNT, "0", "..nodes",                                             \
-         "with `logStore: bolt`, the number of nodes, counted from the first, that start with a "  \
-         "log file that was once large and now has `agedPages` free pages"},                       \
+         "with `logStore: bolt`, the number of nodes that start with an aged log file, counted "   \
+         "from the first node. An aged file was once large and now has `agedPages` free pages"},   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
-         "with `logStore: bolt`, the number of free pages that the log file of each node "         \
-         "selected by `agedNodes` has at the first boot"},                                         \
+         "with `logStore: bolt`, the number of free pages in each aged log file (see "             \
+         "`agedNodes`) at the first boot"},                                                        \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
          "with `logStore: bolt`, CPU time per transaction"},                                       \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
          "with `logStore: bolt`, additional CPU time per transaction for every 1,000 free pages"}, \
         {"tickInterval", SQ_OPTION_DURATION, "0s", NULL,                                           \
-         "time between libraft's ticks, at which it detects expired timers; 0: use "               \
-         "`heartbeatTimeout`, the interval that libraft requests"},                                \
+         "time between the timer ticks at which libraft checks for expired timeouts. The value 0 " \
+         "selects `heartbeatTimeout`, the interval that libraft requests"},                        \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
-         "number of nodes, counted from the first, that form the initial cluster; the other "      \
-         "nodes wait for the signal `add`; 0: all nodes form the initial cluster"},                \
+         "number of nodes that form the initial cluster, counted from the first node. The other "  \
+         "nodes join only after the signal `add`. With 0, all nodes form the initial cluster"},    \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
-         "maximum number of log replication rounds in which a node may catch up before the "       \
-         "leader abandons its promotion to voter"},                                                \
+         "maximum number of log replication rounds that a node gets to catch up before the "       \
+         "leader gives up promoting it to voter"},                                                 \
         {"catchUpRoundDuration", SQ_OPTION_DURATION, "5s", "1ms..",                                \
          "maximum duration of a catch-up round"},                                                  \
     {                                                                                              \

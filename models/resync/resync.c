@@ -45,23 +45,22 @@
 
 static const struct sq_option options[RESYNC_OPTION_COUNT] = {
     [RESYNC_STATE_SIZE] = {"stateSize", SQ_OPTION_SIZE, "8GB", NULL, "size of a snapshot"},
-    [RESYNC_WRITE_SIZE] =
-        {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
-         "bytes that a write adds to the replication stream; 0: a write adds as many bytes as its "
-         "request has"},
+    [RESYNC_WRITE_SIZE] = {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
+                           "number of bytes that a write adds to the replication stream. With 0, a "
+                           "write adds the size of its request"},
     [RESYNC_SAVE_RATE] = {"saveRate", SQ_OPTION_SIZE, "120MB", "1B..",
                           "snapshot bytes saved per second"},
     [RESYNC_SEND_RATE] = {"sendRate", SQ_OPTION_SIZE, "200MB", "1B..",
-                          "bytes sent per second, for snapshots and for the replication stream"},
+                          "number of bytes per second that the primary sends, for both snapshots "
+                          "and the replication stream"},
     [RESYNC_LOAD_RATE] = {"loadRate", SQ_OPTION_SIZE, "100MB", "1B..",
                           "snapshot bytes loaded per second"},
-    [RESYNC_HARD] =
-        {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
-         "output buffer size at which a replica is disconnected immediately; 0: no limit"},
-    [RESYNC_SOFT] =
-        {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
-         "output buffer size at which a replica is disconnected if the buffer stays that large for "
-         "`bufferSoftTime`; 0: no limit"},
+    [RESYNC_HARD] = {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
+                     "output buffer size at which a replica is disconnected immediately. The value "
+                     "0 means no limit"},
+    [RESYNC_SOFT] = {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
+                     "output buffer size at which a replica is disconnected if the buffer stays "
+                     "that large for `bufferSoftTime`. The value 0 means no limit"},
     [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
                           "how long a replica's output buffer may exceed the soft limit "
                           "`bufferSoft` before the replica is disconnected"},
@@ -73,12 +72,12 @@ static const struct sq_option options[RESYNC_OPTION_COUNT] = {
                        "network"},
     [RESYNC_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1m", "1ns..",
                         "time without a message after which a connection is closed"},
-    [RESYNC_SERVE_STALE] = {"serveStale", SQ_OPTION_BOOLEAN, "true", NULL,
-                            "a replica that is out of sync serves reads from its stale data"},
-    [RESYNC_READS] =
-        {"reads", SQ_OPTION_CHOICE, "any", "any|replicas",
-         "which nodes serve reads; with `replicas`, the primary redirects readers to the first "
-         "replica"},
+    [RESYNC_SERVE_STALE] =
+        {"serveStale", SQ_OPTION_BOOLEAN, "true", NULL,
+         "whether a replica that is out of sync still serves reads from its stale data"},
+    [RESYNC_READS] = {"reads", SQ_OPTION_CHOICE, "any", "any|replicas",
+                      "which nodes serve reads. With `replicas`, the primary redirects readers to "
+                      "the first replica"},
 };
 
 /* ------------------------------------------------------------------------------- for both roles */

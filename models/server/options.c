@@ -17,10 +17,10 @@ const struct sq_option server_options[OPTION_COUNT] = {
                         "and message handling competes with the workers unless the costs in "
                         "`host.cpu` are 0"},
     [OPTION_WORKER_SELECTION] = {"workerSelection", SQ_OPTION_CHOICE, "mru", "mru|lru|random",
-                                 "idle worker that gets the next request: the most recently used "
+                                 "which idle worker gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
     [OPTION_KEEP_ALIVE] = {"keepAlive", SQ_OPTION_DURATION, "0s", NULL,
-                           "idle time after which a worker exits; with 0s, workers never exit"},
+                           "idle time after which a worker exits. With 0s, workers never exit"},
     [OPTION_START_COST] = {"startCost", SQ_OPTION_DURATION, "0s", NULL,
                            "time that a new worker spends starting up before it serves its first "
                            "request"},
@@ -29,37 +29,37 @@ const struct sq_option server_options[OPTION_COUNT] = {
                      "takes time (`time`)"},
     [OPTION_HOLD_TIME] = {"holdTime", SQ_OPTION_DURATION, "0s", NULL,
                           "how long a request holds its worker after service, without using CPU"},
-    [OPTION_LOAD_FACTOR] =
-        {"loadFactor", SQ_OPTION_PERCENT, "0%", NULL,
-         "percentage by which a request's service time grows for each other request that is in the "
-         "server when its service begins"},
+    [OPTION_LOAD_FACTOR] = {"loadFactor", SQ_OPTION_PERCENT, "0%", NULL,
+                            "percentage by which each other request in the server lengthens a "
+                            "request's service time, counted when its service begins"},
     [OPTION_SLOWDOWN] = {"slowdown", SQ_OPTION_COUNT, "1", "1..10000",
                          "factor by which the service time grows if all other workers are busy "
                          "when service begins"},
-    [OPTION_SLOWDOWN_LAW] = {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
-                             "shape of the curve by which service time grows, up to the factor "
-                             "`slowdown`, as more workers are busy"},
+    [OPTION_SLOWDOWN_LAW] =
+        {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
+         "how the service time grows toward the factor `slowdown` as more workers become busy"},
     [OPTION_ERRORS] =
         {"errors", SQ_OPTION_PERCENT, "0%", NULL,
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
     [OPTION_QUEUE_LIMIT] =
         {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
-         "maximum number of requests in the server, queued or in service; 0: unlimited. If the "
-         "workers keep all cores busy (`uses: processor`) and receiving a message costs CPU time "
-         "(`host.cpu.perMessage`), requests first wait in the host's input queue (`host.queue`)"},
+         "maximum number of requests in the server, queued or in service. The value 0 means no "
+         "limit. If the workers keep all cores busy (`uses: processor`) and receiving a message "
+         "costs CPU time (`host.cpu.perMessage`), requests first wait in the host's input queue "
+         "(`host.queue`)"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
-         "whether a request that finds the queue full, or that CoDel drops, is discarded silently "
-         "(`drop`) or gets the error `overloaded` (`reject`). A full LIFO queue drops its oldest "
-         "request instead of the new one"},
+         "what happens to a request that finds the queue full or that `discipline: codel` drops: "
+         "the server discards it silently (`drop`) or responds with the error `overloaded` "
+         "(`reject`). A full LIFO queue drops its oldest request instead of the new one"},
     [OPTION_DISCIPLINE] =
         {"discipline", SQ_OPTION_CHOICE, "fifo", "fifo|lifo|codel|deadline",
          "order in which queued requests are served. `codel` is FIFO but drops requests to limit "
          "the queueing delay (RFC 8289). `deadline` serves the earliest deadline first and drops "
          "expired requests"},
-    [OPTION_CODEL_TARGET] = {"codelTarget", SQ_OPTION_DURATION, "5ms", NULL,
-                             "with `discipline: codel`, the persistent queueing delay that is "
-                             "acceptable"},
+    [OPTION_CODEL_TARGET] =
+        {"codelTarget", SQ_OPTION_DURATION, "5ms", NULL,
+         "with `discipline: codel`, the queueing delay that the server tolerates indefinitely"},
     [OPTION_CODEL_INTERVAL] =
         {"codelInterval", SQ_OPTION_DURATION, "100ms", NULL,
          "with `discipline: codel`, how long the queueing delay may exceed `codelTarget` before "
@@ -78,25 +78,25 @@ const struct sq_option server_options[OPTION_COUNT] = {
                                "deadline"},
     [OPTION_LIMITER] =
         {"limiter", SQ_OPTION_CHOICE, "none", "none|static|aimd|vegas|gradient",
-         "algorithm that limits concurrent requests; requests above the limit get the error "
+         "algorithm that limits concurrent requests. Requests above the limit get the error "
          "`overloaded`. All limiters except `static` adapt the limit to latency and to abandoned "
          "requests, as in Netflix's concurrency-limits library"},
     [OPTION_LIMIT] = {"limit", SQ_OPTION_COUNT, "20", NULL, "initial concurrency limit"},
     [OPTION_LIMIT_MIN] = {"limitMin", SQ_OPTION_COUNT, "0", "..limitMax",
-                          "minimum concurrency limit; 0 selects a minimum of 20, or of 1 with "
-                          "`limiter: vegas`"},
+                          "lowest value to which the limiter may reduce the concurrency limit. The "
+                          "value 0 selects 20, or 1 with `limiter: vegas`"},
     [OPTION_LIMIT_MAX] = {"limitMax", SQ_OPTION_COUNT, "0", NULL,
-                          "maximum concurrency limit; 0 selects a maximum of 200, or of 1000 with "
-                          "`limiter: vegas`"},
-    [OPTION_RATE] = {"rate", SQ_OPTION_RATE, "0/s", NULL,
-                     "rate limit, enforced by a token bucket; 0/s: unlimited. A request that finds "
-                     "no token gets the error `overloaded` and is told when the next token is due, "
-                     "like HTTP 429 with Retry-After. Amazon API Gateway, Envoy (local_ratelimit) "
-                     "and nginx (limit_req) offer comparable rate limits"},
-    [OPTION_BURST] =
-        {"burst", SQ_OPTION_COUNT, "0", NULL,
-         "size of the token bucket, which is the largest burst of requests allowed; 0: the bucket "
-         "holds as many tokens as `rate` adds in one second"},
+                          "highest value to which the limiter may raise the concurrency limit. The "
+                          "value 0 selects 200, or 1000 with `limiter: vegas`"},
+    [OPTION_RATE] =
+        {"rate", SQ_OPTION_RATE, "0/s", NULL,
+         "maximum rate of requests that the server accepts, enforced by a token bucket. The value "
+         "0/s means no limit. A request that finds no token gets the error `overloaded` and is "
+         "told when the next token is due, like HTTP 429 with Retry-After. Amazon API Gateway, "
+         "Envoy (local_ratelimit) and nginx (limit_req) offer comparable rate limits"},
+    [OPTION_BURST] = {"burst", SQ_OPTION_COUNT, "0", NULL,
+                      "size of the token bucket, which is the largest burst of requests allowed. "
+                      "With 0, the bucket holds as many tokens as `rate` adds in one second"},
     [OPTION_RATE_PER_CLIENT] =
         {"ratePerClient", SQ_OPTION_BOOLEAN, "false", NULL,
          "use a separate token bucket for each caller, which is either a calling node or one of "
@@ -107,7 +107,7 @@ const struct sq_option server_options[OPTION_COUNT] = {
                           "first, and higher priorities are rejected as the server fills"},
     [OPTION_SHED_UNTIL] = {"shedUntil", SQ_OPTION_COUNT, "0", NULL,
                            "number of requests in the server at which even requests of the highest "
-                           "priority are rejected; 0: no load shedding"},
+                           "priority are rejected. The value 0 turns load shedding off"},
     [OPTION_SHED_LAW] = {"shedLaw", SQ_OPTION_CHOICE, "cubic", "cubic|linear",
                          "how load shedding grows as the number of requests in the server rises "
                          "from `shedFrom` to `shedUntil`. With `cubic`, shedding grows slowly at "
@@ -118,37 +118,37 @@ const struct sq_option server_options[OPTION_COUNT] = {
                            "additional time that a worker spends on each failed request"},
     [OPTION_PUSHBACK] =
         {"pushback", SQ_OPTION_CHOICE, "none", "none|wait|never|drain",
-         "retry hint that the server adds to its `overloaded` responses: no hint (`none`), retry "
-         "after `retryAfter` (`wait`), do not retry (`never`), or retry once the requests now in "
-         "the server are done (`drain`). Clients obey the server's retry hint if "
+         "retry hint that the server adds to its `overloaded` responses. With `none`, the server "
+         "adds no hint. With `wait`, the server asks clients to retry after `retryAfter`. With "
+         "`never`, the server asks clients not to retry. With `drain`, the server asks clients to "
+         "retry once its current requests are done. Clients obey the server's retry hint if "
          "`client.retry.pushback` is set. The `pushback` option does not apply to requests that "
          "the rate limit or a full host queue (`host.queue`) rejects"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
                             "with `pushback: wait`, how long clients are asked to wait before they "
                             "retry"},
-    [OPTION_GC_HEAP] =
-        {"gcHeap", SQ_OPTION_COUNT, "0", NULL,
-         "number of requests that fill the heap and trigger a garbage collection; 0 turns garbage "
-         "collection off"},
-    [OPTION_GC_PAUSE] = {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
-                         "duration of a garbage collection pause before `gcPausePerRequest` is "
-                         "added"},
+    [OPTION_GC_HEAP] = {"gcHeap", SQ_OPTION_COUNT, "0", NULL,
+                        "number of requests that fill the heap and trigger a garbage collection. "
+                        "The value 0 turns garbage collection off"},
+    [OPTION_GC_PAUSE] =
+        {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
+         "fixed part of a garbage collection pause, to which `gcPausePerRequest` is added"},
     [OPTION_GC_PAUSE_PER_REQUEST] = {"gcPausePerRequest", SQ_OPTION_DURATION, "0s", NULL,
                                      "time added to a garbage collection pause for each request in "
                                      "the server"},
     [OPTION_GC_WAITING] = {"gcWaiting", SQ_OPTION_PERCENT, "100%", NULL,
                            "fraction of a request's heap memory that is allocated while the "
-                           "request is queued; the rest is allocated during service"},
+                           "request is queued. The rest is allocated while the request is served"},
     [OPTION_GC_USES] =
         {"gcUses", SQ_OPTION_CHOICE, "time", "time|processor",
-         "whether a garbage collection is a stop-the-world pause of fixed duration (`time`), or "
-         "work on the host's CPU (`processor`) during which no request starts or completes"},
+         "whether a garbage collection takes a fixed time (`time`) or runs as work on the host's "
+         "CPU (`processor`). In both cases, no request starts or completes during the collection"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "", NULL,
-                       "group of nodes to which the server forwards each request after serving it; "
-                       "if empty, requests are not forwarded"},
+                       "group of nodes to which the server forwards each request after serving it. "
+                       "If no group is given, requests are not forwarded"},
     [OPTION_HOLDS_WORKER] = {"holdsWorker", SQ_OPTION_BOOLEAN, "true", NULL,
-                             "a worker blocks until the `target` group responds (thread per "
-                             "request)"},
+                             "whether a worker stays blocked until the `target` group responds, as "
+                             "in a server with one thread per request"},
     [OPTION_PROPAGATES_DEADLINE] = {"propagatesDeadline", SQ_OPTION_BOOLEAN, "false", NULL,
                                     "pass the caller's deadline on when a request is forwarded to "
                                     "the `target` group"},

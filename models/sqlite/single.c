@@ -62,35 +62,35 @@ static const struct sq_option options[OPTION_COUNT] = {
                       "maximum number of requests per transaction"},
     [OPTION_QUEUE_LIMIT] =
         {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of queued requests; requests above this limit get the error `overloaded`"},
+         "maximum number of queued requests. Requests above this limit get the error `overloaded`"},
     [OPTION_CACHE_PAGES] = {"cachePages", SQ_OPTION_COUNT, "2000", NULL,
                             "size of SQLite's page cache, in pages"},
     [OPTION_PAGE_SIZE] = {"pageSize", SQ_OPTION_SIZE, "4KiB", NULL, "page size of a new database"},
     [OPTION_POWERSAFE_OVERWRITE] = {"powersafeOverwrite", SQ_OPTION_BOOLEAN, "false", NULL,
                                     "let SQLite assume that a torn write does not damage adjacent "
-                                    "bytes; SQLite's own default on Unix is true"},
+                                    "bytes. SQLite makes this assumption by default on Unix"},
     [OPTION_INTEGRITY_CHECK] = {"integrityCheck", SQ_OPTION_BOOLEAN, "true", NULL,
                                 "run an integrity check of the whole database at each boot"},
     [OPTION_WRITERS] = {"writers", SQ_OPTION_COUNT, "1", "1..64",
                         "number of writer connections, each with its own transactions"},
-    [OPTION_READERS] =
-        {"readers", SQ_OPTION_COUNT, "0", "0..64",
-         "number of additional connections that serve reads; 0: the writer connections serve the "
-         "reads"},
+    [OPTION_READERS] = {"readers", SQ_OPTION_COUNT, "0", "0..64",
+                        "number of additional connections that serve reads. With 0, the writer "
+                        "connections also serve the reads"},
     [OPTION_BUSY_TIMEOUT] = {"busyTimeout", SQ_OPTION_DURATION, "5s", "0s..1h",
-                             "how long a connection waits for a lock; the request then fails with "
-                             "'temporarily-unavailable'"},
-    [OPTION_AUTO_CHECKPOINT] = {"autoCheckpoint", SQ_OPTION_COUNT, "1000", "0..2147483647",
-                                "WAL size, in pages, at which a commit triggers a checkpoint; 0: "
-                                "no automatic checkpoints"},
+                             "how long a connection waits for a database lock before its request "
+                             "fails with 'temporarily-unavailable'"},
+    [OPTION_AUTO_CHECKPOINT] =
+        {"autoCheckpoint", SQ_OPTION_COUNT, "1000", "0..2147483647",
+         "size of the write-ahead log (WAL), in pages, at which a commit triggers a checkpoint. "
+         "The value 0 turns automatic checkpoints off"},
     [OPTION_CHECKPOINTERS] = {"checkpointers", SQ_OPTION_COUNT, "0", "0..64",
                               "number of connections that only checkpoint the WAL"},
     [OPTION_CHECKPOINT_INTERVAL] = {"checkpointInterval", SQ_OPTION_DURATION, "1s", "1us..1h",
-                                    "mean time between two WAL checkpoints by each of the "
-                                    "`checkpointers` connections"},
+                                    "mean time that each checkpointing connection (see "
+                                    "`checkpointers`) waits between two checkpoints"},
     [OPTION_BACKUP_INTERVAL] = {"backupInterval", SQ_OPTION_DURATION, "0s", "0s..1h",
                                 "mean time between backups, which an additional connection creates "
-                                "and verifies; 0s: no backups"},
+                                "and verifies. The value 0s turns backups off"},
 };
 
 struct waiting {

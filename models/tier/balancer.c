@@ -45,37 +45,38 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; by default, the group named in this group's "
-                       "`client.target`"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group of backend nodes. The default is the group named in this group's `client.target`"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how the load balancer selects a node for a request among those that are "
                        "healthy and not ejected"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-         "maximum number of in-flight requests; further requests get the error `overloaded`"},
-    [OPTION_CHECK_INTERVAL] = {"checkInterval", SQ_OPTION_DURATION, "5s", NULL,
-                               "time between health checks of a node; 0s: no health checks"},
+         "maximum number of in-flight requests. Further requests get the error `overloaded`"},
+    [OPTION_CHECK_INTERVAL] =
+        {"checkInterval", SQ_OPTION_DURATION, "5s", NULL,
+         "time between health checks of a node. The value 0s turns health checks off"},
     [OPTION_CHECK_TIMEOUT] = {"checkTimeout", SQ_OPTION_DURATION, "1s", NULL,
                               "time after which a health check without a response fails"},
     [OPTION_UNHEALTHY_THRESHOLD] =
         {"unhealthyThreshold", SQ_OPTION_COUNT, "3", "1..",
-         "consecutive failed health checks that mark a node unhealthy; at least 1"},
-    [OPTION_HEALTHY_THRESHOLD] =
-        {"healthyThreshold", SQ_OPTION_COUNT, "2", "1..",
-         "consecutive successful health checks that mark a node healthy again; at least 1"},
+         "number of consecutive failed health checks that mark a node unhealthy (at least 1)"},
+    [OPTION_HEALTHY_THRESHOLD] = {"healthyThreshold", SQ_OPTION_COUNT, "2", "1..",
+                                  "number of consecutive successful health checks that mark a node "
+                                  "healthy again (at least 1)"},
     [OPTION_PANIC_THRESHOLD] =
         {"panicThreshold", SQ_OPTION_PERCENT, "50%", NULL,
          "if less than this fraction of the nodes is available, the balancer sends requests to all "
-         "nodes, even unhealthy ones; 0%: off"},
+         "nodes, even unhealthy ones. The value 0% turns this behavior off"},
     [OPTION_EJECT_ERRORS] = {"ejectErrors", SQ_OPTION_COUNT, "0", NULL,
                              "number of consecutive failed requests after which a node is ejected "
-                             "(gets no requests) for `ejectTime`; 0: no ejection"},
+                             "(gets no requests) for `ejectTime`. With 0, nodes are never ejected"},
     [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL,
                            "how long an ejected node stays out of the load balancer's rotation"},
     [OPTION_EJECT_MAX] = {"ejectMax", SQ_OPTION_PERCENT, "10%", NULL,
-                          "maximum fraction of the nodes that can be ejected simultaneously; one "
+                          "maximum fraction of the nodes that can be ejected simultaneously. One "
                           "node can always be ejected"},
 };
 
@@ -330,14 +331,14 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "balancer.available", "nodes that are healthy and not ejected"},
+    {SQ_NAME_GAUGE, "balancer.available", "number of nodes that are healthy and not ejected"},
     {SQ_NAME_COUNTER, "balancer.removed",
      "times that a backend node became unavailable to the load balancer"},
     {SQ_NAME_PROBE, "balancer.ejected", "a node was ejected after consecutive errors"},
     {SQ_NAME_PROBE, "balancer.taken-out", "health checks marked a node unhealthy"},
     {SQ_NAME_PROBE, "balancer.put-back", "health checks marked a node healthy again"},
     {SQ_NAME_PROBE, "balancer.panic",
-     "panic mode: too few nodes were available, so all nodes got requests"},
+     "too few nodes were available, so the load balancer sent requests to all nodes (panic mode)"},
     {SQ_NAME_PROBE, "balancer.nobody", "no node was available"},
     {SQ_NAME_PROBE, "balancer.overloaded",
      "a request was rejected because the `maxInFlight` limit was reached"},

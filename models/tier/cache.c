@@ -60,18 +60,18 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "backend group; by default, the group named in this group's "
-                       "`client.target`"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group of backend nodes. The default is the group named in this group's `client.target`"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
-                         "maximum number of cached keys, with LRU eviction; 0: cache nothing"},
+                         "maximum number of cached keys, above which the least recently used key "
+                         "is evicted. With 0, nothing is cached"},
     [OPTION_LEASE] =
         {"lease", SQ_OPTION_BOOLEAN, "true", NULL,
          "do not cache the result of a read if its key was updated while the read was in flight"},
-    [OPTION_MAX_IN_FLIGHT] =
-        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for the target; further requests get the error "
-         "`overloaded`"},
+    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+                              "maximum number of requests waiting for the `target` group. Further "
+                              "requests get the error `overloaded`"},
     [OPTION_SINGLE_FLIGHT] =
         {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
          "coalesce concurrent misses on the same key into one request to the target"},
@@ -80,7 +80,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_WARM] = {"warm", SQ_OPTION_COUNT, "0", NULL,
                      "number of keys, starting at key 0, that are cached at the first boot"},
     [OPTION_LIFE] = {"life", SQ_OPTION_DURATION, "0s", NULL,
-                     "time to live (TTL) of a cached value; 0s: values never expire"},
+                     "time to live (TTL) of a cached value. With 0s, values never expire"},
 };
 
 /* A request that waits for the target. */

@@ -48,24 +48,25 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes; the application's `clients` list needs an entry "
+                      "group of `memcache` nodes. The application's `clients` list needs an entry "
                       "with that group as its target"},
-    [OPTION_DATABASE] =
-        {"database", SQ_OPTION_GROUP, "store", NULL,
-         "group that is queried on a cache miss; the application's `clients` list needs an entry "
-         "with that group as its target"},
-    [OPTION_QUERIES_PER_MISS] = {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
-                                 "sequential database queries per cache miss; at least 1"},
-    [OPTION_TIME_LIMIT] = {"timeLimit", SQ_OPTION_DURATION, "0s", NULL,
-                           "time after which a request fails with 'timeout'; 0s: no limit"},
-    [OPTION_FILL_AFTER_TIMEOUT] = {"fillAfterTimeout", SQ_OPTION_BOOLEAN, "false", NULL,
-                                   "a read that exceeds `timeLimit` still continues and fills the "
-                                   "cache"},
+    [OPTION_DATABASE] = {"database", SQ_OPTION_GROUP, "store", NULL,
+                         "group that is queried on a cache miss. The application's `clients` list "
+                         "needs an entry with that group as its target"},
+    [OPTION_QUERIES_PER_MISS] =
+        {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
+         "number of database queries that each cache miss makes, one after another (at least 1)"},
+    [OPTION_TIME_LIMIT] =
+        {"timeLimit", SQ_OPTION_DURATION, "0s", NULL,
+         "time after which a request fails with 'timeout'. The value 0s means no limit"},
+    [OPTION_FILL_AFTER_TIMEOUT] =
+        {"fillAfterTimeout", SQ_OPTION_BOOLEAN, "false", NULL,
+         "whether a read that exceeds `timeLimit` still continues and fills the cache"},
     [OPTION_INVALIDATE_ON_ERROR] = {"invalidateOnError", SQ_OPTION_BOOLEAN, "false", NULL,
                                     "delete the key from the cache when a database query fails"},
     [OPTION_MAX_IN_FLIGHT] =
         {"maxInFlight", SQ_OPTION_COUNT, "100000", NULL,
-         "maximum number of in-flight requests; further requests get the error `overloaded`"},
+         "maximum number of in-flight requests. Further requests get the error `overloaded`"},
     [OPTION_SINGLE_FLIGHT] = {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
                               "coalesce concurrent misses on the same key into one database read"},
 };

@@ -35,11 +35,11 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "100000", NULL,
-                         "maximum number of keys per node; 0: cache nothing"},
+                         "maximum number of keys per node. With 0, nothing is cached"},
     [OPTION_WARM] = {"warm", SQ_OPTION_COUNT, "0", NULL,
                      "number of keys, starting at key 0, that are cached at the first boot"},
     [OPTION_LIFE] = {"life", SQ_OPTION_DURATION, "0s", NULL,
-                     "time to live (TTL) of a cached value; 0s: values never expire"},
+                     "time to live (TTL) of a cached value. With 0s, values never expire"},
 };
 
 struct memcache {

@@ -44,19 +44,21 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group of nodes that the pool connects to, each of which represents one network link; by "
-         "default, the group named in this group's `client.target`"},
+         "group of nodes that the pool connects to, in which each node represents one network "
+         "link. The default is the group named in this group's `client.target`"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
-                          "idle connection that is used next: the least recently used (lru), the "
-                          "most recently used (mru), or a random one"},
+                          "which idle connection the pool uses next: the least recently used "
+                          "(lru), the most recently used (mru), or a random one"},
     [OPTION_CONNECTIONS] = {"connections", SQ_OPTION_COUNT, "1000", "1..",
                             "maximum number of open connections"},
-    [OPTION_QUERIES] = {"queries", SQ_OPTION_COUNT, "1", "1..",
-                        "parallel queries per request, each on its own connection"},
-    [OPTION_IDLE_TIMEOUT] = {"idleTimeout", SQ_OPTION_DURATION, "60s", NULL,
-                             "idle time after which a connection is closed; 0s: never"},
+    [OPTION_QUERIES] =
+        {"queries", SQ_OPTION_COUNT, "1", "1..",
+         "number of queries that each request makes in parallel, each on its own connection"},
+    [OPTION_IDLE_TIMEOUT] =
+        {"idleTimeout", SQ_OPTION_DURATION, "60s", NULL,
+         "idle time after which a connection is closed. With 0s, idle connections stay open"},
     [OPTION_MAX_WAITING] = {"maxWaiting", SQ_OPTION_COUNT, "10000", NULL,
-                            "maximum number of queries waiting for a connection; a request that "
+                            "maximum number of queries waiting for a connection. A request that "
                             "would exceed this limit gets the error `overloaded`"},
 };
 

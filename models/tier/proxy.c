@@ -25,14 +25,12 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group that requests are forwarded to; by default, the group named in this group's "
-         "`client.target`"},
-    [OPTION_MAX_IN_FLIGHT] =
-        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for the target; further requests get the error "
-         "`overloaded`"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
+                       "group that requests are forwarded to. The default is the group named in "
+                       "this group's `client.target`"},
+    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+                              "maximum number of requests waiting for the `target` group. Further "
+                              "requests get the error `overloaded`"},
 };
 
 struct proxy {

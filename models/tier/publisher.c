@@ -37,13 +37,13 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group that requests are forwarded to; by default, the group named in this group's "
-         "`client.target`"},
-    [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
-                          "publish writes through one serial publisher for all subscribers; false: "
-                          "writes do not wait for the publisher"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
+                       "group that requests are forwarded to. The default is the group named in "
+                       "this group's `client.target`"},
+    [OPTION_STREAMING] =
+        {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
+         "whether every write waits for a single publisher, which sends one write at a time to all "
+         "subscribers. With false, writes do not wait for the publisher"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
                             "number of subscribers to which every write is published"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
@@ -198,12 +198,12 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "streaming",
      .description =
-         "`value` 1 turns the serial publisher on; `value` 0 turns it off, so that writes do not "
-         "wait to be published"},
+         "turns the option `streaming` on if the signal's `value` is 1, and off if it is 0"},
 };
 
 static const struct sq_name names[] = {
-    {SQ_NAME_GAUGE, "publisher.waiting", "writes that are committed but not yet published"},
+    {SQ_NAME_GAUGE, "publisher.waiting",
+     "number of writes that are committed but not yet published"},
     {SQ_NAME_GAUGE, "publisher.publish-us", "time from commit to response, in microseconds"},
     {SQ_NAME_GAUGE, "publisher.write-us", "time from request to response, in microseconds"},
 };

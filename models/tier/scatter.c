@@ -42,24 +42,22 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group whose nodes are the shards; by default, the group named in this group's "
-         "`client.target`"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
+                       "group in which each node holds one data shard. The default is the group "
+                       "named in this group's `client.target`"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
-                        "shards that a read queries: all of them (all), or only the shard that "
-                        "owns the key (one)"},
-    [OPTION_QUORUM] =
-        {"quorum", SQ_OPTION_COUNT, "0", "..target",
-         "with `fanOut: all`, the number of shards that must respond to complete a read; 0: all "
-         "shards must respond"},
-    [OPTION_MAX_IN_FLIGHT] =
-        {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-         "maximum number of requests waiting for shards; further requests get the error "
-         "`overloaded`"},
-    [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "with `fanOut: all` and no `quorum`, a read waits for every shard and "
-                            "succeeds if at least this fraction of the shards responded; 0%: off"},
+                        "which data shards a read queries: all of them (all), or only the shard "
+                        "that owns the key (one)"},
+    [OPTION_QUORUM] = {"quorum", SQ_OPTION_COUNT, "0", "..target",
+                       "with `fanOut: all`, the number of shards that must respond to complete a "
+                       "read. With 0, all shards must respond"},
+    [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
+                              "maximum number of requests waiting for shards. Further requests get "
+                              "the error `overloaded`"},
+    [OPTION_HARVEST_MIN] =
+        {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
+         "with `fanOut: all` and no `quorum`, a read waits for every shard and succeeds if at "
+         "least this fraction of the shards responded. The value 0% turns partial results off"},
 };
 
 enum { FAN_OUT_ALL, FAN_OUT_ONE };
@@ -246,8 +244,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "fan-out",
-     .description =
-         "if `value` is 1, later reads query one shard; otherwise they query all shards"},
+     .description = "makes later reads query only one shard if the signal's `value` is 1, and all "
+                    "shards otherwise"},
 };
 
 static const struct sq_name names[] = {

@@ -128,12 +128,13 @@ static void explain_gate(const struct asked *asked, FILE *out)
         return;
     }
     fprintf(out,
-            "    The gate is a sequential test (SPRT) of at most %.4g%% against at least %.4g%%, "
-            "error rate %.4g%%.\n    %s\n",
+            "    The gate is a sequential test (SPRT) of the probability of no recovery.\n    It "
+            "accepts at most %.4g%% and rejects at least %.4g%%, with a %.4g%% risk of a wrong "
+            "decision.\n    %s\n",
             100 * test.p0, 100 * test.p1, 100 * test.alpha,
             spec->metastability.has_gate
-                ? "It decides the verdict of configurations that must be stable."
-                : "It affects the verdict only if the scenario sets metastability.gate.");
+                ? "The gate decides the verdict of the configurations that must recover."
+                : "The gate affects the verdict only if the scenario sets metastability.gate.");
 }
 
 static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)
@@ -169,8 +170,8 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!print_verdicts(results, outcome, out, err)) {
         return false;
     }
-    fputs("    Means cover the time after the triggering fault or load spike. Goodput is a\n"
-          "    percentage of the goodput in a control run, which has no such trigger.\n",
+    fputs("    The figures are means over the time after the triggering fault or load spike.\n    "
+          "Goodput is shown as a percentage of the goodput in a run without that trigger.\n",
           out);
     print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);

@@ -105,9 +105,11 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
     /* A model's own invariant has counts only for the runs that violate it. */
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
-        fprintf(page->out, "failed in %lld of %lld runs%s%s", (long long)check->violated, runs,
-                metastability_description(check->name) != NULL ? ", which had this verdict" : "",
-                is_expected(page->outcome, check) ? ", as expected" : "");
+        fprintf(page->out, "failed in %lld of %lld runs", (long long)check->violated, runs);
+        if (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0) {
+            fprintf(page->out, " (the recovery test's result was '%s')", check->name);
+        }
+        fputs(is_expected(page->outcome, check) ? ", as expected" : "", page->out);
     } else {
         fprintf(page->out, "passed in %lld of %lld runs",
                 (long long)(runs - check->known - check->unknown), runs);
@@ -436,7 +438,7 @@ static void print_thresholds(const struct page *page)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* "5 times, 2.00s each: 812 messages lost" */
+/* "injected 5 times for 2.00s each: 812 messages lost" */
 static void print_effects(const struct page *page)
 {
     bool is_headed = false;
@@ -451,10 +453,10 @@ static void print_effects(const struct page *page)
         }
         fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
         dotted(page, fault->action, fault->name);
-        fprintf(page->out, "%lld %s", (long long)fault->strikes,
+        fprintf(page->out, "injected %lld %s", (long long)fault->strikes,
                 fault->strikes == 1 ? "time" : "times");
         if (fault->mean_s >= 0.005) {
-            fprintf(page->out, fault->strikes == 1 ? " for %.2fs" : ", %.2fs each", fault->mean_s);
+            fprintf(page->out, " for %.2fs%s", fault->mean_s, fault->strikes == 1 ? "" : " each");
         }
         fprintf(page->out, ": %s\n", fault->effect);
     }

@@ -51,6 +51,22 @@ void reference_code_cell(const char *code)
     printf("%s |", quote);
 }
 
+/* Prints a description with a capital letter and a full stop. Lowercase names keep their case. */
+static void print_description_cell(const char *description)
+{
+    if (description == NULL || *description == '\0') {
+        reference_cell("");
+        return;
+    }
+    const bool is_name = text_glob("libraft *", description) || text_glob("fsync *", description);
+    struct text text;
+    text_init(&text);
+    text_printf(&text, "%c%s%s", is_name ? *description : toupper((unsigned char)*description),
+                description + 1, text_glob("*.", description) ? "" : ".");
+    reference_cell(text_of(&text));
+    text_release(&text);
+}
+
 /* `columns`: "Name | Description". */
 static void print_table_head(const char *columns)
 {
@@ -91,7 +107,7 @@ static void print_options(const struct sq_model *model)
         reference_code_cell(option->name);
         reference_cell(text_of(&type));
         reference_code_cell(option->initial);
-        reference_cell(option->description);
+        print_description_cell(option->description);
         printf("\n");
     }
     text_release(&type);
@@ -110,7 +126,7 @@ static void print_signals(const struct sq_model *model)
         }
         printf("|");
         reference_code_cell(signal->name);
-        reference_cell(signal->description);
+        print_description_cell(signal->description);
         reference_code_cell(setting);
         printf("\n");
     }
@@ -172,7 +188,7 @@ static bool print_models(struct err *err)
     index_init(&index);
     for (uint32_t at = 0; (entry = index_next(&index, INDEX_MODEL, &at)) != NULL;) {
         printf("| [`%s`](#%s) |", entry->name, entry->name);
-        reference_cell(entry->description);
+        print_description_cell(entry->description);
         printf("\n");
     }
     index_release(&index);
@@ -230,7 +246,7 @@ static void print_section(const struct index *index, const struct section *secti
     for (uint32_t at = 0; (entry = index_next(index, section->kind, &at)) != NULL;) {
         printf("|");
         reference_code_cell(entry->name);
-        reference_cell(entry->description);
+        print_description_cell(entry->description);
         if (section->owner != NULL) {
             reference_cell(entry->owner);
         }

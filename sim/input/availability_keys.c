@@ -31,10 +31,13 @@ static const struct schema_key placement_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "random|window|copysets",
      .is_required = true,
-     .description = "Placement of a chunk's replicas. random: on any nodes. window: on one node "
-                    "and others among the next 'scatter' nodes of a ring, with data on every such "
-                    "set. copysets: on one of the sets cut from scatter / (replicas - 1) random "
-                    "permutations (Cidon et al., ATC 2013)",
+     .description =
+         "How the replicas of each data chunk are assigned to nodes.\n      With 'random', the "
+         "replicas are on any nodes.\n      With 'window', the nodes form a ring, and a chunk's "
+         "other replicas are among the 'scatter' nodes that follow its first replica. Every such "
+         "combination of nodes holds data.\n      With 'copysets', each chunk is on one of a few "
+         "fixed sets of nodes (Cidon et al., ATC 2013). The sets come from splitting scatter / "
+         "(replicas - 1) random permutations of the nodes",
      .example = "copysets"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -87,9 +90,9 @@ static const struct schema_key group_shock_keys[] = {
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of a machine's failures that affect all machines of its failure "
-                    "domain, such as its rack, simultaneously. Correlating the failures does not "
-                    "change the availability of a single machine",
+     .description = "Percentage of a machine's failures in which all other machines of its failure "
+                    "domain, such as its rack, fail at the same time. Correlating the failures "
+                    "does not change the availability of a single machine",
      .example = "1%"},
 };
 static const struct schema_object group_shock_object =
@@ -179,9 +182,9 @@ static const struct schema_key shock_keys[] = {
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of a machine's failures that affect all machines simultaneously "
-                    "(the beta factor). Correlating the failures does not change the availability "
-                    "of a single machine",
+     .description = "Percentage of a machine's failures in which all other machines fail at the "
+                    "same time (the beta factor of reliability engineering). Correlating the "
+                    "failures does not change the availability of a single machine",
      .example = "1%"},
 };
 static const struct schema_object shock_object = OBJECT_SHORT("shocks", shock_keys, "share");
@@ -221,8 +224,8 @@ static const struct schema_key service_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = DAY,
-     .description = "Mean time to elect a leader after the leader's machine fails or the quorum "
-                    "is restored. 0s means that the service does not use a leader",
+     .description = "Mean time to elect a leader after the leader's machine fails or the quorum is "
+                    "restored. The value 0s means that the service has no leader",
      .example = "10s"},
 };
 static const struct schema_object service_object = OBJECT("service", service_keys);
@@ -258,15 +261,15 @@ static const struct schema_key episode_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Time that the system gets to settle before the measured failure or repair. "
-                    "The settling time starts at the end of the warm-up, when squall stops the "
-                    "machines that must already be down before the measured failure or repair",
+                    "The settling time starts at the end of the warm-up. At that moment, squall "
+                    "stops any machines that the episode needs to be down already",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .max = DAY,
-     .description = "Length of the period, after the settling time, within which squall injects "
-                    "the measured machine failure or repair at a random moment",
+     .description = "After the settling time, squall injects the measured failure or repair at a "
+                    "random moment within a period of this length",
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -293,8 +296,8 @@ static const struct schema_key episode_keys[] = {
      .min = 2,
      .max = 10000,
      .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
-                    "class of failure or repair gets two short runs, and the remaining runs go to "
-                    "the classes where they narrow the confidence interval most",
+                    "class of failure or repair gets two episodes, and the remaining episodes go "
+                    "to the classes that contribute the most uncertainty to the estimate",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -305,9 +308,9 @@ static const struct schema_key validate_keys[] = {
      .min = 1,
      .max = CENTURY,
      .description = "Mean time to failure of a machine in the long run with accelerated failures "
-                    "that validates the estimate (required). In the validation run, distributions "
-                    "keep their shape, and failure domains such as racks are accelerated by the "
-                    "same factor as machines",
+                    "that validates the estimate (required). The validation run keeps the shape of "
+                    "each distribution, and speeds up the failures of racks and other failure "
+                    "domains by the same factor as those of machines",
      .example = "10m"},
     {.name = "mttr",
      .type = SCHEMA_DURATION,
@@ -333,8 +336,7 @@ static const struct schema_key validate_keys[] = {
      .is_required = true,
      .min = 1,
      .max = CENTURY,
-     .description = "Length, for each seed, of the run with accelerated failures that validates "
-                    "the availability estimate",
+     .description = "Length of each seed's validation run, in which failures are accelerated",
      .example = "1h"},
 };
 static const struct schema_object validate_object = OBJECT("validate", validate_keys);
@@ -437,8 +439,8 @@ static const struct schema_key availability_keys[] = {
          "List of the mean time to failure and mean time to repair of each machine, for machines "
          "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
          "'mttr', which give all machines the same failure and repair times. With a per-machine "
-         "list ('each'), the only supported correlated failures are outages of a zone or other "
-         "failure domain (estimators exact and decompose)",
+         "list ('each'), machines can fail together only through an outage of a zone or another "
+         "failure domain, and the estimator must be 'exact' or 'decompose'",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -467,19 +469,19 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &shock_object,
-     .description = "Correlated (common-cause) failures of all machines",
+     .description = "Events (shocks) that make all machines fail at the same time",
      .example = "1%"},
     {.name = "correlation",
      .type = SCHEMA_PERCENT,
      .description = "Correlation between the states (up or down) of any two machines. With a "
                     "correlation, the number of machines that are down has a beta-binomial "
-                    "distribution. 'correlation' says how many machines are down at once but not "
+                    "distribution. A correlation says how many machines are down at once but not "
                     "when they fail, so it works only with 'estimator: exact'",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
      .object = &maintenance_object,
-     .description = "Planned maintenance of every machine in turn, never two simultaneously",
+     .description = "Planned maintenance, which takes the machines down one at a time",
      .example = "{every: 720h, duration: 1h}"},
     {.name = "services",
      .form = SCHEMA_LIST,
@@ -490,11 +492,15 @@ static const struct schema_key availability_keys[] = {
     {.name = "estimator",
      .type = SCHEMA_CHOICE,
      .choices = "auto|exact|crude|is|restart|decompose",
-     .description = "Method of the estimate. exact: Markov chain or formula. crude: plain "
-                    "simulation. is: importance sampling. restart: RESTART splitting. decompose: "
-                    "short simulations of the system's code (episodes) around each failure and "
-                    "repair. The default, 'auto', chooses among the estimators 'exact', 'is' "
-                    "(importance sampling) and 'restart' (splitting)",
+     .description =
+         "Method of estimating the availability.\n      With 'exact', squall solves a Markov chain "
+         "or a formula.\n      With 'crude', squall runs a plain Monte Carlo simulation.\n      "
+         "With 'is', squall simulates more frequent failures and corrects for the bias (importance "
+         "sampling).\n      With 'restart', squall clones the simulation whenever an outage is "
+         "near (RESTART splitting).\n      With 'decompose', squall runs the system's code in "
+         "short simulations (episodes) around each failure and repair. The default, 'auto', "
+         "chooses among the estimators 'exact', 'is' (importance sampling) and 'restart' "
+         "(splitting)",
      .example = "exact"},
     {.name = "precision",
      .form = SCHEMA_EITHER,
@@ -514,9 +520,9 @@ static const struct schema_key availability_keys[] = {
     {.name = "validate",
      .form = SCHEMA_OBJECT,
      .object = &validate_object,
-     .description = "Also run the real code for a long time with accelerated failures, and "
-                    "compare the downtime that clients observe with the estimate of 'estimator: "
-                    "decompose' at the same failure rates",
+     .description = "Check the estimate of 'estimator: decompose' against a long run of the real "
+                    "code with frequent failures. The downtime that clients observe in that run "
+                    "must match the estimate for the same failure rates",
      .example = "{mttf: 10m, mttr: 60s, duration: 1h}"},
 };
 const struct schema_object availability_object = OBJECT("availability", availability_keys);

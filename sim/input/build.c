@@ -94,14 +94,14 @@ static const struct schema_key root_keys[] = {
      .example = "metastable-retry-storm"},
     {.name = "formerName",
      .type = SCHEMA_NAME,
-     .description = "name of the scenario before it was renamed. A symbolic link named after the "
-                    "former name runs the scenario under that name. The option --baseline finds "
-                    "results stored under the former name",
+     .description = "Name of the scenario before it was renamed. If you run the scenario file "
+                    "through a symbolic link that has the former name, the scenario takes that "
+                    "name. The option --baseline finds results stored under the former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
-     .description = "one line for lists and reports. The default summary is the first sentence of "
-                    "the scenario's description",
+     .description = "One-line summary of the scenario, shown in lists and reports. The default "
+                    "summary is the first sentence of the scenario's description",
      .example = "Does the cluster recover from a 10 s stall?"},
     {.name = "description",
      .type = SCHEMA_TEXT,
@@ -111,7 +111,7 @@ static const struct schema_key root_keys[] = {
     {.name = "labels",
      .form = SCHEMA_MAP,
      .type = SCHEMA_TEXT,
-     .description = "Labels for selecting scenarios. Labels select the scenarios to run, as in "
+     .description = "Labels for selecting scenarios. Labels let a command select scenarios, as in "
                     "'squall run --label tier=pr'",
      .example = "{class: metastable, tier: pr}"},
     {.name = "time",
@@ -134,10 +134,10 @@ static const struct schema_key root_keys[] = {
          "Named locations of nodes and clients. Latency between two regions comes from "
          "'network.links', as in {between: [virginia, ireland], latency: 34ms}. If no latency is "
          "configured between two regions, their latency is twice the travel time of light in fiber "
-         "along the great circle. A latency configured between two regions must be at least the "
-         "time that light needs for the distance. If no region has coordinates or links, all "
-         "regions are at one site and can stand for racks: {rack-1: {}, rack-2: {}}. Results are "
-         "broken down by client region",
+         "along the great circle. A latency that you configure between two regions must not be "
+         "shorter than the travel time of light between them. If no region has coordinates or link "
+         "settings, all regions share one location, so you can use regions to represent racks: "
+         "{rack-1: {}, rack-2: {}}. squall reports the results of each region's clients separately",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
@@ -167,10 +167,9 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "1|2",
      .initial = "2",
-     .description =
-         "Version of the retry presets. With 'presets: 1', the AWS presets have their 2020 "
-         "values, and nearly all retry presets share one list of retryable errors. See 'squall "
-         "explain preset'",
+     .description = "Version of the retry presets. With 'presets: 1', the retry presets of the AWS "
+                    "SDKs have their values of 2020, and nearly all presets retry the same errors. "
+                    "See 'squall explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -208,23 +207,24 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
      .has_pairs = true,
-     .description = "Problems to tolerate when squall cannot do what the scenario asks, such as a "
-                    "program's connection that squall refuses. A problem listed under 'accept' "
-                    "does not make the result 'unknown', but the summary still shows the problem. "
-                    "Each entry of 'accept' names a kind of problem, optionally followed by a "
-                    "colon and the subject, such as an address, in which '*' is a wildcard. The "
-                    "kinds follow, with their subjects in parentheses"
-#define UNMET(kind, word, description) ".\n      " word ": " description
+     .description =
+         "Problems to tolerate when squall cannot do what the scenario asks, for example when "
+         "squall must refuse a connection that a tested program opens. A problem listed under "
+         "'accept' does not make the result 'unknown', but the summary still shows the problem. "
+         "Each entry of 'accept' names a kind of problem. To tolerate only some cases, add a colon "
+         "and a subject, such as an address. The subject may contain the wildcard '*'. The "
+         "following sentences give each kind's subject in parentheses"
+#define UNMET(kind, word, description) ".\n      The kind '" word "' means that " description
 #include "sim/spec/unmet.def"
      ,
      .example = "[refused-lookup, \"past-end: load.replay\"]"},
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
-     .description = "Recovery test for metastable failures. The recovery test runs four variants "
-                    "of every seed to determine whether the system recovers without mitigation. A "
-                    "system that does not recover fails one of the checks named 'metastable', "
-                    "'permanent', 'degraded' and 'unstable'",
+     .description = "Recovery test for metastable failures. The recovery test runs up to four "
+                    "variants of every seed to determine whether the system recovers by itself "
+                    "from a temporary fault or load spike. A system that does not recover fails "
+                    "one of the checks named 'metastable', 'permanent', 'degraded' and 'unstable'",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
@@ -236,20 +236,23 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "Pass/fail limits on metrics, as in k6. 'squall list metrics' describes each metric "
-         "and its syntax. Examples:\n      failures: percentage of failed operations, like "
-         "http_req_failed. failures{status:timeout} counts one error ('squall list "
-         "errors').\n      violations: percentage of seeds that violate a check.\n      @ 95%: "
-         "test the bound of the 95% confidence interval.\n      {cell:TEXT}: apply only to "
-         "configurations whose label contains TEXT.\n      {cell:TEXT,than:TEXT}: test the "
-         "difference between two configurations ('cell' minus 'than') on the same seeds, for "
-         "availability, unavailability and downtime "
-         "(\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
-         "95%\").\n      {region:ireland}: count only the clients in that region.\n      "
-         "gauge{name:x}, counter{name:x}: values that a model reports, with the optional tags "
-         "node:, from: and until:.\n      unavailability{service:x}, downtime{service:x}: "
-         "availability estimates, with the optional tags machines:, cell:, method: and "
-         "against:exact.\n      loss{service:x}: probability of data loss of a placement",
+         "Pass/fail limits on metrics, written as in the load testing tool k6. Run 'squall list "
+         "metrics' for each metric's meaning and syntax.\n      The metric 'failures' is the "
+         "percentage of failed operations, like k6's http_req_failed. To count only one error, "
+         "write failures{status:timeout} (see 'squall list errors').\n      The metric "
+         "'violations' is the percentage of seeds that violate a check.\n      A condition that "
+         "ends in '@ 95%' tests the bound of the 95% confidence interval instead of the measured "
+         "value.\n      The tag {cell:TEXT} limits a threshold to the configurations whose label "
+         "contains TEXT.\n      For availability, unavailability and downtime, the tags "
+         "{cell:TEXT,than:TEXT} test the difference between two configurations ('cell' minus "
+         "'than') on the same seeds, as in "
+         "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\".\n     "
+         " The tag {region:ireland} counts only the clients in that region.\n      The metrics "
+         "gauge{name:x} and counter{name:x} are values that a model reports, and accept the tags "
+         "'node', 'from' and 'until'.\n      The metrics unavailability{service:x} and "
+         "downtime{service:x} are availability estimates, and accept the tags 'machines', 'cell', "
+         "'method' and 'against:exact'.\n      The metric loss{service:x} is the probability that "
+         "the replica placement named x loses data",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
@@ -268,21 +271,20 @@ static const struct schema_key root_keys[] = {
     {.name = "sweep",
      .form = SCHEMA_SWEEP,
      .type = SCHEMA_TEXT,
-     .description =
-         "Parameter sweep: a mapping from scenario settings (such as client.timeout) to the values "
-         "to try. Every combination of the swept values is one configuration to simulate. The "
-         "label of a configuration names each swept setting by the last part of its path, such as "
-         "'timeout' for client.timeout. To show a swept setting under another name in labels, "
-         "write 'WORDS=PATH', where WORDS is that name",
+     .description = "Parameter sweep: a mapping from scenario settings (such as client.timeout) to "
+                    "the values to try. Every combination of the swept values is one configuration "
+                    "to simulate. A configuration's label names each swept setting by the last "
+                    "part of its path, so client.timeout appears as 'timeout'. To give a swept "
+                    "setting another name in configuration labels, write its key as 'NAME=PATH'",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Named groups of swept settings that vary together instead of in every "
-                    "combination. The first values of all settings in a group form one "
-                    "configuration, the second values form the next, and so on. If one of the "
-                    "settings in a group is an entry of 'labels', the values of that entry become "
-                    "the names of the configurations",
+     .description =
+         "Named groups of swept settings that vary together instead of in every combination. The "
+         "first values of all settings in a group form one configuration, the second values form "
+         "the next, and so on. If a group also varies an entry of 'labels', the values of that "
+         "entry become the names of the group's configurations",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

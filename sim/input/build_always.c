@@ -84,8 +84,9 @@ static const struct schema_key always_keys[] = {
      .example = "true"},
     {.name = "plugin",
      .type = SCHEMA_TEXT,
-     .description = "Path of a custom checker. The checker is a shared object, and the path is "
-                    "relative to the scenario. squall_check.h describes the checker's interface",
+     .description =
+         "Path of a custom checker. The checker is a shared object, and its path is relative to "
+         "the scenario file. The header squall_check.h describes the checker's interface",
      .example = "./late.so"},
     {.name = "options",
      .type = SCHEMA_TEXT,
@@ -93,7 +94,8 @@ static const struct schema_key always_keys[] = {
      .example = "250"},
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "Name of the check (sql, plugin). Default: 'sql', or the plugin's file name",
+     .description = "Name under which the results list an SQL check or a plugin's check. Default: "
+                    "'sql', or the plugin's file name",
      .example = "no-negative-value"},
 };
 const struct schema_object always_object = OBJECT_SHORT("always", always_keys, "invariant");

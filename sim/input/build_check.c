@@ -110,13 +110,15 @@ const struct schema_object check_object = OBJECT("check", check_keys);
 static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
                   "Configurations that must recover without mitigation. Each list entry is a piece "
-                  "of text that selects the sweep configurations whose label contains it. 'all' "
-                  "matches every configuration that is not named here",
+                  "of text that selects the sweep configurations whose label contains it. The "
+                  "entry 'all' selects every configuration that no other entry selects",
                   "[maxAttempts=1]"),
     VERDICT_CELLS("metastable", "Configurations that must recover only with mitigation",
                   "[rate=280/s maxAttempts=2]"),
-    VERDICT_CELLS("unstable", "Configurations that are overloaded even without the "
-                              "triggering fault or load", "all"),
+    VERDICT_CELLS("unstable",
+                  "Configurations that are overloaded even without the "
+                  "triggering fault or load",
+                  "all"),
     VERDICT_CELLS("permanent", "Configurations that do not recover even with mitigation",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
@@ -166,9 +168,9 @@ static const struct schema_key expect_keys[] = {
      .type = SCHEMA_TEXT,
      .description = "Explanations that the report shows next to the verdicts of the recovery test. "
                     "Each entry maps an explanation to the configurations that it applies to, "
-                    "which are given by parts of their labels. The longest match wins. A "
-                    "configuration that no entry matches shows the built-in explanation of its "
-                    "retry preset",
+                    "which are given by parts of their labels. The longest match wins. For a "
+                    "configuration without such an explanation, the report shows the built-in "
+                    "explanation of the configuration's retry preset",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
@@ -205,11 +207,10 @@ static const struct schema_key probe_keys[] = {
      .choices = "retries-off|shed|restart|none",
      .initial = "retries-off",
      .description =
-         "Type of mitigation. Values:\n"
-         "      retries-off: disable retries.\n"
-         "      shed: start only a fraction of the operations.\n"
-         "      restart: kill and restart every node.\n"
-         "      none: no mitigation, so a run that does not recover fails as did-not-recover",
+         "Type of mitigation. With 'retries-off', clients stop retrying.\n      With 'shed', "
+         "clients start only a fraction of the operations.\n      With 'restart', every node is "
+         "killed and restarted.\n      With 'none', squall applies no mitigation, so a run that "
+         "does not recover fails as did-not-recover",
      .example = "shed"},
     {.name = "to",
      .type = SCHEMA_PERCENT,
@@ -240,10 +241,8 @@ static const struct schema_key gate_keys[] = {
     {.name = "reject",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description =
-         "Unacceptable percentage of runs that do not recover. The percentage of unrecovered runs "
-         "that should fail the test ('reject') must exceed the percentage that should pass it "
-         "('accept')",
+     .description = "Unacceptable percentage of runs that do not recover. The percentage 'reject' "
+                    "must be higher than the percentage 'accept'",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
@@ -269,9 +268,9 @@ static const struct schema_key metastability_keys[] = {
      .choices = "retries-off|shed|restart|none",
      .object = &probe_object,
      .initial = "retries-off",
-     .description =
-         "Mitigation applied to a run that does not recover. If the system stays healthy after the "
-         "mitigation ends, the overload was self-sustaining (metastable)",
+     .description = "Temporary intervention (mitigation), such as load shedding, that squall "
+                    "applies to a run that does not recover. If the system stays healthy after the "
+                    "mitigation ends, the overload was self-sustaining (metastable)",
      .example = "{kind: shed, to: 30%}"},
     {.name = "recovered",
      .type = SCHEMA_TEXT,
@@ -299,8 +298,8 @@ static const struct schema_key metastability_keys[] = {
      .min = 1,
      .max = 365 * DAY,
      .description = "Time limit for recovery after the trigger or mitigation. To detect a late "
-                    "recovery, a run that misses the time limit continues for twice as long before "
-                    "it counts as not recovered",
+                    "recovery, squall doubles the length of a run that misses the time limit "
+                    "before counting that run as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,

@@ -43,8 +43,9 @@ static const struct schema_key hedging_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Enable hedged requests. The client sends a request again before the first "
-                    "attempt has a response. Hedging cannot be combined with retries",
+     .description = "Enable hedged requests. With hedging, the client sends another copy of a "
+                    "request while the first attempt is still waiting for a response. Hedging "
+                    "cannot be combined with retries",
      .example = "true"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -95,29 +96,32 @@ static const struct schema_key breaker_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "attempts|retries",
      .initial = "attempts",
-     .description = "Attempts that an open breaker blocks: all, or only retries and hedges",
+     .description = "Which attempts an open circuit breaker blocks: all attempts, or only retries "
+                    "and hedged requests",
      .example = "retries"},
     {.name = "notPermitted",
      .type = SCHEMA_CHOICE,
      .choices = "retried|final",
      .initial = "retried",
-     .description = "Handling of an attempt that the open circuit breaker blocks. "
-                    "Values:\n      retried: the attempt is retried after a backoff, like "
-                    "'temporarily-unavailable' (resilience4j).\n      final: the operation "
-                    "fails (.NET)",
+     .description =
+         "Handling of an attempt that the open circuit breaker blocks. With 'retried', the blocked "
+         "attempt counts as the error 'temporarily-unavailable' and is retried after a backoff, as "
+         "in resilience4j.\n      With 'final', the whole operation fails, as in .NET",
      .example = "final"},
     {.name = "slidingWindowType",
      .type = SCHEMA_CHOICE,
      .choices = "count|time",
      .initial = "count",
-     .description = "Type of the sliding window: the last N calls, or the last N seconds",
+     .description = "Whether the circuit breaker computes its failure rate over a number of recent "
+                    "calls or a number of recent seconds",
      .example = "time"},
     {.name = "slidingWindowSize",
      .type = SCHEMA_COUNT,
      .initial = "100",
      .min = 1,
      .max = 100000,
-     .description = "Size of the sliding window, in calls or seconds",
+     .description = "Number of recent calls or seconds over which the circuit breaker computes its "
+                    "failure rate",
      .example = "100"},
     {.name = "failureRateThreshold",
      .type = SCHEMA_PERCENT,
@@ -154,8 +158,9 @@ static const struct schema_key breaker_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 100000,
-     .description = "Number of trial attempts in the half-open state. The results of the trial "
-                    "attempts decide whether the circuit breaker closes or reopens",
+     .description = "Number of trial attempts that the circuit breaker allows after it has been "
+                    "open (the half-open state). The results of the trial attempts decide whether "
+                    "the circuit breaker closes or reopens",
      .example = "10"},
     {.name = "failureOn",
      .form = SCHEMA_LIST,
@@ -218,11 +223,11 @@ static const struct schema_key pacing_keys[] = {
      .choices = "none|adaptive|throttling",
      .initial = "none",
      .description =
-         "Client-side rate limiter for all attempts, including first attempts. Values:\n"
-         "      adaptive: the AWS SDKs' token bucket with CUBIC, activated by the first "
-         "'overloaded' response.\n"
-         "      throttling: adaptive throttling (Google's SRE book, chapter 21), which rejects a "
-         "request locally with probability (requests - multiplier x accepts) / (requests + 1)",
+         "Client-side rate limiter for all attempts, including first attempts. With 'adaptive', "
+         "the first 'overloaded' response activates a token bucket whose rate follows the CUBIC "
+         "congestion control algorithm, as in the AWS SDKs.\n      With 'throttling', the client "
+         "rejects its own requests with the probability (requests - multiplier x accepted "
+         "requests) / (requests + 1), as in chapter 21 of Google's SRE book",
      .example = "adaptive"},
     {.name = "multiplier",
      .type = SCHEMA_DECIMAL,
@@ -278,9 +283,9 @@ static const struct schema_key outlier_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Enable outlier detection. The client temporarily ejects a node that keeps "
-                    "failing. This setting has an effect only when the load-balancing policy "
-                    "('route') is random, round-robin or least-requests",
+     .description = "Enable outlier detection. The client temporarily stops using (ejects) a node "
+                    "that keeps failing. This setting has an effect only when the load-balancing "
+                    "policy ('route') is random, round-robin or least-requests",
      .example = "true"},
     {.name = "consecutiveErrors",
      .type = SCHEMA_COUNT,
@@ -295,10 +300,9 @@ static const struct schema_key outlier_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description =
-         "Time between ejection sweeps. At each interval, the client resumes using nodes whose "
-         "ejection has expired, and decrements the ejection count of each node that was not "
-         "ejected (the default interval of Envoy and gRPC is 10s)",
+     .description = "Time between ejection sweeps. Once per interval, the client resumes using the "
+                    "nodes whose ejection has expired, and lowers the count of recent ejections of "
+                    "every node that was not ejected. Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
@@ -315,8 +319,8 @@ static const struct schema_key outlier_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Maximum duration of an ejection. If 'baseEjectionTime' is longer than "
-                    "'maxEjectionTime', an ejection lasts 'baseEjectionTime' (like "
-                    "max_ejection_time in Envoy and gRPC, default 300s)",
+                    "'maxEjectionTime', an ejection lasts 'baseEjectionTime'. Envoy and gRPC call "
+                    "this limit max_ejection_time, with a default of 300s",
      .example = "5m"},
     {.name = "maxEjectionPercent",
      .type = SCHEMA_PERCENT,
@@ -348,10 +352,11 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 #define POLICIES(X)                                                                                \
     X(hedging, "hedging", "Hedged requests: parallel attempts (gRPC A6)")                          \
     X(breaker, "circuitBreaker",                                                                   \
-      "Circuit breaker. The breaker blocks attempts while the failure rate is high "               \
-      "(resilience4j)")                                                                            \
-    X(limits, "limits", "Limits on in-flight requests (Envoy's circuit breakers)")                 \
-    X(pacing, "rateLimiter", "Client-side rate limiter (AWS, Google's SRE book)")
+      "Circuit breaker. The circuit breaker blocks attempts while the failure rate is high, as "   \
+      "in the Java library resilience4j")                                                          \
+    X(limits, "limits",                                                                            \
+      "Limits on a client's in-flight requests, which Envoy calls circuit breakers")               \
+    X(pacing, "rateLimiter", "Client-side rate limiter, as in the AWS SDKs or Google's SRE book")
 
 #define POLICY_KEY(name_, key_, description_)                                                      \
     {.name = (key_),                                                                               \
@@ -372,8 +377,8 @@ static const struct schema_key client_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 1000000,
-     .description = "Initial number of client identities. squall creates more identities when "
-                    "all existing ones have an operation in progress",
+     .description = "Initial number of client identities. squall creates another client identity "
+                    "whenever every existing identity has an operation in progress",
      .example = "200"},
     {.name = "callers",
      .type = SCHEMA_COUNT,
@@ -411,11 +416,11 @@ static const struct schema_key client_keys[] = {
      .choices = "inherited|critical-plus|critical|sheddable-plus|sheddable",
      .initial = "inherited",
      .description =
-         "Request priority for load shedding. Overloaded servers reject low-priority requests "
-         "first (option 'shedFrom' of the model 'server') and pass the priority on to downstream "
-         "calls. 'inherited' takes the priority of the upstream request, or is 'critical' for a "
-         "request that a load generates. Chapter 21 of Google's SRE book calls request priority "
-         "'criticality'",
+         "Request priority for load shedding. An overloaded server rejects low-priority requests "
+         "first (see the option 'shedFrom' of the model 'server'), and passes each request's "
+         "priority on to the calls that it makes. With 'inherited', a call has the priority of the "
+         "request that caused it, and a request from a load has the priority 'critical'. Chapter "
+         "21 of Google's SRE book calls request priority 'criticality'",
      .example = "sheddable"},
     {.name = "route",
      .type = SCHEMA_CHOICE,
@@ -423,13 +428,15 @@ static const struct schema_key client_keys[] = {
      .synonyms = "round_robin|round-robin|least_request|least-requests|pick_first|pick-first",
      .initial = "leader",
      .description =
-         "Load-balancing policy that picks the node for an attempt. Values:\n      leader: the "
-         "node that the client believes to be the leader.\n      random: a random node.\n      "
-         "first: the first node, then the next one after a failure.\n      round-robin: each node "
-         "in turn.\n      least-requests: of choiceCount random nodes, the one with the fewest "
-         "in-flight attempts from this client (as in gRPC and Envoy).\n      pick-first: the first "
-         "node that accepts a connection, until the connection closes (gRPC).\n      nearest: a "
-         "node with the lowest network latency, then the next one after a failure",
+         "Load-balancing policy that picks the node for an attempt. With 'leader', the client "
+         "picks the node that it believes to be the leader.\n      With 'random', the client picks "
+         "a random node.\n      With 'first', the client picks the first node, and moves to the "
+         "next node after a failure.\n      With 'round-robin', the client picks each node in "
+         "turn.\n      With 'least-requests', the client samples 'choiceCount' random nodes and "
+         "picks the one where it has the fewest in-flight attempts, as in gRPC and Envoy.\n      "
+         "With 'pick-first', the client uses the first node that accepts a connection until that "
+         "connection closes, as in gRPC.\n      With 'nearest', the client picks the node with the "
+         "lowest network latency, and moves to the next node after a failure",
      .example = "random"},
     {.name = "choiceCount",
      .type = SCHEMA_COUNT,
@@ -449,15 +456,16 @@ static const struct schema_key client_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &connection_object,
      .initial = "{}",
-     .description = "Connection setup and reconnect backoff (gRPC)"},
+     .description = "Settings for opening connections and for the backoff between reconnection "
+                    "attempts, modelled on gRPC"},
     {.name = "lateAnswers",
      .type = SCHEMA_CHOICE,
      .choices = "accept|ignore",
      .initial = "ignore",
-     .description = "Handling of a response that arrives after its attempt timed out. "
-                    "Values:\n      accept: the response completes the operation, if the "
-                    "operation is still in progress.\n      ignore: the response is discarded, "
-                    "as if the connection had been closed",
+     .description =
+         "Handling of a response that arrives after its attempt timed out. With 'accept', the late "
+         "response completes the operation if the operation is still in progress.\n      With "
+         "'ignore', the late response is discarded, as if the connection had been closed",
      .example = "accept"},
     {.name = "retry",
      .form = SCHEMA_OBJECT,
@@ -484,10 +492,10 @@ static const struct schema_key client_keys[] = {
      .choices = "failed|unsent",
      .initial = "unsent",
      .description =
-         "How to count open-loop operations that a full client queue drops. A dropped operation "
-         "sends no request. Values:\n      failed: dropped operations count as failed "
-         "operations.\n      unsent: dropped operations have their own count, outside the total "
-         "of operations (k6: dropped_iterations)",
+         "How to count operations that a client drops because its queue is full, in a load with a "
+         "fixed arrival rate (open loop). A dropped operation sends no request. With 'failed', "
+         "dropped operations count as failed operations.\n      With 'unsent', dropped operations "
+         "are counted separately and excluded from the total, like dropped_iterations in k6",
      .example = "failed"},
 };
 const struct schema_object client_object = OBJECT("client", client_keys);

@@ -52,7 +52,7 @@
          .initial = "1GB/s",                                                                       \
          .min = 1,                                                                                 \
          .max = INT64_MAX - 1,                                                                     \
-         .description = "Write bandwidth of the device, used by flushes",                          \
+         .description = "Rate at which the device writes cached data to the disk",                 \
          .example = "200MB/s"},                                                                    \
         {.name = "iops",                                                                           \
          .type = SCHEMA_COUNT,                                                                     \
@@ -75,30 +75,33 @@
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
          .description = "File system profile. The file system profile determines which data "      \
-                        "survives a power loss that follows a failed fsync, a rename, a file "     \
-                        "creation, or 30s without fsync. See 'squall explain filesystem'",         \
+                        "survives a power loss after a failed fsync, a rename or a file "          \
+                        "creation, or after 30s without fsync. See 'squall explain filesystem'",   \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "filesystem|strict|ordered",                                                   \
          .initial = "filesystem",                                                                  \
-         .description =                                                                            \
-             "Durability of directory entries. Values:\n"                                          \
-             "      filesystem: as in the file system profile.\n"                                  \
-             "      strict: durable after an fsync of the directory (POSIX).\n"                    \
-             "      ordered: durable after the next fsync of any file (ordered journal)",          \
+         .description = "Durability of directory entries. With 'filesystem', the file system "     \
+                        "profile decides when a new or changed file name is durable.\n      With " \
+                        "'strict', a file name is durable after an fsync of its directory, as "    \
+                        "POSIX specifies.\n      With 'ordered', a file name is durable after "    \
+                        "the next fsync of any file, as in a journaling file system",              \
          .example = "strict"},                                                                     \
         {.name = "failedSync",                                                                     \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "clean|dirty",                                                                 \
          .initial = "clean",                                                                       \
-         .description = "State of the unwritten pages in the page cache after a failed fsync. "    \
-                        "Values:\n      clean: marked clean, so their data is lost "               \
-                        "(Linux).\n      dirty: left dirty for the next fsync (FreeBSD)",          \
+         .description =                                                                            \
+             "State of the unwritten pages in the page cache after a failed fsync. With 'clean', " \
+             "the pages are marked clean, so their data is lost, as on Linux.\n      With "        \
+             "'dirty', the pages stay dirty and the next fsync writes them, as on FreeBSD",        \
          .example = "dirty"},                                                                      \
     {                                                                                              \
         .name = "sector", .type = SCHEMA_SIZE, .initial = "512B", .min = 512, .max = 4096,         \
-        .description = "Sector size, the unit of torn writes: 512B or 4KiB", .example = "4KiB"     \
+        .description = "Sector size, 512B or 4KiB. A write that a power loss interrupts keeps or " \
+                       "loses whole sectors",                                                      \
+        .example = "4KiB"                                                                          \
     }
 
 static const struct schema_key device_keys[] = {DEVICE_KEYS};

@@ -46,9 +46,8 @@ static const struct schema_key event_keys[] = {
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
-     .description =
-         "Coverage probe (a named event in the model) that triggers the fault. 'squall explain "
-         "model.NAME' lists the probes",
+     .description = "Coverage probe (a named event in the model) that triggers the fault. The "
+                    "command 'squall explain model.NAME' lists a model's probes",
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,

@@ -67,7 +67,8 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "10ms",
-     .description = "Maximum of a uniform distribution, or cap on the tail of a pareto one"},
+     .description = "Maximum of a uniform distribution, or upper limit on the values of a Pareto "
+                    "distribution"},
     {.name = "p99",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -97,9 +98,9 @@ static const struct schema_key law_keys[] = {
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",
-     .description = "Treat the values as round-trip times, as ping reports. A one-way trip takes "
-                    "half the value. 'roundTrip' is allowed only in the latency distribution of a "
-                    "network link"},
+     .description = "Treat the values as round-trip times, as ping reports. A one-way trip then "
+                    "takes half of the given value. The key 'roundTrip' is allowed only in the "
+                    "latency distribution of a network link"},
 };
 const struct schema_object law_object = OBJECT_SHORT("law", law_keys, "value");
 const struct schema_object mean_law_object = OBJECT_SHORT("meanLaw", law_keys, "mean");

@@ -49,7 +49,7 @@ static const char workload_meanings[] =
     "supports the operations of that type. An operation whose precondition fails counts as a "
     "successful response and is not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
-    ".\n      " word " (check " check "): " description
+    ".\n      Workload '" word "' (use the check '" check "'): " description
 #include "sim/spec/workload.def"
     ;
 
@@ -77,8 +77,9 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "uniform|zipfian|latest",
      .initial = "zipfian",
-     .description = "Distribution of key popularity. 'latest' is zipfian with the most recently "
-                    "inserted keys as the hottest (YCSB workload D)",
+     .description = "Distribution of accesses over the data keys. With 'latest', the distribution "
+                    "is Zipfian and the most recently inserted keys are the most popular, as in "
+                    "workload D of the YCSB benchmark",
      .example = "uniform"},
     {.name = "zipfTheta",
      .type = SCHEMA_DECIMAL,
@@ -91,10 +92,10 @@ static const struct schema_key workload_keys[] = {
     {.name = "scrambled",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description = "Scatter the hot keys of the zipfian distribution, as YCSB does. With "
-                    "scrambling, the most popular of 1000 data keys gets 4% of the operations. "
-                    "Without scrambling, data key 0 is the most popular (13% of the operations on "
-                    "1000 keys), followed by key 1",
+     .description = "Spread the most popular keys of the Zipfian distribution over the whole key "
+                    "range, as the YCSB benchmark does. With scrambling, the most popular of 1000 "
+                    "data keys gets 4% of the operations. Without scrambling, data key 0 is the "
+                    "most popular (13% of the operations on 1000 keys), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
@@ -128,32 +129,32 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 10000,
-     .description =
-         "Maximum number of keys per scan, or of records per poll (type log). Default: 100",
+     .description = "Maximum number of keys that a scan reads or, in the workload 'log', of "
+                    "records that a poll reads. Default: 100",
      .example = "1000"},
     {.name = "minSteps",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = SQ_STEPS_MAX,
-     .description =
-         "Minimum number of steps per transaction (list-append, rw-register, watch). Default: 1",
+     .description = "Minimum number of operations per transaction, in the workloads 'list-append', "
+                    "'rw-register' and 'watch'. Default: 1",
      .example = "2"},
     {.name = "maxSteps",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = SQ_STEPS_MAX,
-     .description =
-         "Maximum number of steps per transaction (list-append, rw-register, watch). Default: 4",
+     .description = "Maximum number of operations per transaction, in the workloads 'list-append', "
+                    "'rw-register' and 'watch'. Default: 4",
      .example = "8"},
     {.name = "writesPerKey",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000000,
      .word = "unlimited",
-     .description = "Number of writes to a data key after which the workload stops using that key "
-                    "and switches to a new one. Jepsen's checker Elle calls the limit on writes to "
-                    "one key max-writes-per-key. The workload types 'register', 'bank', 'watch' "
-                    "and 'lock' do not support 'writesPerKey'",
+     .description =
+         "Number of writes to a data key after which the workload stops using that key and "
+         "switches to a new one. Jepsen's checker Elle calls this limit max-writes-per-key. The "
+         "workload types 'register', 'bank', 'watch' and 'lock' do not support 'writesPerKey'",
      .example = "256"},
     {.name = "order",
      .type = SCHEMA_CHOICE,
@@ -194,7 +195,7 @@ static const struct schema_key replay_keys[] = {
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
-     .description = "Requests of the access log, written inline, which squall generates from the "
+     .description = "The access log's requests as an inline list, which squall generates from the "
                     "log named in 'file'. Each entry has the microseconds since the previous "
                     "request, a letter for the operation (r for read, u for update, a for any), "
                     "the number of the data key and the value size in bytes",
@@ -214,14 +215,16 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_CHOICE,
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
-     .description = "Load generator. If 'executor' is omitted, squall infers the load generator "
-                    "from which of the settings 'stages', 'vus', 'operations' and 'replay' is "
-                    "present. Values:\n      constant-arrival-rate: open loop at a constant "
-                    "rate.\n      ramping-arrival-rate: open loop at a changing rate.\n      "
-                    "constant-vus: closed loop with a constant number of virtual users.\n      "
-                    "ramping-vus: closed loop with a changing number of virtual users.\n      "
-                    "burst: all operations start at the same instant.\n      replay: the requests "
-                    "of an access log",
+     .description =
+         "Load generator. If 'executor' is omitted, squall chooses the load generator according to "
+         "which of the keys 'stages', 'vus', 'operations' and 'replay' the load sets. With "
+         "'constant-arrival-rate', operations start at a constant rate, regardless of responses "
+         "(open loop).\n      With 'ramping-arrival-rate', operations start at a changing rate, "
+         "regardless of responses.\n      With 'constant-vus', a constant number of virtual users "
+         "each wait for a response before their next operation (closed loop).\n      With "
+         "'ramping-vus', the number of virtual users changes over time.\n      With 'burst', all "
+         "operations start at the same instant.\n      With 'replay', the operations come from an "
+         "access log",
      .example = "ramping-arrival-rate"},
     {.name = "rate",
      .type = SCHEMA_RATE,
@@ -234,8 +237,8 @@ static const struct schema_key load_keys[] = {
      .max = 10000000,
      .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall "
                     "measures the capacity of each configuration for this load alone, without "
-                    "faults or retries. Setting or sweeping either 'rate' or 'utilization' "
-                    "discards the other of the two settings",
+                    "faults or retries. Setting or sweeping 'rate' discards 'utilization', and "
+                    "setting or sweeping 'utilization' discards 'rate'",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
@@ -248,8 +251,8 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "poisson|uniform",
      .initial = "uniform",
-     .description = "Arrival process. 'uniform' spaces operations evenly, as k6 does. 'poisson' "
-                    "starts them at random times",
+     .description = "How operations are spaced in time. With 'uniform', operations start at even "
+                    "intervals, as in k6. With 'poisson', they start at random times",
      .example = "poisson"},
     {.name = "startTime",
      .type = SCHEMA_DURATION,
@@ -273,21 +276,21 @@ static const struct schema_key load_keys[] = {
     {.name = "stages",
      .form = SCHEMA_LIST,
      .object = &stage_object,
-     .description = "Stages of the ramp. The stages change the arrival rate (ramping-arrival-rate) "
-                    "or the number of virtual users (ramping-vus)",
+     .description = "Stages of the ramp. Each stage changes the arrival rate or, with the executor "
+                    "'ramping-vus', the number of virtual users",
      .example = "[{target: 2000/s, duration: 2s}, {target: 0, duration: 1s}]"},
     {.name = "startVUs",
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 1000000,
-     .description = "Initial number of virtual users (ramping-vus). Default: 1",
+     .description = "Initial number of virtual users, for the executor 'ramping-vus'. Default: 1",
      .example = "10"},
     {.name = "vus",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000000,
-     .description = "Number of virtual users (constant-vus). Each user runs one operation at a "
-                    "time",
+     .description = "Number of virtual users, for the executor 'constant-vus'. Each user runs one "
+                    "operation at a time",
      .example = "50"},
     {.name = "operations",
      .type = SCHEMA_COUNT,
@@ -306,8 +309,8 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_DURATION,
      .object = &law_object,
      .max = DAY,
-     .description =
-         "Pause between a virtual user's operations (constant-vus, ramping-vus). Default: no pause",
+     .description = "Pause between two operations of a virtual user, for the executors "
+                    "'constant-vus' and 'ramping-vus'. Default: no pause",
      .example = "100ms"},
     {.name = "target",
      .type = SCHEMA_NAME,
@@ -317,8 +320,9 @@ static const struct schema_key load_keys[] = {
      .example = "store"},
     {.name = "region",
      .type = SCHEMA_NAME,
-     .description = "Region of the load's clients, one of 'regions'. If a load has no region, its "
-                    "clients reach every node over the link that 'network.clients' defines",
+     .description = "Region in which the load's clients run, chosen from the names defined under "
+                    "'regions'. If a load has no region, its clients reach every node over the "
+                    "link that 'network.clients' defines",
      .example = "ireland"},
     {.name = "workload",
      .form = SCHEMA_OBJECT,

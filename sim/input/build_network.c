@@ -32,9 +32,9 @@ static const struct schema_object duplicate_object =
     OBJECT_SHORT("duplicate", duplicate_keys, "duplicate");
 
 #define TRANSPORT_TEXT                                                                             \
-    "Transport protocol. Values:\n      datagram: lost messages are not retransmitted.\n      "    \
-    "tcp: messages are delivered once and in order. With TCP, lost data is retransmitted after a " \
-    "timeout that doubles from 200ms to 120s, as on Linux, or after three later messages (fast "   \
+    "Transport protocol. With 'datagram', lost messages are not retransmitted.\n      With "       \
+    "'tcp', messages are delivered once and in order. With TCP, lost data is retransmitted after " \
+    "a timeout that doubles from 200ms to 120s, as on Linux, or after three later messages (fast " \
     "retransmit). With TCP, later messages are held back until the lost data is retransmitted. A " \
     "TCP connection is dropped after 924s of failed retransmissions (tcp_retries2). A process "    \
     "that dies closes its connections immediately, but a host that loses power sends nothing. "    \
@@ -70,10 +70,13 @@ static const struct schema_object duplicate_object =
          .choices = JITTER_DISTRIBUTIONS,                                                          \
          .initial = "uniform",                                                                     \
          .example = "lognormal",                                                                   \
-         .description = "Distribution of the jitter J. Values:\n      uniform: latency +- J, "     \
-                        "where J is the value of 'jitter'.\n      exponential: latency + "         \
-                        "Exp(mean J).\n      lognormal: latency + (median J, p99 4 J).\n      "    \
-                        "pareto: latency + (min J/2, shape 1.5, at most 100 J)"},                  \
+         .description =                                                                            \
+             "Probability distribution of the random variation in latency. With 'uniform', the "   \
+             "latency varies by up to 'jitter' in either direction.\n      With 'exponential', "   \
+             "an exponentially distributed delay with the mean 'jitter' is added to the "          \
+             "latency.\n      With 'lognormal', the added delay has the median 'jitter' and a "    \
+             "99th percentile of 4 times 'jitter'.\n      With 'pareto', the added delay has the " \
+             "shape 1.5 and lies between half of 'jitter' and 100 times 'jitter'"},                \
         {.name = "loss",                                                                           \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_PERCENT,                                                                   \
@@ -111,8 +114,9 @@ static const struct schema_object duplicate_object =
          .example = "5"},                                                                          \
     {                                                                                              \
         .name = "order", .type = SCHEMA_CHOICE, .choices = "fifo|any", .initial = "fifo",          \
-        .description = "Message ordering between two nodes. 'fifo' keeps the order. With 'order: " \
-                       "any', messages are datagrams and can be reordered",                        \
+        .description = "Order in which messages between two nodes arrive. With 'fifo', messages "  \
+                       "arrive in the order in which they were sent. With 'order: any', messages " \
+                       "are datagrams and can be reordered",                                       \
         .example = "any"                                                                           \
     }
 

@@ -102,9 +102,9 @@ static const struct schema_key fault_loss_keys[] = {
      .object = &bursts_object,
      .description =
          "Lose messages in bursts according to the Gilbert-Elliott model, instead of at the fixed "
-         "percentage 'loss'. The model matches 'loss-gemodel' of pumba and 'loss gemodel' of "
-         "netem. With a 1% chance per message of entering a loss burst ('pg') and a 20% chance of "
-         "leaving it ('pb'), bursts average 5 messages",
+         "percentage 'loss'. The network emulators pumba and netem offer the same model as "
+         "'loss-gemodel' and 'loss gemodel'. With a 1% chance per message of entering a loss burst "
+         "('pg') and a 20% chance of leaving it ('pb'), bursts average 5 messages",
      .example = "{pg: 1%, pb: 20%}"},
 };
 const struct schema_object fault_loss_object = OBJECT_SHORT("faultLoss", fault_loss_keys, "loss");

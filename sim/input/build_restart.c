@@ -24,9 +24,10 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = DAY,
-     .description = "Maximum restart delay. If 'maxDelay' is set, the restart delay doubles with "
-                    "each restart up to 'maxDelay', and resets once a process has run for twice "
-                    "'maxDelay', as in Kubernetes (10s to 5m). Default: a constant delay",
+     .description =
+         "Maximum restart delay. If 'maxDelay' is set, the delay doubles with each restart, up to "
+         "'maxDelay'. The delay resets once a process has run for twice 'maxDelay'. Kubernetes "
+         "works this way, with delays from 10s to 5m. Default: a constant delay",
      .example = "5m"},
     {.name = "limit",
      .type = SCHEMA_COUNT,

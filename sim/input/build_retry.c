@@ -29,10 +29,11 @@ static const struct schema_key budget_keys[] = {
      .description =
          "Type of the retry budget, which limits a client's retries and hedges. If 'type' is "
          "omitted, squall infers the type of the retry budget from the budget's other settings. "
-         "Values:\n      token-bucket: retries cost tokens (AWS).\n      grpc: failures cost "
-         "tokens and successes earn them (gRPC's retryThrottling).\n      concurrency: a "
-         "percentage of the in-flight attempts (Envoy's retry_budget).\n      ratio: a percentage "
-         "of recent calls, plus a minimum per second (Finagle, Linkerd)",
+         "With 'token-bucket', each retry costs tokens, as in the AWS SDKs.\n      With 'grpc', "
+         "failures cost tokens and successes earn them, as in gRPC's retryThrottling.\n      With "
+         "'concurrency', retries are limited to a percentage of the in-flight attempts, as in "
+         "Envoy's retry_budget.\n      With 'ratio', retries are limited to a percentage of recent "
+         "calls plus a minimum per second, as in Finagle and Linkerd",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
@@ -59,8 +60,8 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 0,
      .max = 1000000,
-     .description = "Token cost of a retry after 'overloaded' (budget type 'token-bucket'). "
-                    "Default: retryCost",
+     .description = "Token cost of retrying a request that failed with the error 'overloaded' "
+                    "(budget type 'token-bucket'). Default: retryCost",
      .example = "5"},
     {.name = "successCredit",
      .type = SCHEMA_DECIMAL,
@@ -81,8 +82,8 @@ static const struct schema_key budget_keys[] = {
     {.name = "refund",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Return the tokens that a retry cost to the retry budget if that retry "
-                    "succeeds (budget type 'token-bucket'). The refund replaces successCredit",
+     .description = "If a retry succeeds, return its token cost to the retry budget (budget type "
+                    "'token-bucket'). The refund replaces successCredit",
      .example = "true"},
     {.name = "maxTokens",
      .type = SCHEMA_COUNT,
@@ -141,9 +142,10 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "calls|answers",
      .initial = "calls",
-     .description = "Events that add to the retry budget (budget type 'ratio'). Values:\n      "
-                    "calls: every call that starts (Finagle).\n      answers: every attempt that "
-                    "gets a response and is not retried, so failures earn nothing (Linkerd)",
+     .description =
+         "Events that add to the retry budget (budget type 'ratio'). With 'calls', every call adds "
+         "to the budget when it starts, as in Finagle.\n      With 'answers', only an attempt that "
+         "gets a response and is not retried adds to the budget, as in Linkerd",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -156,11 +158,11 @@ static const struct schema_key retry_keys[] = {
      .description =
          "Retry policy of a known client library or proxy. A preset supplies defaults for the "
          "other retry settings and for these client settings: hedging, circuitBreaker, limits, "
-         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. A preset "
-         "chosen in a parameter sweep, an override or a load replaces the values that you set "
-         "elsewhere for the settings that the preset covers. When a preset replaces your settings, "
-         "only these keep their values from the 'client' section: timeout, deadline, lateAnswers, "
-         "maxConcurrency, queue and dropped. See 'squall explain preset'",
+         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. If a "
+         "sweep, an override or a load selects a preset, the preset replaces the retry-related "
+         "settings that you wrote elsewhere. The following settings of the 'client' section keep "
+         "your values even then: timeout, deadline, lateAnswers, maxConcurrency, queue and "
+         "dropped. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -200,36 +202,42 @@ static const struct schema_key retry_keys[] = {
     {.name = "jitter",
      .type = SCHEMA_JITTER,
      .choices = "none|full|equal|decorrelated|decorrelated-v2|proportional(20%)",
-     .description = "Randomization of the backoff c. U(a, b) is a uniform random value. "
-                    "Values:\n      full: U(0, c), a uniformly random delay between 0 and the "
-                    "computed backoff c.\n      equal: c/2 + U(0, c/2).\n      decorrelated: "
-                    "U(initial, 3 x previous).\n      decorrelated-v2: the smoother formula of "
-                    "Polly and .NET.\n      proportional(x): c x U(1 - x, 1 + x)",
+     .description =
+         "How the client randomizes its backoff. With 'full', the delay is random between 0 and "
+         "the computed backoff.\n      With 'equal', the delay is random between half of the "
+         "computed backoff and all of it.\n      With 'decorrelated', the delay is random between "
+         "the initial backoff and 3 times the previous delay.\n      With 'decorrelated-v2', the "
+         "delay follows the smoother formula of .NET's retry library Polly.\n      With "
+         "'proportional(x)', the delay differs randomly from the computed backoff by up to the "
+         "percentage x",
      .example = "full"},
     {.name = "pushback",
      .type = SCHEMA_CHOICE,
      .choices = "ignore|exact|bounded|replace",
      .initial = "ignore",
      .description =
-         "Handling of a retry delay that the server requests (Retry-After). Values:\n      "
-         "ignore: use the normal backoff.\n      exact: wait exactly the requested delay, or "
-         "stop if the server forbids a retry, and reset the backoff (gRPC).\n      bounded: "
-         "wait the requested delay, but at least the backoff and at most the backoff plus "
-         "'pushbackMax' (AWS).\n      replace: wait the requested delay instead of the backoff, "
-         "which keeps growing (.NET)",
+         "Handling of a retry delay that the server requests (Retry-After). With 'ignore', the "
+         "client uses its normal backoff.\n      With 'exact', the client waits exactly the "
+         "requested delay and resets its backoff, or stops if the server forbids a retry, as in "
+         "gRPC.\n      With 'bounded', the client waits the requested delay, but at least its "
+         "backoff and at most its backoff plus 'pushbackMax', as in the AWS SDKs.\n      With "
+         "'replace', the client waits the requested delay instead of its backoff, and the backoff "
+         "keeps growing, as in .NET",
      .example = "exact"},
     {.name = "pushbackMax",
      .type = SCHEMA_DURATION,
      .initial = "5s",
      .max = DAY,
-     .description = "Maximum time that a server can add to the backoff (pushback: bounded)",
+     .description = "With 'pushback: bounded', the maximum time by which a server's requested "
+                    "retry delay can exceed the client's backoff",
      .example = "5s"},
     {.name = "transparent",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description =
-         "Enable gRPC's transparent retry. A request rejected by a full host (host.queue, onFull: "
-         "reject) is resent immediately, once per call, and does not count as an attempt",
+         "Enable gRPC's transparent retry. If a host rejects a request because its queue is full "
+         "(host.queue.onFull: reject), the client resends the request immediately. This resend "
+         "happens once per call and does not count as an attempt",
      .example = "true"},
     {.name = "retryOn",
      .form = SCHEMA_LIST,
@@ -243,10 +251,9 @@ static const struct schema_key retry_keys[] = {
     {.name = "elsewhere",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description =
-         "Send a retry to a node that the operation has not tried, if one remains. This setting "
-         "has an effect only when the load-balancing policy ('route') is random, round-robin or "
-         "least-requests (Envoy: previous_hosts)",
+     .description = "Send a retry to a node that the operation has not tried, if one remains. This "
+                    "setting has an effect only when the load-balancing policy ('route') is "
+                    "random, round-robin or least-requests. Envoy calls the setting previous_hosts",
      .example = "true"},
     {.name = "redirects",
      .type = SCHEMA_COUNT,

@@ -45,10 +45,11 @@ static const struct schema_key swarm_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_CHOICE,
      .choices = SWARM_WORDS,
-     .description = "Built-in random faults to add. Each added fault is named 'swarm-NAME', is "
-                    "enabled at random for each seed, and affects one node at a time at random "
-                    "times. The random faults lose at most 30% and duplicate at most 50% of the "
-                    "messages, as in TigerBeetle's simulator",
+     .description =
+         "Built-in random faults that squall adds to the scenario's own faults. Each added fault "
+         "is named 'swarm-NAME', is enabled at random for each seed, and affects one node at a "
+         "time at random times. The random faults drop at most 30% of the messages and duplicate "
+         "at most 50%, as in the simulator of the database TigerBeetle",
      .example = "[kill, partition, loss]"},
     {.name = "strength",
      .type = SCHEMA_PERCENT,
@@ -68,7 +69,7 @@ static const struct schema_key swarm_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description = "Keep a quorum healthy. To preserve a quorum, each seed picks a majority of "
-                    "the nodes in each group, which randomly enabled faults spare",
+                    "each group's nodes, and the randomly enabled faults never affect those nodes",
      .example = "true"},
 };
 const struct schema_object swarm_object = OBJECT_SHORT("swarm", swarm_keys, "coin");

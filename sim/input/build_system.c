@@ -82,8 +82,9 @@ static const struct schema_key host_queue_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "drop|reject",
      .initial = "drop",
-     .description = "Handling of a request when the queue is full. 'drop' discards it, and "
-                    "'reject' responds with 'overloaded'",
+     .description =
+         "What happens to a request that arrives when the host's queue is full. With 'drop', the "
+         "host discards the request. With 'reject', the host responds with the error 'overloaded'",
      .example = "reject"},
 };
 static const struct schema_object host_queue_object = OBJECT("hostQueue", host_queue_keys);
@@ -117,9 +118,9 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "CPU time to accept a client connection. Accepting a connection (see "
-                    "client.connection) stands for work such as a TLS handshake, and waits in the "
-                    "same queue as messages and requests",
+     .description = "CPU time to accept a client connection. The cost of accepting a connection "
+                    "(see client.connection) represents work such as a TLS handshake, which waits "
+                    "in the same queue as messages and requests",
      .example = "1ms"},
 };
 static const struct schema_object cpu_object = OBJECT("cpu", cpu_keys);
@@ -161,10 +162,9 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "Maximum number of client connections per node. Client connections (see "
-         "client.connection) above the limit are refused after the handshake, as with PostgreSQL's "
-         "max_connections. The simulated limit differs from that of nginx, which closes excess "
-         "connections before the handshake",
+         "Maximum number of client connections per node. A node refuses client connections (see "
+         "client.connection) above the limit after the handshake, as PostgreSQL does at "
+         "max_connections. Unlike squall, nginx closes excess connections before the handshake",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
@@ -180,12 +180,11 @@ static const struct schema_key host_keys[] = {
      .type = SCHEMA_CHOICE,
      .initial = "kill",
      .choices = "kill|fail",
-     .description =
-         "Behavior when a process exceeds 'memory'. Values:\n      kill: the process is "
-         "killed.\n      fail: malloc returns NULL (ENOMEM), as with ulimit -v or "
-         "vm.overcommit_memory=2. With 'outOfMemory: fail', the allocators of libraft and SQLite "
-         "also return NULL at the memory limit. If the allocating code cannot handle an error, the "
-         "process is killed",
+     .description = "Behavior when a process exceeds 'memory'. With 'kill', a process that exceeds "
+                    "the memory limit is killed.\n      With 'fail', malloc returns NULL (ENOMEM), "
+                    "as with ulimit -v or vm.overcommit_memory=2. With 'outOfMemory: fail', the "
+                    "allocators of libraft and SQLite also return NULL at the memory limit. If an "
+                    "allocation fails in code that cannot handle the error, the process is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
@@ -224,8 +223,9 @@ static const struct schema_key group_keys[] = {
     {.name = "model",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Built-in model, or path of a plugin. A plugin's code runs as soon as the "
-                    "scenario is read, even by 'squall check'. --no-plugins forbids plugins",
+     .description =
+         "Built-in model, or path of a plugin. A plugin's code runs as soon as squall reads the "
+         "scenario, even in 'squall check'. The option --no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -240,13 +240,14 @@ static const struct schema_key group_keys[] = {
      .max = NODE_SET_MAX,
      .description =
          "Number of data shards, each of which is a separate copy of this group of nodes. With "
-         "several copies, a group named 'store' becomes the groups store-1 (nodes store-1-1, "
-         "store-1-2, ...), store-2, and so on. 'store' names all copies, and 'store-2' names one. "
-         "Each data key belongs to one copy (data shard): with 10 copies, the first copy owns the "
-         "data keys 0, 10, 20, ... A request to a sharded group goes to the copy that owns the "
-         "request's data key. The request rate of a load is the total over all copies (data "
-         "shards), not the rate per copy. A client has separate connections, retry budget, circuit "
-         "breaker and limits for each copy (data shard) of the group",
+         "several copies, a group named 'store' becomes the groups store-1, store-2 and so on, and "
+         "the nodes of store-1 are store-1-1, store-1-2 and so on. The name 'store' then refers to "
+         "all copies, and 'store-2' to one copy. Each data key belongs to one copy (data shard): "
+         "with 10 copies, the first copy owns the data keys 0, 10, 20, ... A request to a sharded "
+         "group goes to the copy that owns the request's data key. The request rate of a load is "
+         "the total over all copies (data shards), not the rate per copy. A client has separate "
+         "connections, retry budget, circuit breaker and limits for each copy (data shard) of the "
+         "group",
      .example = "333"},
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
@@ -311,9 +312,9 @@ static const struct schema_object zone_object = OBJECT("zone", zone_keys);
 static const struct schema_key system_keys[] = {
     {.name = "model",
      .type = SCHEMA_TEXT,
-     .description =
-         "Built-in model, or path of a plugin ('./mine.so'). A plugin's code runs as soon as the "
-         "scenario is read, even by 'squall check'. --no-plugins forbids plugins",
+     .description = "Built-in model, or path of a plugin ('./mine.so'). A plugin's code runs as "
+                    "soon as squall reads the scenario, even in 'squall check'. The option "
+                    "--no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -331,7 +332,8 @@ static const struct schema_key system_keys[] = {
     REGION_KEY,
     {.name = "options",
      .form = SCHEMA_OPTIONS,
-     .description = "Options of the model. 'squall explain model.NAME' lists them",
+     .description =
+         "Options of the model. The command 'squall explain model.NAME' lists a model's options",
      .example = "{electionTimeout: 1s}"},
     {.name = "groups",
      .form = SCHEMA_LIST,

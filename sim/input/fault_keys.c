@@ -27,7 +27,7 @@ static const char fault_actions[] =
 static const char fault_actions_by_kind[] =
     "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. If a "
     "kind of fault has only one action, 'action' may be omitted"
-#define FAULT_KIND(kind, name, actions, is_usual) ".\n      " name ": " actions
+#define FAULT_KIND(kind, name, actions, is_usual) ".\n      The actions of " name " are: " actions
 #include "sim/spec/fault.def"
 #define FAULT_HELP(text) text
 #include "sim/spec/fault.def"
@@ -55,15 +55,15 @@ static const struct schema_key fault_keys[] = {
      .initial = "one",
      .example = "all",
      .choices = "one|all|each|fixed|fixed-percent|random-max-percent|minority|majority|rolling",
-     .description = "How many of the nodes that match 'selector' the fault affects. 'each' "
-                    "affects every node on its own schedule. 'rolling' affects all nodes, one "
-                    "batch at a time"},
+     .description = "How many of the nodes that match 'selector' the fault affects. With 'each', "
+                    "the fault affects every node on a separate schedule. With 'rolling', the "
+                    "fault affects all nodes, one batch at a time"},
     {.name = "value",
      .type = SCHEMA_SHARE,
-     .description = "Number of nodes that the fault affects with 'mode: fixed', or percentage of "
-                    "the nodes with a mode that takes a percentage. For an AppChaos fault, which "
-                    "sends a signal to the simulated application, 'value' is the argument of the "
-                    "signal (default: 0)",
+     .description =
+         "Number of nodes that the fault affects with 'mode: fixed', or percentage of the nodes "
+         "for the percentage modes. For an AppChaos fault, which sends a signal to the simulated "
+         "application, 'value' is the argument of the signal (default: 0)",
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
@@ -86,23 +86,24 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "both|to|from",
      .description =
-         "Direction of the affected traffic (NetworkChaos). 'to' is from the selected nodes to the "
-         "target, and 'from' is the reverse. The default direction is 'to' (from the selected "
-         "nodes to the target), as in Chaos Mesh. For a partition the default direction is 'both', "
+         "Direction of the traffic that a network fault affects (NetworkChaos). The direction 'to' "
+         "is from the selected nodes to the target, and 'from' is the reverse. The default "
+         "direction is 'to', as in Chaos Mesh. For a partition the default direction is 'both', "
          "because a connection that is cut in one direction fails in both",
      .example = "to"},
     {.name = "shape",
      .type = SCHEMA_CHOICE,
      .choices = "halves|bridge|majorities-ring",
      .description = "Partition topology (action partition). The shape determines which of the "
-                    "selected nodes can still reach each other, as in Jepsen. Values:\n      "
-                    "halves: two halves.\n      bridge: two halves, with one node that reaches "
-                    "both.\n      majorities-ring: a ring in which each node reaches a different "
-                    "majority",
+                    "selected nodes can still reach each other, as in Jepsen. With 'halves', the "
+                    "nodes split into two halves.\n      With 'bridge', the nodes split into two "
+                    "halves, but one node reaches both.\n      With 'majorities-ring', the nodes "
+                    "form a ring in which each node reaches a different majority",
      .example = "bridge"},
     {.name = "clients",
      .type = SCHEMA_BOOLEAN,
-     .description = "Also affect links to clients (NetworkChaos). Default: false",
+     .description = "Whether the network fault also affects the links between nodes and clients "
+                    "(NetworkChaos). Default: false",
      .example = "true"},
     {.name = "at",
      .type = SCHEMA_DURATION,
@@ -121,11 +122,11 @@ static const struct schema_key fault_keys[] = {
      .choices = "start|end",
      .description =
          "Moment from which the interval between repeated injections of a fault ('every') is "
-         "measured. Values:\n      start: the start of the previous injection. Measuring from the "
-         "start of the previous injection is the default for a fixed interval, as in Chaos Mesh "
-         "schedules. Injections that would overlap are skipped.\n      end: the end of the "
-         "previous injection. Measuring from the end of the previous injection is the default for "
-         "a random interval, which is then the time that the node stays healthy",
+         "measured. With 'start', the interval begins when the previous injection starts, and an "
+         "injection is skipped if the previous one is still active. A fixed interval defaults to "
+         "'start', as in Chaos Mesh schedules.\n      With 'end', the interval begins when the "
+         "previous injection ends. A random interval defaults to 'end', so it gives the time for "
+         "which the node stays healthy",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
@@ -139,14 +140,14 @@ static const struct schema_key fault_keys[] = {
      .description =
          "Systematic crash testing (action power-loss). Each run cuts the power after one I/O "
          "operation, and successive seeds cover all I/O operations in the fault's time range "
-         "('between'). The report shows how many of the tested crash points the system survived. "
-         "Values:\n      every-io: 4 seeds per I/O. Each crash point is tested four times: "
-         "unsynced data is lost once, kept once, and partly kept with torn sectors twice. Runs "
-         "with different seeds differ even before the crash.\n      every-state: all seeds repeat "
-         "the execution of seed 1 and enumerate the disk states in which the unsynced writes and "
-         "directory changes are all kept or all lost, with at most one exception. Once all disk "
-         "states are covered, further seeds do not crash, which shows that the enumeration is "
-         "complete",
+         "('between'). The report shows how many of the tested crash points the system survived.\n "
+         "     With 'every-io', 4 seeds test each crash point: one run loses the unsynced data, "
+         "one keeps it, and two keep only some of its sectors. Runs with different seeds differ "
+         "even before the crash.\n      With 'every-state', all seeds repeat the execution of seed "
+         "1, and each seed tests a different disk state after the crash. The tested states keep "
+         "all, none, exactly one, or all but one of the unsynced writes and directory changes. "
+         "Once all disk states are covered, further seeds do not crash, which shows that the "
+         "enumeration is complete",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -170,7 +171,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_DURATION,
      .object = &delay_object,
      .max = HOUR,
-     .description = "Added latency (actions delay and latency)",
+     .description =
+         "Latency that the fault adds to each message or disk call (actions delay and latency)",
      .example = "{latency: 90ms, jitter: 20ms}"},
     {.name = "loss",
      .form = SCHEMA_EITHER,
@@ -218,11 +220,10 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of disk calls, memory allocations or system calls that the fault "
-                    "affects (IOChaos, actions malloc and stall). For the action 'reset', the "
-                    "value is the percentage "
-                    "of connections closed as by a TCP RST (Toxiproxy: reset_peer, toxicity). "
-                    "Default: 100%",
+     .description = "Percentage of disk calls that an IOChaos fault affects, or of memory "
+                    "allocations or system calls (actions malloc and stall). For the action "
+                    "'reset', the value is the percentage of connections that are closed as by a "
+                    "TCP reset, like the toxicity of Toxiproxy's reset_peer. Default: 100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
@@ -251,9 +252,9 @@ static const struct schema_key fault_keys[] = {
      .description =
          "How the wall clock catches up after the clocks were stopped (actions suspend and stop). "
          "No timer runs while the clocks are stopped, and the wall clock is behind afterwards. "
-         "Values:\n      jump: the wall clock jumps to the correct time (default).\n      slew: "
-         "both clocks run 1/12 faster until the wall clock has caught up, as with chrony.\n      "
-         "none: the wall clock stays behind",
+         "With 'jump' (the default), the wall clock jumps to the correct time.\n      With 'slew', "
+         "the wall clock and the monotonic clock run 1/12 faster until the wall clock has caught "
+         "up, as with the time daemon chrony.\n      With 'none', the wall clock stays behind",
      .example = "slew"},
     {.name = "drift",
      .type = SCHEMA_PPM,
@@ -304,7 +305,8 @@ static const struct schema_key fault_keys[] = {
     {.name = "groups",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
-     .description = "Groups whose outgoing calls are affected (ClientChaos)",
+     .description =
+         "Groups of nodes whose outgoing calls use the fault's client settings (ClientChaos)",
      .example = "[web]"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
@@ -314,7 +316,8 @@ static const struct schema_key fault_keys[] = {
      .example = "{retry: {preset: aws-standard}}"},
     {.name = "signal",
      .type = SCHEMA_NAME,
-     .description = "Signal sent to the model on the affected nodes (AppChaos)",
+     .description = "Name of the signal (a command that the model defines) to send to the affected "
+                    "nodes (AppChaos)",
      .example = "flush"},
 #define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
 #include "sim/spec/fault.def"

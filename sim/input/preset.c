@@ -56,7 +56,7 @@
     "timeouts are retried at a cost of " cost                                                      \
     " of each client's 500 tokens, and retries stop when the tokens run out (botocore, "           \
     "retries/standard.py)"
-#define AWS_PACED "; throttling errors also slow down first attempts (throttling.py)"
+#define AWS_PACED ". Throttling errors also slow down first attempts (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
     ". Each attempt times out after 60s (read_timeout in botocore's endpoint.py), and a call has " \
@@ -74,15 +74,15 @@
         "retryCost: 14, timeoutCost: 14") "}"
 #define AWS_NUMBERS_2026                                                                           \
     "the initial backoff is 50ms, or 1s after a throttling error. A retry costs 14 tokens of the " \
-    "retry budget, or 5 after a throttling error. The client obeys the header x-amz-retry-after "  \
-    "up to 5s beyond the backoff" AWS_WAITING
+    "retry budget, or 5 after a throttling error. The client obeys a retry delay that the server " \
+    "requests in the header x-amz-retry-after, up to 5s longer than its own backoff" AWS_WAITING
 #define AWS_PACING                                                                                 \
     ", rateLimiter: {type: adaptive, beta: 0.7, scaleConstant: 0.4, smoothing: 0.8, "              \
     "minRate: 0.5/s}"
 
 #define ENVOY_RULE                                                                                 \
-    "with a per_try_timeout, slow requests are retried once, and each client limits concurrent "   \
-    "retries to "
+    "if a per-attempt timeout (per_try_timeout) is set, slow requests are retried once, and each " \
+    "client limits concurrent retries to "
 #define ENVOY_TIMES TIMES("none", "15s")
 #define ENVOY_RETRIES                                                                              \
     "maxAttempts: 2, backoff: exponential, initialBackoff: 25ms, maxBackoff: 250ms, "              \
@@ -133,8 +133,8 @@
 /* X(name, what is sent again and what stops it, source, keys, the keys in version 1 or NULL, most
  * attempts or 0) */
 #define PRESETS(X)                                                                                 \
-    X("none", "one attempt, no retries", "a client that never retries and leaves retries to its "  \
-                                         "caller",                                                 \
+    X("none", "each request gets one attempt and no retries",                                      \
+      "A client that never retries and leaves retries to its caller",                              \
       "{" TIMES("500ms", "5s") "retry: {maxAttempts: 1, " NO_BACKOFF RETRY_ON_MOST NO_BUDGET "}}", \
       NULL, 0)                                                                                     \
     X("naive", "every failure is retried immediately, and only the deadline stops the retries",    \
@@ -144,17 +144,16 @@
       NULL, 0)                                                                                     \
     X("grpc", GRPC_RULE " (proposal A6, retryableStatusCodes)",                                    \
       "The example retry policy of gRPC's retry specification (proposal A6), which retries only "  \
-      "the status UNAVAILABLE. The client obeys retry delays that the server requests, and once "  \
-      "per call resends a request that the server did not process (source: "                       \
+      "the status UNAVAILABLE. The client obeys retry delays that the server requests. Once per "  \
+      "call, the client resends a request that the server did not process (source: "               \
       "retry_filter_legacy_call_data.cc of gRPC). A call makes at most 5 attempts, even if "       \
       "maxAttempts is higher. The backoff has 20% jitter, as in the gRPC libraries. By default, "  \
       "gRPC has no retry policy" GRPC_WAITING,                                                     \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES NO_BUDGET "}}",                                       \
       "{retry: {" GRPC_RETRIES NO_BUDGET "}}", GRPC_MOST)                                          \
     X("grpc-throttling",                                                                           \
-      GRPC_RULE                                                                                    \
-      ", and only while more than half of the retry budget's tokens remain (gRPC's "               \
-      "retryThrottling)",                                                                          \
+      GRPC_RULE ", and only while more than half of the retry budget's tokens remain (gRPC's "     \
+                "retryThrottling)",                                                                \
       "gRPC proposal A6, with the retryPolicy and retryThrottling of its examples. Otherwise the " \
       "same as preset.grpc",                                                                       \
       "{" GRPC_TIMES "retry: {" GRPC_RETRIES GRPC_THROTTLING "}}",                                 \
@@ -164,28 +163,30 @@
       "tokens (proposal A6, hedgingPolicy)",                                                       \
       "A gRPC client that sends another copy of an unanswered request every 500ms, up to 4 "       \
       "attempts, within a retry budget (the example values of gRPC's retry specification). The "   \
-      "statuses UNAVAILABLE, INTERNAL and ABORTED do not end a hedged call. Includes pushback "    \
-      "and transparent retry" GRPC_WAITING,                                                        \
+      "gRPC statuses UNAVAILABLE, INTERNAL and ABORTED do not end a call, so its other attempts "  \
+      "continue. The client obeys retry delays that the server requests, and resends a request "   \
+      "that the server did not process" GRPC_WAITING,                                              \
       "{" GRPC_TIMES GRPC_NO_RETRIES GRPC_HEDGES "[" UNAVAILABLE ", EIO, abort]}}",                \
       "{" GRPC_NO_RETRIES GRPC_HEDGES "[" FAILURES "]}}", 0)                                       \
     X("aws-standard", AWS_RULE("14"),                                                              \
-      "AWS SDKs, standard mode, with the defaults in effect since November 2026 (botocore, "       \
-      "version 2.1 of retries/standard.py): " AWS_NUMBERS_2026,                                    \
+      "The standard retry mode of the AWS SDKs, with the defaults in effect since November 2026 "  \
+      "(source: botocore, version 2.1 of retries/standard.py). In this mode, " AWS_NUMBERS_2026,   \
       "{" AWS_TIMES AWS_2026("3", "50ms", RETRY_ON_SERVER) "}", "{" AWS_2020(RETRY_ON_MOST) "}",   \
       0)                                                                                           \
     X("aws-standard-2026", AWS_RULE("14"),                                                         \
-      "AWS SDKs, standard mode, pinned to the defaults of 2026 (botocore, version 2.1 of "         \
-      "retries/standard.py): " AWS_NUMBERS_2026,                                                   \
+      "The standard retry mode of the AWS SDKs, pinned to the defaults of 2026 (source: "          \
+      "botocore, version 2.1 of retries/standard.py). In this mode, " AWS_NUMBERS_2026,            \
       "{" AWS_TIMES AWS_2026("3", "50ms", RETRY_ON_SERVER) "}",                                    \
       "{" AWS_2026("3", "50ms", RETRY_ON_MOST) "}", 0)                                             \
     X("aws-standard-2020", AWS_RULE("10"),                                                         \
-      "AWS SDKs, standard mode before 2026 (botocore, retries/standard.py and quota.py): the "     \
-      "backoff is 1s, 2s, ... with full jitter, and the retry quota is 500 tokens" AWS_WAITING,    \
+      "The standard retry mode of the AWS SDKs before 2026 (source: botocore, "                    \
+      "retries/standard.py and quota.py). The backoff starts at 1s and doubles, with full "        \
+      "jitter, and the retry budget holds 500 tokens" AWS_WAITING,                                 \
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) "}", NULL, 0)                                        \
     X("aws-dynamodb", AWS_RULE("14"),                                                              \
-      "AWS SDKs, standard mode of DynamoDB clients since 2026 (botocore, retries/standard.py): 4 " \
-      "attempts and an initial backoff of 25ms. All other settings are those of the preset "       \
-      "aws-standard",                                                                              \
+      "The standard retry mode of the AWS SDKs' DynamoDB clients since 2026 makes 4 attempts, "    \
+      "with an initial backoff of 25ms (source: botocore, retries/standard.py). All other "        \
+      "settings are those of the preset aws-standard",                                             \
       "{" AWS_TIMES AWS_2026("4", "25ms", RETRY_ON_SERVER) "}", NULL, 0)                           \
     X("aws-adaptive", AWS_RULE("14") AWS_PACED,                                                    \
       "AWS SDKs, adaptive mode (botocore, retries/adaptive.py, throttling.py and bucket.py): "     \
@@ -198,11 +199,12 @@
       "{" AWS_TIMES AWS_2020(RETRY_ON_SERVER) AWS_PACING "}", NULL, 0)                             \
     X("envoy", ENVOY_RULE "3 (circuit_breaker.proto, max_retries)",                                \
       "Envoy configured to retry 5xx responses (retry_on: 5xx). Unless retry_on is set, Envoy "    \
-      "retries nothing. The other settings are Envoy's defaults: num_retries 1, base_interval "    \
-      "25ms, max_interval 250ms and full jitter. Envoy's circuit breaker limits on connections "   \
-      "and requests are 1024 each (circuit_breaker.proto), and at most 3 retries may be in "       \
-      "progress at once. The route timeout of 15s covers all attempts. A slow attempt is retried " \
-      "only if a per-attempt timeout is set (Envoy's per_try_timeout, squall's 'client.timeout')", \
+      "retries nothing. The other settings are Envoy's defaults: 1 retry, and a backoff between "  \
+      "25ms and 250ms with full jitter (num_retries, base_interval and max_interval). Envoy's "    \
+      "circuit breaker limits on connections and requests are 1024 each (circuit_breaker.proto), " \
+      "and at most 3 retries may be in progress at once. The route timeout of 15s covers all "     \
+      "attempts. A slow attempt is retried only if a per-attempt timeout is set (Envoy's "         \
+      "per_try_timeout, squall's 'client.timeout')",                                               \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, NO_BUDGET) "}",                                       \
       "{" ENVOY(RETRY_ON_MOST, NO_BUDGET) "}", 0)                                                  \
     X("envoy-retry-budget",                                                                        \
@@ -215,28 +217,30 @@
     X("istio",                                                                                     \
       "refused and unavailable requests are retried on another host, but slow requests are not "   \
       "(retry.go, retryOn)",                                                                       \
-      "Istio's default since 1.24 (pilot, route/retry/retry.go): 2 retries on connect-failure, "   \
-      "refused-stream, unavailable and cancelled, each on another host. Istio uses Envoy's "       \
-      "backoff, starting at 25ms, and does not limit concurrent retries "                          \
-      "(cluster_traffic_policy.go). The error temporarily-unavailable stands for gRPC's "          \
-      "UNAVAILABLE. The error temporarily-unavailable also stands for a connection that breaks "   \
-      "during a request, which Istio does not retry. Istio has no timeout unless the "             \
-      "VirtualService sets one, so the preset's 5s deadline represents a deadline set by the "     \
-      "application",                                                                               \
+      "Istio's default retry policy since version 1.24 (source: pilot, route/retry/retry.go). A "  \
+      "request is retried twice, each time on another host, after the errors connect-failure, "    \
+      "refused-stream, unavailable and cancelled. Istio uses Envoy's backoff, starting at 25ms, "  \
+      "and does not limit concurrent retries (cluster_traffic_policy.go). squall's error "         \
+      "temporarily-unavailable represents the gRPC status UNAVAILABLE. The same error also "       \
+      "represents a connection that breaks during a request, although the real Istio does not "    \
+      "retry in that case. Istio has no timeout unless the VirtualService sets one, so the "       \
+      "preset's 5s deadline represents a deadline set by the application",                         \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
       "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \
       "are not (retry.go, retryOn)",                                                               \
-      "Istio's default before 1.24: the same as preset.istio, plus HTTP 503 "                      \
-      "(retriable-status-codes), the response of an overloaded server (RFC 9110, 15.6.4)",         \
+      "Istio's default retry policy before version 1.24. This policy equals preset.istio, but "    \
+      "also retries HTTP 503 (retriable-status-codes), the response of an overloaded server (RFC " \
+      "9110, 15.6.4)",                                                                             \
       ISTIO(", overloaded"), NULL, 0)                                                              \
     X("linkerd",                                                                                   \
       "failures are retried but slow requests are not, within a budget of 20% of successful "      \
       "responses plus 10 per second (ServiceProfile, retryBudget)",                                \
-      "Linkerd, for a route with isRetryable in its ServiceProfile (profile_translator.go, and "   \
-      "outbound/src/http/retry.rs of the proxy). HTTP 5xx is retried immediately, limited only "   \
-      "by the retryBudget: 20% of the successful responses in 10s, plus 10 per second. The route " \
-      "timeout of 10s covers all attempts",                                                        \
+      "The retry policy of Linkerd for a route that its ServiceProfile marks as isRetryable "      \
+      "(source: profile_translator.go, and the proxy's outbound/src/http/retry.rs). HTTP 5xx "     \
+      "responses are retried immediately. The only limit is the retryBudget, which allows "        \
+      "retries for 20% of the successful responses in the last 10s, plus 10 retries per second. "  \
+      "The route timeout of 10s covers all attempts",                                              \
       "{" TIMES("none", "10s") "retry: {maxAttempts: unlimited, " NO_BACKOFF                       \
                                "retryOn: [temporarily-unavailable, crash, not-leader, "            \
                                "overloaded, EIO, ENOSPC], redirects: 3, " RATIO("answers") "}}",   \
@@ -244,12 +248,12 @@
     X("finagle",                                                                                   \
       "unsent and rejected requests are retried but slow requests are not, within a budget of "    \
       "20% of calls plus 10 per second (RetryBudget.scala)",                                       \
-      "Finagle clients without an explicit policy (Retries.scala, RequeueFilter.scala, "           \
-      "RetryBudget.scala). A request that was never sent, or that the server rejected (a nack), "  \
-      "is retried immediately, up to 20 times (20% of the budget's reserve). The retry budget "    \
-      "allows retries for 20% of the calls in the last 10s, plus 10 retries per second. Finagle "  \
-      "has no default timeout, so the preset's 5s deadline represents a deadline set by the "      \
-      "application",                                                                               \
+      "The default retry policy of clients of the RPC library Finagle (source: Retries.scala, "    \
+      "RequeueFilter.scala and RetryBudget.scala). A request that was never sent, or that the "    \
+      "server rejected (a nack), is retried immediately. One call makes at most 20 retries, "      \
+      "which is 20% of the retry budget's reserve. The retry budget allows retries for 20% of "    \
+      "the calls in the last 10s, plus 10 retries per second. Finagle has no default timeout, so " \
+      "the preset's 5s deadline represents a deadline set by the application",                     \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
                               "retryOn: [connection-refused, overloaded], redirects: 3, " RATIO(   \
                                   "calls") "}}",                                                   \
@@ -257,27 +261,28 @@
     X("resilience4j",                                                                              \
       "any exception is retried twice, and the circuit breaker opens for 1 minute when 50% of "    \
       "100 calls fail (CircuitBreakerConfig)",                                                     \
-      "resilience4j's defaults: RetryConfig (3 attempts, 500ms, after any exception) around "      \
-      "CircuitBreakerConfig (50% of 100 calls, open 60s, 10 calls half open) and "                 \
-      "TimeLimiterConfig (1s, then the call is cancelled)",                                        \
+      "The defaults of the Java library resilience4j. RetryConfig makes 3 attempts, 500ms apart, " \
+      "after any exception. CircuitBreakerConfig opens the breaker for 60s when 50% of 100 calls " \
+      "fail, and then allows 10 trial calls. TimeLimiterConfig cancels an attempt after 1s",       \
       "{" TIMES("1s", "none") RESILIENCE4J(RETRY_ON_ANY, ", failureOn: " ANY_FAILURE) "}",         \
       "{" RESILIENCE4J(RETRY_ON_MOST, "") "}", 0)                                                  \
     X("dotnet",                                                                                    \
       "timeouts are retried 3 times, and the circuit breaker opens for 5s when 10% of 100 "        \
       "attempts fail (HttpCircuitBreakerStrategyOptions)",                                         \
-      ".NET's AddStandardResilienceHandler (Microsoft.Extensions.Http.Resilience, built on "       \
-      "Polly). The .NET handler allows 1000 concurrent calls, 30s per call and 10s per attempt. "  \
-      "The .NET handler retries timeouts, 5xx, 408, 429 and refused connections 3 times, about "   \
-      "2s, 4s and 8s after the first failure, and honors Retry-After. The circuit breaker opens "  \
-      "for 5s when 10% of at least 100 attempts in 30s fail. A blocked call is not retried",       \
+      "The policy of .NET's AddStandardResilienceHandler, which "                                  \
+      "Microsoft.Extensions.Http.Resilience builds on the retry library Polly. The .NET handler "  \
+      "allows 1000 concurrent calls, 30s per call and 10s per attempt. The .NET handler retries "  \
+      "timeouts, 5xx, 408, 429 and refused connections 3 times, about 2s, 4s and 8s after the "    \
+      "first failure, and honors Retry-After. The circuit breaker opens for 5s when 10% of at "    \
+      "least 100 attempts in 30s fail. A blocked call is not retried",                             \
       DOTNET, NULL, 0)                                                                             \
     X("hystrix",                                                                                   \
-      "no retries, and the circuit breaker opens for 5s when 50% of 20 calls fail "                \
+      "nothing is retried, and the circuit breaker opens for 5s when 50% of 20 calls fail "        \
       "(HystrixCommandProperties.java)",                                                           \
-      "Hystrix defaults (HystrixCommandProperties.java, HystrixThreadPoolProperties.java): a 1s "  \
-      "timeout, no retries, 10 threads and no queue. The circuit breaker opens for 5s when 50% "   \
-      "of at least 20 calls in 10s fail. squall does not count thread-pool rejections among "      \
-      "those calls",                                                                               \
+      "The defaults of Netflix's Hystrix library are a 1s timeout, no retries, 10 threads and no " \
+      "queue (source: HystrixCommandProperties.java and HystrixThreadPoolProperties.java). The "   \
+      "circuit breaker opens for 5s when 50% of at least 20 calls in 10s fail. A call that is "    \
+      "rejected because all threads are busy does not count toward squall's circuit breaker",      \
       HYSTRIX, NULL, 0)
 
 static const struct preset presets[] = {

@@ -118,6 +118,27 @@ static void add_older(struct text *text, const struct schema_key *key, uint32_t 
     text_release(&older);
 }
 
+/* The line "      kill: ..." of a description explains one value, which Markdown shows as code. */
+static void add_description(struct text *text, const char *description)
+{
+    struct text line;
+    text_init(&line);
+    for (const char *at = description; *at != '\0';) {
+        const size_t length = strcspn(at, "\n");
+        const size_t word = strcspn(at, " :\n");
+        const bool is_value = at != description && at[word] == ':';
+        text_clear(&line);
+        text_add_bytes(&line, at + (is_value ? word : 0), length - (is_value ? word : 0));
+        text_add(text, at == description ? "" : " ");
+        if (is_value) {
+            text_printf(text, "Value `%.*s`", (int)word, at);
+        }
+        text_add_escaped(text, text_of(&line), escapes);
+        at += length + strspn(at + length, "\n ");
+    }
+    text_release(&line);
+}
+
 static void add_row(struct text *text, const struct schema_key *key)
 {
     const bool has_default =
@@ -133,7 +154,7 @@ static void add_row(struct text *text, const struct schema_key *key)
         text_add(text, "**required**");
     }
     text_add(text, " | ");
-    text_add_escaped(text, key->description != NULL ? key->description : "", escapes);
+    add_description(text, key->description != NULL ? key->description : "");
     if (key->example != NULL) {
         text_add(text, key->description != NULL ? ". Example: " : "Example: ");
         struct text example;
@@ -196,9 +217,9 @@ static void add_presets(struct text *text)
                    "| Preset | Behavior | Source |\n|---|---|---|\n");
     const struct preset *preset = NULL;
     for (uint32_t index = 0; (preset = preset_at(index)) != NULL; index++) {
-        text_printf(text, "| `%s` | ", preset->name);
-        text_add_escaped(text, preset->rule, escapes);
-        text_add(text, " | ");
+        text_printf(text, "| `%s` | %c", preset->name, toupper((unsigned char)preset->rule[0]));
+        text_add_escaped(text, preset->rule + 1, escapes);
+        text_add(text, ". | ");
         text_add_escaped(text, preset->source, escapes);
         text_add(text, " |\n");
     }

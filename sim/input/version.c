@@ -583,11 +583,11 @@ void version_explain(const struct version *version, const struct schema_key *key
         }
         const char *point = strrchr(change->path, '.');
         const char *old = point == NULL ? change->path : point + 1;
-        text_printf(out, "    in version %" PRIu32 ": ", version->number);
+        text_printf(out, "    In version %" PRIu32 " of the scenario format, ", version->number);
         if (change->renamed == NULL) {
-            text_printf(out, "default: %s\n", change->was);
+            text_printf(out, "the default is %s\n", change->was);
         } else if (strcmp(key->name, change->renamed) == 0) {
-            text_printf(out, "called '%s'\n", old);
+            text_printf(out, "this key is called '%s'\n", old);
         } else {
             text_printf(out, "'%s' is called '%s'\n", change->renamed, old);
         }

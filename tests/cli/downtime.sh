@@ -33,7 +33,7 @@ narrow()
 }
 
 expect 0 'squall run zones.yaml' -- squall new zones
-expect 0 '5 replicas: 1.4 minutes of downtime per year. 3 replicas: 6.8 minutes. The largest cause' 'zone outages \(98%\)' \
+expect 0 'With 5 replicas, the downtime is 1.4 minutes per year. With 3 replicas, the downtime is 6.8 minutes per year. The largest cause' 'zone outages \(98%\)' \
     'nodes=3 majority +6.792 min +exact +99.99871% +0.06275$' 'nodes=3 majority +5.38 min \(79%\) +1.41 min \(21%\)$' \
     '3 to 5 replicas, majority: 5.3 minutes less downtime per year' '!warning' -- squall run zones.yaml --format json=exact.json
 holds 'the template agrees with an enumeration' python3 known.py exact.json '
@@ -66,7 +66,7 @@ system: {model: server, nodes: 1}
 availability: {mttf: 2 years, mttr: 1h, shocks: 25%}
 seeds: 1
 END
-expect 0 '1 replica: 30 minutes of downtime' '22.50 min \(75%\) +7.50 min \(25%\)' -- squall run one.yaml
+expect 0 'With 1 replica, the downtime is 30 minutes per year' '22.50 min \(75%\) +7.50 min \(25%\)' -- squall run one.yaml
 expect 0 'Causes are not computed' -- squall run one.yaml --out planned --set 'availability.maintenance={every: 1y, duration: 1h}'
 expect 0 'Causes are not computed' -- squall run one.yaml --out pairwise --set system.nodes=3 \
     --set 'availability={mttf: 99h, mttr: 1h, correlation: 5%}'

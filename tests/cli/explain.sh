@@ -8,8 +8,8 @@ in_terminal()
 {
     script -qec "$*" /dev/null </dev/null | tr -d '\r'
 }
-expect 0 '^time.limit: duration' 'default: 1m' '!in version' -- squall explain time.limit
-expect 0 "in version 1: 'violations' is called 'failures'" -- squall explain thresholds
+expect 0 '^time.limit: duration' 'default: 1m' '![Ii]n version' -- squall explain time.limit
+expect 0 "In version 1 of the scenario format, 'violations' is called 'failures'" -- squall explain thresholds
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain --all client.retry
 expect 0 '^client.retry: mapping' '^  budget +Retry budget' '!capacity' -- in_terminal squall explain client.retry
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry

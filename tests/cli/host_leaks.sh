@@ -21,7 +21,7 @@ system: {model: process, nodes: 1, options: {protocol: none, command: [python3, 
 checks: [{always: process.runs}]
 seeds: 1
 END
-expect 0 "first for .$work/app/uptime" "!outside the node's directory" -- \
+expect 0 "first call was for .$work/app/uptime" "!outside the node's directory" -- \
     squall run app/host.yaml -j1 --allow-processes --recheck 100%
 
 # ---------------------------------------------------------------------------------------------- doctor

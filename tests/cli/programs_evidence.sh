@@ -127,7 +127,7 @@ expect 3 'n1, n2: host .primary. is unknown, 4 times in 2 of 2 runs' -- squall g
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
 expect 0 'refused-call: socket \(IPv6\)' 'n1: not simulated, 1 time' -- node 'net.socket(net.AF_INET6)'
 expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
-expect 0 "refused-call: mkdir \(outside the node's directory\)" "first for .$work/new" -- node "os.mkdir('$work/new')"
+expect 0 "refused-call: mkdir \(outside the node's directory\)" "first call was for .$work/new" -- node "os.mkdir('$work/new')"
 
 cat >opening.c <<'END'
 #include <dlfcn.h>

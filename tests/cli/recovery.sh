@@ -27,7 +27,7 @@ run()
 none=metastability.probe=none
 
 expect 1 '^    The mitigation was extended from 8s to at most 128s in 2 of 2 runs\.$' \
-    'metastable: .* recovers after 128s of load shedding \(extended from 8s\)' '^FAIL' -- \
+    'metastable: .* recovered after 128s of load shedding \(extended from 8s\)' '^FAIL' -- \
     run --out extended --recheck 100 --format text --format json=extended.json --format junit=extended.xml
 holds 'the JSON has the probe length' grep -q '"probe_s": *128' extended.json
 holds 'JUnit has a failure' grep -q '<testsuites .* failures="1" errors="0"' extended.xml
@@ -35,20 +35,20 @@ expect 1 '^  probe length 128s$' '^  verdict metastable' 'digest matches the sto
 expect 0 'probe length 128s' 'digest matches the stored digest' -- squall replay extended --arm probe
 expect 0 'digest matches the stored digest' -- squall replay storm.yaml --seed 2 --arm probe --out extended
 expect 1 'mitigation was extended from 8s' -- squall gate extended
-expect 1 'recovers after 128s of load shedding$' '!extended from' -- run --set metastability.probe.for=128s --out long
+expect 1 'recovered after 128s of load shedding$' '!extended from' -- run --set metastability.probe.for=128s --out long
 probes="SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM arm WHERE arm='probe' ORDER BY 1)"
 holds 'an extended probe is the run that the same length gives in the file' \
     test "$(rows extended/results.sqlite "$probes")" = "$(rows long/results.sqlite "$probes")"
 
 # No label: at the limit, and without a probe.
-expect 1 'did-not-recover: .* backlog remains after 16s of load shedding \(extended from 1s\)' '^FAIL' -- \
+expect 1 'did-not-recover: .* backlog remained after 16s of load shedding \(extended from 1s\)' '^FAIL' -- \
     run --set metastability.probe.for=1s --out limit
-expect 1 'did-not-recover: .*set metastability.probe' '^FAIL' -- run --set $none --out none
+expect 1 'did-not-recover: .*Set metastability.probe' '^FAIL' -- run --set $none --out none
 expect 1 'fail, did-not-recover' 'digest matches the stored digest' -- squall replay none
 expect 0 '^did-not-recover ' -- squall list checks
 
 # A probe arm that outlasts the control arm can still show permanent damage.
-expect 1 'permanent: .* does not recover after 100s of load shedding' -- run --out permanent --set metastability.probe.for=100s \
+expect 1 'permanent: .* did not recover after 100s of load shedding' -- run --out permanent --set metastability.probe.for=100s \
     --set 'faults=[{name: outage, kind: NodeChaos, action: kill, at: 2s, duration: forever}]'
 
 # Expectations. A run without a label is metastable or permanent.

@@ -446,14 +446,14 @@ TEST(schema, explain_shows_keys_subtrees_and_models)
 TEST(schema, explain_shows_presets_with_their_numbers_and_sources)
 {
     check_explained("preset", "preset.envoy-retry-budget\n    ");
-    check_explained("preset", "resilience4j's defaults");
+    check_explained("preset", "The defaults of the Java library resilience4j");
     check_explained("preset.aws-standard-2026", "    client.retry.throttlingBackoff: 1s\n");
     check_explained("preset.aws-standard-2026", "    client.retry.budget.retryCost: 14\n");
     check_explained("preset.aws-standard-2026", "    client.retry.budget.throttlingCost: 5\n");
     check_explained("preset.aws-adaptive", "    client.rateLimiter.beta: 0.7\n");
     check_explained("preset.grpc-hedging", "    client.hedging.hedgingDelay: 500ms\n");
     check_explained("preset.grpc", "source: The example retry policy of gRPC");
-    check_explained("preset.grpc", "once per call resends a request that the server did");
+    check_explained("preset.grpc", "Once per call, the client resends a request that the server");
     check_explained("preset.grpc-hedging", "    client.retry.transparent: true\n");
     check_explained("preset.envoy", "    client.limits.maxRetries: 3\n");
     check_explained("preset.grpc",

@@ -253,10 +253,12 @@ TEST(version, what_was_different_is_explained)
     const struct schema_object *time = schema_key_of(schema_root(), "time")->object;
     const struct schema_object *load = schema_key_of(schema_root(), "load")->object;
     init();
-    CHECK_TEXT(explained(1, time, "limit"), "    in version 1: called 'length'\n");
-    CHECK_TEXT(explained(1, load, "arrivals"), "    in version 1: default: uniform\n");
+    CHECK_TEXT(explained(1, time, "limit"),
+               "    In version 1 of the scenario format, this key is called 'length'\n");
+    CHECK_TEXT(explained(1, load, "arrivals"),
+               "    In version 1 of the scenario format, the default is uniform\n");
     CHECK_TEXT(explained(1, schema_root(), "thresholds"),
-               "    in version 1: 'latency' is called 'lag'\n");
+               "    In version 1 of the scenario format, 'latency' is called 'lag'\n");
     CHECK_TEXT(explained(2, time, "limit"), "");
     CHECK_TEXT(explained(1, time, "warmup"), "");
     release();

@@ -34,9 +34,10 @@
 #define JOBS_MAX 256 /* messages that wait; more are dropped, as they come again */
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TYPE] = {"type", SQ_OPTION_TEXT, "register", NULL,
-                     "data type of the values, which determines how concurrent updates merge; with "
-                     "`tree`, 10 keys form one value, and each key has its own type"},
+    [OPTION_TYPE] =
+        {"type", SQ_OPTION_TEXT, "register", NULL,
+         "data type of the values, which determines how concurrent updates merge. With `tree`, "
+         "each stored value is a tree of 10 keys, and each key has its own type"},
     BRANCH_OPTIONS,
 };
 

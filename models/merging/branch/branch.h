@@ -38,23 +38,22 @@ enum branch_option {
                       "maximum number of queued requests per commit"},                             \
     [OPTION_QUEUE_LIMIT] =                                                                         \
         {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,                                             \
-         "maximum number of queued updates; further ones are rejected as overloaded"},             \
-    [OPTION_FSYNC] =                                                                               \
-        {"fsync", SQ_OPTION_CHOICE, "default",                                                     \
-         "default|none|loose-object|reference|committed|all",                                      \
-         "git's `core.fsync` setting; `default` syncs neither loose objects nor refs, and "        \
-         "`committed` syncs both"},                                                                \
-    [OPTION_SYNC_NAMES] =                                                                          \
-        {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                                            \
-         "sync directories before and after a ref is updated, which git never does"},              \
+         "maximum number of queued updates. Further updates are rejected as overloaded"},          \
+    [OPTION_FSYNC] = {"fsync", SQ_OPTION_CHOICE, "default",                                        \
+                      "default|none|loose-object|reference|committed|all",                         \
+                      "value of git's `core.fsync` setting. With `default`, git syncs neither "    \
+                      "object files nor refs, and with `committed` it syncs both"},                \
+    [OPTION_SYNC_NAMES] = {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                          \
+                           "sync the directories before and after updating a git ref, which the "  \
+                           "real git never does"},                                                 \
     [OPTION_CACHED_OBJECTS] = {"cachedObjects", SQ_OPTION_COUNT, "4096", "1..1048576",             \
-                               "objects that each node caches in memory"},                         \
+                               "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
         "which commits the `squash` signal may remove from the history. With `known`, the squash " \
         "removes only commits that every node already had 10 pulls (synchronization rounds) ago. " \
-        "`any` also removes commits that an unreachable node needs; that node may then share no "  \
-        "ancestor commit with the others, so that merges count increments twice"}
+        "With `any`, the squash also removes commits that an unreachable node needs. That node "   \
+        "may then share no ancestor commit with the others, so merges count increments twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
@@ -75,7 +74,7 @@ enum branch_option {
          "bytes of objects left after a squash or garbage collection"},                            \
         {SQ_NAME_COUNTER, "branch.commits", "commits created for requests"},                       \
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
-         "merges of two histories; several nodes may create the same merge"},                      \
+         "number of merges of two histories. Several nodes may create the same merge"},            \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
          "merges whose common ancestor may have been removed by the `squash` signal"},             \
         {SQ_NAME_COUNTER, "branch.sent-bytes", "bytes sent to other nodes"},                       \
@@ -85,7 +84,8 @@ enum branch_option {
          "incomplete"},                                                                            \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
-            "a merge used an older common ancestor because of too many criss-cross merges"},       \
+            "a merge fell back to an older common ancestor, because the histories had been "       \
+            "merged into each other (criss-cross) too often"},                                     \
     {                                                                                              \
         SQ_NAME_PROBE, "branch.criss-cross",                                                       \
             "two histories had several merge bases (a criss-cross merge)"                          \

@@ -48,7 +48,7 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
          "first node only and without verification"},
     [CONTENT_HOLDERS] = {"holders", SQ_OPTION_COUNT, "0", "0..nodes",
                          "number of nodes that store each object in addition to the publisher (the "
-                         "first node); 0: every node stores every object"},
+                         "first node). With 0, every node stores every object"},
     [CONTENT_ASK_FIRST] = {"askFirst", SQ_OPTION_CHOICE, "listed", "listed|random|fastest",
                            "which of the nodes that hold an object is queried first: the one "
                            "derived from the object's hash (`listed`), a random one, or the one "
@@ -60,12 +60,13 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
                          "verify the hash of each response, and query the next node on a mismatch"},
     [CONTENT_KEEP] = {"keep", SQ_OPTION_BOOLEAN, "true", NULL,
                       "nodes cache the objects that they fetch and serve them to other nodes"},
-    [CONTENT_POINTER_LIFE] = {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
-                              "how long a node caches the pointer to the newest version of the "
-                              "store; 0s: every read queries the publisher"},
+    [CONTENT_POINTER_LIFE] =
+        {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
+         "how long a node caches the pointer to the newest version of the store. With 0s, every "
+         "read asks the publisher for the newest version"},
     [CONTENT_STALE_READS] = {"staleReads", SQ_OPTION_BOOLEAN, "true", NULL,
                              "serve reads from an old version of the store when the publisher does "
-                             "not respond; false: such reads fail"},
+                             "not respond. With false, such reads fail"},
     [CONTENT_WARM] = {"warm", SQ_OPTION_COUNT, "0", "0..100000",
                       "number of keys in the initial version of the store, which every node has "
                       "from the start"},
@@ -523,9 +524,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lie",
-     .description =
-         "with `value` 1, the node sends corrupt objects to other nodes until it restarts or gets "
-         "this signal with `value` 0"},
+     .description = "if the signal's `value` is 1, the node sends corrupt objects to other nodes "
+                    "until it restarts or gets the signal with `value` 0"},
 };
 
 static const struct sq_name names[] = {

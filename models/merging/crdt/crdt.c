@@ -35,23 +35,23 @@ enum {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "last-writer", VALUES_KINDS,
-                     "data type of the values, which determines how concurrent updates merge; "
-                     "`multi-value` keeps concurrent writes until the next write"},
-    [OPTION_TOPOLOGY] =
-        {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
-         "which nodes gossip: any pair (all), or only neighbours in the given shape"},
+                     "data type of the values, which determines how concurrent updates merge. The "
+                     "type `multi-value` keeps all concurrent writes until the next write"},
+    [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
+                         "which nodes exchange updates: any pair (all), or only nodes that are "
+                         "neighbours in the chosen topology"},
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1us..1d",
                          "time between two gossip rounds of a node, each with a random peer"},
-    [OPTION_PAUSES] = {"pauses", SQ_OPTION_CHOICE, "even", "even|random",
-                       "time between gossip rounds: exactly `interval` (even), or exponentially "
-                       "distributed with that mean (random), as in gossip theory"},
+    [OPTION_PAUSES] =
+        {"pauses", SQ_OPTION_CHOICE, "even", "even|random",
+         "whether the time between gossip rounds is exactly `interval` (even), or exponentially "
+         "distributed with that mean (random), as gossip theory assumes"},
     [OPTION_SEND] =
         {"send", SQ_OPTION_CHOICE, "deltas", "deltas|states",
          "send only the updates that the peer lacks (deltas), or the full state (states)"},
-    [OPTION_REMOVALS] =
-        {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
-         "number of tombstones (records of removed elements) that a node keeps; a peer that missed "
-         "older removals gets the full state"},
+    [OPTION_REMOVALS] = {"removals", SQ_OPTION_COUNT, "65536", "0..1073741824",
+                         "number of tombstones (records of removed elements) that a node keeps. A "
+                         "peer that missed older removals gets the full state"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "memory", "memory|written|synced",
                         "where an update is stored before it is acknowledged: in memory (lost in a "
                         "crash), written to a file, or synced to disk"},
@@ -180,7 +180,7 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
     {SQ_NAME_COUNTER, "crdt.conflicts",
-     "register writes that were concurrent with another write at a node"},
+     "number of register writes that a node found to be concurrent with another write"},
     MERGE_LAWS_NAME,
 };
 

@@ -41,24 +41,23 @@ enum facts_option {
 
 static const struct sq_option options[FACTS_OPTION_COUNT] = {
     [FACTS_ORDER] = {"order", SQ_OPTION_CHOICE, "causes", "causes|clocks",
-                     "how facts are ordered: causally (causes), or by the nodes' wall-clock time, "
-                     "so that the last writer wins (clocks)"},
+                     "whether conflicting facts are ordered by causality (causes), or by the "
+                     "nodes' wall clocks so that the last writer wins (clocks)"},
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
                      "Datalog statements for the signal 'say', such as 'member(bob, staff) from "
-                     "10s for ann. not member(bob, staff) from 24s until 2h.'; 'for' restricts who "
-                     "may read a fact, and times count from the start of the run"},
+                     "10s for ann. not member(bob, staff) from 24s until 2h.' The keyword 'for' "
+                     "restricts who may read a fact, and times count from the start of the run"},
     [FACTS_QUESTIONS] =
         {"questions", SQ_OPTION_TEXT, "", NULL,
          "Datalog queries for the signal 'ask', with the rules that they need, such as "
-         "'member(Who, staff) at 30s known 30s as ann?'. 'at' gives the time at which a fact must "
-         "be valid, and 'known' the time by which the node must have learned it (default: now); "
-         "'as' names the reader. Datalog variables begin with a capital letter, and rules cannot "
-         "use 'not'"},
-    [FACTS_STEPS] =
-        {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
-         "maximum number of fact comparisons per query; a query that reaches this limit ends with "
-         "partial results"},
+         "'member(Who, staff) at 30s known 30s as ann?'. The keyword 'at' gives the time at which "
+         "a fact must be valid, and 'known' gives the time by which the node must have learned the "
+         "fact (default: now). The keyword 'as' names the user who asks. Datalog variables begin "
+         "with a capital letter, and rules cannot use 'not'"},
+    [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
+                     "maximum number of fact comparisons per query. A query that reaches this "
+                     "limit ends with partial results"},
 };
 
 struct facts {
@@ -557,10 +556,14 @@ static void ask(struct branch *branch, int64_t number)
  */
 
 static const struct sq_signal signals[] = {
-    {"say", "the node stores one Datalog statement from the option 'facts'; the signal's `value` "
-            "is the position of that statement", NULL, NULL},
-    {"ask", "the node evaluates one Datalog query from the option 'questions'; the signal's "
-            "`value` is the position of that query", NULL, NULL},
+    {"say",
+     "the node stores one Datalog statement from the option 'facts'. The signal's `value` is the "
+     "position of that statement",
+     NULL, NULL},
+    {"ask",
+     "the node evaluates one Datalog query from the option 'questions'. The signal's `value` is "
+     "the position of that query",
+     NULL, NULL},
     BRANCH_SIGNALS,
 };
 
@@ -614,9 +617,12 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "lost updates that were hidden by a value that had already been replaced"},
-    {SQ_NAME_COUNTER, "facts.beside", "updates kept as siblings of concurrent updates"},
-    {SQ_NAME_INVARIANT, "facts.understood", "the options 'facts' and 'questions' are valid"},
+     "number of lost updates that were hidden by an outdated value, one that another update had "
+     "already replaced"},
+    {SQ_NAME_COUNTER, "facts.beside",
+     "number of updates that were kept alongside a concurrent update to the same key"},
+    {SQ_NAME_INVARIANT, "facts.understood",
+     "the Datalog text in the options 'facts' and 'questions' is valid"},
     {SQ_NAME_COUNTER, "facts.given-up", "queries that exceeded 'stepsMax'"},
 #define NAME(number)                                                                               \
     {                                                                                              \

@@ -115,7 +115,8 @@ sq_node gossip_peer(struct sq_env *env, enum gossip_topology topology);
     {SQ_NAME_COUNTER, "gossip.sent-bytes", "bytes sent to other nodes"},                           \
         {SQ_NAME_COUNTER, "gossip.sent-deltas", "deltas sent to other nodes"},                     \
     {                                                                                              \
-        SQ_NAME_COUNTER, "gossip.sent-states", "full states sent instead of a delta"               \
+        SQ_NAME_COUNTER, "gossip.sent-states",                                                     \
+            "number of times that a node sent its full state instead of only the missing updates"  \
     }
 
 /* -------------------------------------------------------------------------------- serialisation */

@@ -46,35 +46,35 @@ enum {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "register", "register|counter|set|log|queue",
-                     "how the continuous query folds the changes of a key: the latest value "
-                     "(register), their sum (counter), or the elements that were added and not "
-                     "removed (the other types)"},
+                     "how the continuous query combines the changes to a key. The type `register` "
+                     "keeps the latest value, `counter` keeps the sum, and the other types keep "
+                     "the elements that were added and not removed"},
     [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
                          "which nodes subscribe to each other: every pair (all), or only "
                          "neighbours, which forward the changes that they receive"},
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                         "time between a node's announcements of its log position, which let peers "
-                         "request missed changes"},
+                         "how often a node announces its log position, so that its peers can "
+                         "request the changes that they missed"},
     [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "time without a message from a node after which responses count that "
-                            "node's data as missing"},
-    [OPTION_HARVEST_MIN] =
-        {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-         "minimum fraction of the data that a response must cover; a read that would cover less is "
-         "rejected"},
+                            "time without a message from a peer after which a node's responses "
+                            "report that peer's data as missing"},
+    [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
+                            "minimum fraction of the data that a response must cover. A read that "
+                            "would cover less is rejected"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "synced", "synced|written",
                         "where a change is stored before it is acknowledged: on disk (synced), or "
                         "in the page cache (written), which a power loss discards"},
-    [OPTION_CONSUMER] = {"consumer", SQ_OPTION_GROUP, "", NULL,
-                         "group that receives the query results; each node publishes to the node "
-                         "with the same index in that group; empty: results are not published"},
+    [OPTION_CONSUMER] =
+        {"consumer", SQ_OPTION_GROUP, "", NULL,
+         "group that receives the query results. Each node publishes to the node with the same "
+         "index in that group. If no group is given, results are not published"},
     [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
-                         "number of consecutive keys whose values are summed into one result; the "
-                         "result's key is the first key divided by this number"},
+                         "number of consecutive keys whose values are summed into one result. The "
+                         "result's key is the first of those keys divided by this number"},
     [OPTION_RESULT_RATE] =
         {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
-         "maximum rate of results per consumer; changes between two results are coalesced into one "
-         "result; 0/s: unlimited"},
+         "maximum rate at which a consumer gets results. All changes since the previous result are "
+         "combined into one result. The value 0/s means no limit"},
     [OPTION_REMIND_AFTER] =
         {"remindAfter", SQ_OPTION_DURATION, "1s", "1ms..1d",
          "delay before the current result is resent after a consumer rejected it or timed out"},
@@ -481,8 +481,8 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"ignore",
-     "with `value` 1, the node's consumer stops accepting results; with `value` 0, the consumer "
-     "resumes with the latest version of each missed result",
+     "if the signal's `value` is 1, the node's consumer stops accepting results. If the value is "
+     "0, the consumer resumes with the latest version of each missed result",
      NULL, NULL},
 };
 

@@ -52,14 +52,15 @@ void results_tick(struct results *results);
 #define RESULTS_NAMES                                                                              \
     {SQ_NAME_COUNTER, "living.results", "results accepted by a consumer"},                         \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "changes that were coalesced into the result of a later change"},                         \
+         "number of changes that were published only as part of a later change's result"},         \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
          "results that a consumer rejected or did not acknowledge in time"},                       \
         {SQ_NAME_COUNTER, "living.reminders", "results resent to a consumer"},                     \
         {SQ_NAME_GAUGE, "living.result-age-us",                                                    \
-         "time from the first change in a result to its delivery to a consumer, in microseconds"}, \
+         "time from the oldest change that a query result includes to the result's delivery to a " \
+         "consumer, in microseconds"},                                                             \
         {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
-         "results whose latest version a consumer has not received"},                              \
+         "number of query results whose latest version a consumer has not received"},              \
         {SQ_NAME_INVARIANT, "living.result-is-sum",                                                \
          "each published query result is the sum of the values of the keys that it covers"},       \
         {SQ_NAME_INVARIANT, "living.published-once",                                               \

@@ -77,8 +77,8 @@ void views_log(struct views *views, const struct views_request *request, struct 
          "changes that arrived out of order and caused a view to be recomputed"},                  \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.view-is-fold",                                                  \
-            "each materialized view equals the result of applying all changes to its key that "    \
-            "are in the node's log"                                                                \
+            "each materialized view equals the result of applying, from the node's log, all "      \
+            "changes to the view's key"                                                            \
     }
 
 #endif

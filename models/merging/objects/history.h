@@ -44,9 +44,10 @@ enum sq_status history_squash(struct repository *repository, const struct object
 /* The kinds of damage that `git fsck` finds after a power loss. */
 #define HISTORY_FLAW_MAP(X)                                                                        \
     X(HISTORY_WHOLE, "git.whole", "a repository was intact when its node started")                 \
-    X(HISTORY_STALE_LOCK, "git.stale-lock", "a ref had a stale lock from a dead process")          \
-    X(HISTORY_MISSING_REF, "git.missing-ref", "a ref was missing although its commits existed")    \
-    X(HISTORY_BROKEN_REF, "git.broken-ref", "a ref file contained no object name")                 \
+    X(HISTORY_STALE_LOCK, "git.stale-lock", "a git ref had a stale lock file from a dead process") \
+    X(HISTORY_MISSING_REF, "git.missing-ref",                                                      \
+      "a git ref was missing although its commits existed")                                        \
+    X(HISTORY_BROKEN_REF, "git.broken-ref", "the file of a git ref contained no object hash")      \
     X(HISTORY_MISSING_OBJECT, "git.missing-object",                                                \
       "an object reachable from a git ref was missing")                                            \
     X(HISTORY_EMPTY_OBJECT, "git.empty-object",                                                    \

@@ -41,20 +41,20 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_BROADCAST] = {"broadcastPeriod", SQ_OPTION_DURATION, "1500ms", "1ms..<downPeriod",
                           "time between two broadcasts of a node's deltas"},
     [OPTION_SILENT] = {"maxSilentPeriods", SQ_OPTION_COUNT, "10", "0..1000000",
-                       "broadcast periods that a node may skip when it has no changes, before it "
-                       "must send a heartbeat"},
+                       "number of broadcast periods for which a node without changes may stay "
+                       "silent before it must send a heartbeat"},
     [OPTION_DOWN] = {"downPeriod", SQ_OPTION_DURATION, "0s", "0s..<permdownPeriod",
                      "time without a message from a node after which that node's users are shown "
-                     "as offline; 0s selects twice the product of `broadcastPeriod` and "
-                     "`maxSilentPeriods`, the default of the presence library Phoenix Tracker"},
+                     "as offline. The value 0s selects 2 x `broadcastPeriod` x `maxSilentPeriods`, "
+                     "the default of the presence library Phoenix Tracker"},
     [OPTION_PERMDOWN] =
         {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
          "time without a message from a node after which it is removed permanently"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
-                       "broadcast periods during which a node collects its peers' version vectors, "
-                       "which show the updates that it lacks, before it requests those updates"},
+                       "number of broadcast periods for which a node collects its peers' version "
+                       "vectors before it requests the updates that it lacks"},
     [OPTION_DELTAS] = {"maxDeltaSize", SQ_OPTION_COUNT, "10000", "0..1073741824",
-                       "number of user departures that a node remembers individually; a peer that "
+                       "number of user departures that a node remembers individually. A peer that "
                        "missed older departures gets the full state"},
     [OPTION_STAY] = {"stay", SQ_OPTION_DURATION, "1m", "1ms..365d",
                      "how long a user stays connected after their latest update at a node"},
@@ -518,14 +518,14 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"stop",
-     "the node notifies its peers and exits, and restarts when the fault ends; the signal's "
+     "the node notifies its peers and exits, and restarts when the fault ends. The signal's "
      "`value` is ignored",
      NULL, NULL},
 };
 
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
-    {SQ_NAME_GAUGE, "presence.online", "users that a node shows as online"},
+    {SQ_NAME_GAUGE, "presence.online", "number of users that a node shows as online"},
     {SQ_NAME_GAUGE, "harvest",
      "fraction of the live nodes whose users a response covers, in thousandths"},
     {SQ_NAME_INVARIANT, "presence.no-ghost-of-old-process",

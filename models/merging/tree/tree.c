@@ -35,7 +35,7 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
          "committed since it began. With `merge`, the changes are combined, but the transaction "
          "aborts with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
-                   "data type of the values, as in the model `branch`; with `tree`, each value "
+                   "data type of the values, as in the model `branch`. With `tree`, each value "
                    "gets the type that the first operation on it needs"},
     [TREE_MERGE_VALUES] = {"mergeValues", SQ_OPTION_BOOLEAN, "false", NULL,
                            "with `strategy: merge`, merge compatible changes to the same value "
@@ -44,16 +44,16 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                         "time that a client waits between two operations of an open transaction"},
     [TREE_OPEN_MAX] =
         {"openMax", SQ_OPTION_COUNT, "1000", NULL,
-         "maximum number of open transactions; further ones are rejected as overloaded"},
+         "maximum number of open transactions. Further transactions are rejected as overloaded"},
     [TREE_FSYNC] = {"fsync", SQ_OPTION_BOOLEAN, "true", NULL,
-                    "sync all data before responding; false: like a tmpfs, data survives a process "
-                    "crash but not a power loss"},
+                    "sync all data before responding. With false, data survives a process crash "
+                    "but not a power loss, as on a tmpfs"},
     [TREE_KEEP_WATCHES] = {"keepWatches", SQ_OPTION_BOOLEAN, "true", NULL,
-                           "store watches and their last delivered revision on disk; false: a "
+                           "store watches and their last delivered revision on disk. With false, a "
                            "restart loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                       "period at which unacknowledged events are resent, deliveries are recorded, "
-                       "and watchers poll for missed events"},
+                       "how often the store resends unacknowledged events and records deliveries, "
+                       "and how often watchers poll for missed events"},
 };
 
 /* One of the two. */
@@ -215,9 +215,10 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "tree.revision",
-     "newest revision; on a watching node, the last revision that it was notified of"},
+     "newest revision of the store or, on a watching node, the last revision that the node was "
+     "notified of"},
     {SQ_NAME_GAUGE, "tree.lost",
-     "committed transactions that another transaction overwrote with the strategy 'set'"},
+     "number of committed transactions that another transaction overwrote under `strategy: set`"},
     {SQ_NAME_COUNTER, "tree.committed", "committed transactions that changed data"},
     {SQ_NAME_COUNTER, "tree.aborted", "transactions aborted because of a concurrent commit"},
     {SQ_NAME_COUNTER, "tree.merged", "transactions merged with concurrent ones"},
