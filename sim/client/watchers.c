@@ -3,22 +3,28 @@
  * A watcher follows one key, or all keys, for the configured duration. If a poll fails, its events
  * may be lost, so the watcher opens a new watch after the last revision that it received. After a
  * compaction it resumes at the oldest revision that is left. Stores tend to be off by one there,
- * so half of the watches from the past start at that revision too. */
+ * so half of the watches from the past start at that revision too.
+ *
+ * A watcher does not cancel a stalled watch, because that would hide the stall from the checker. */
 #include "sim/client/watchers.h"
 
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 #include "sim/base/time.h"
+#include "sim/base/units.h"
 #include "sim/spec/coordination.h"
 
 #include <stdlib.h>
+
+#define STALL_NS NS_PER_S /* of polls that bring nothing, although a change is due */
 
 struct watcher {
     uint64_t id; /* of its watch; 0: it has none */
     uint64_t key;
     uint64_t next; /* the first revision that it has not received; 0: the store's next one */
     uint64_t polls;
-    int64_t end_ns; /* when it chooses another key and start */
+    int64_t end_ns;   /* when it chooses another key and start */
+    int64_t stall_ns; /* when it counts as stalled; 0: it is not waiting for a change */
     uint32_t node;
     bool is_busy;
     bool is_broken; /* its watch may exist, but cannot be used */
@@ -186,6 +192,7 @@ static void follow(struct watchers *watchers, struct watcher *watcher,
     } else {
         watcher->id = workload_new_value(watchers->workload);
         watcher->polls = 0;
+        watcher->stall_ns = 0;
         watcher->is_broken = false;
         watcher->node = watchers->spec->node > 0
                             ? watchers->spec->node - 1
@@ -227,7 +234,8 @@ static bool draw_watcher(struct watchers *watchers, struct workload_source *sour
             watcher->next = draw_start(watchers, source);
             watcher->end_ns = time_add(now_ns, spec->duration_ns);
         }
-        const bool is_over = now_ns >= watcher->end_ns && watcher->polls > 0;
+        const bool is_stalled = watcher->stall_ns != 0 && now_ns >= watcher->stall_ns;
+        const bool is_over = now_ns >= watcher->end_ns && watcher->polls > 0 && !is_stalled;
         if (watcher->id != 0 && (watcher->is_broken || is_over)) {
             workload_add_step(call, SQ_STEP_CANCEL, watcher->key);
         } else {
@@ -242,6 +250,8 @@ static bool draw_watcher(struct watchers *watchers, struct workload_source *sour
 static void note_events(const struct watchers *watchers, struct watcher *watcher,
                         const struct sq_operation *poll)
 {
+    const uint64_t before = watcher->next;
+    bool may_continue = false; /* the next poll may have more changes of the same revision */
     for (uint64_t i = 0; i < spec_event_count(poll); i++) {
         const struct sq_watch_event event = spec_event_at(spec_results(poll, 0), i);
         if (event.kind == SQ_EVENT_COMPACTED) {
@@ -251,9 +261,15 @@ static void note_events(const struct watchers *watchers, struct watcher *watcher
             return;
         }
         watcher->next = larger(watcher->next, event.revision + 1);
+        may_continue = event.kind != SQ_EVENT_PROGRESS;
     }
-    watcher->is_up_to_date =
-        watcher->is_final && watcher->next > last_change(watchers, watcher->key);
+    const bool is_behind = watcher->next <= last_change(watchers, watcher->key);
+    if (!is_behind || watcher->next > before) {
+        watcher->stall_ns = 0;
+    } else if (watcher->stall_ns == 0) {
+        watcher->stall_ns = time_add(poll->completed, STALL_NS);
+    }
+    watcher->is_up_to_date = watcher->is_final && !is_behind && !may_continue;
 }
 
 /* --------------------------------------------------------------------------------------- public */

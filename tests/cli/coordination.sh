@@ -76,6 +76,13 @@ END
         --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, skip-deletes]'
     expect 1 'must be an array of \["put",revision,key,value\]' -- squall run client.yaml --allow-processes --out bare \
         --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, bare-events]'
+    # A watch that stalls is kept until the end, although later watches work.
+    expect 3 'had not delivered .* by the end of the final reads' -- squall run client.yaml --allow-processes --out stalls \
+        --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, stall]' --set load.changes.workload.watch.duration=2s
+    # The final polls fetch the whole last revision.
+    expect 0 PASS -- squall run client.yaml --allow-processes --out single --set load.changes.rate=20/s \
+        --set 'system.options.command=[/usr/bin/python3, ./mvcc_client.py, single-events]' \
+        --set 'load.changes.workload={type: watch, minSteps: 3, watch: {allKeys: 100%, compactProportion: 0%}}'
 else
     echo 'not run: protocol client needs /usr/bin/python3'
 fi

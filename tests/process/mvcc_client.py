@@ -1,14 +1,16 @@
 """A client for `protocol: client` that is its own store: the workloads watch and lock, in memory.
 
 With the argument `skip-deletes`, its watches omit deletes. With `bare-events`, its polls are malformed.
+With `stall`, the watches of the first second deliver nothing. With `single-events`, a poll returns at most one event.
 """
 
 import json
 import sys
 import time
 
+STARTED = time.monotonic()
 changes = []  # (revision, key, value or None)
-watches = {}  # ID -> [key, next revision]
+watches = {}  # ID -> [key, next revision, waiting events, is stalled]
 leases = {}  # ID -> [TTL, expiry], in ms
 locks = {}  # key -> [lease, token, resource]
 state = {'revision': 1, 'compacted': 0}
@@ -42,7 +44,11 @@ def transact(steps):
 
 
 def poll(watch, wants_progress):
-    key, start = watch
+    key, start, waiting, is_stalled = watch
+    if is_stalled:
+        return []
+    if waiting:
+        return [waiting.pop(0)]
     if start < state['compacted']:
         return [['compacted', state['compacted']]]
     events = [['put', *change] if change[2] else ['delete', *change[:2]] for change in changes
@@ -50,6 +56,8 @@ def poll(watch, wants_progress):
     watch[1] = max(start, state['revision'] + 1)
     if wants_progress and watch[1] == state['revision'] + 1:
         events.append(['progress', state['revision']])
+    if 'single-events' in sys.argv:
+        events, watch[2] = events[:1], events[1:]
     return [event[1:] for event in events] if 'bare-events' in sys.argv else events
 
 
@@ -84,7 +92,8 @@ def run(request):
         state['compacted'] = value
         return None
     if name == 'watch':
-        watches[request['watch']] = [request['key'], value or state['revision'] + 1]
+        is_stalled = 'stall' in sys.argv and time.monotonic() < STARTED + 1
+        watches[request['watch']] = [request['key'], value or state['revision'] + 1, [], is_stalled]
         return state['revision']
     if name == 'poll':
         return poll(watches[request['watch']], request['progress'])
