@@ -44,6 +44,7 @@ struct review {
     struct table locks;
     int64_t drift_ppm; /* the maximum of all hosts, as is the next */
     int64_t offset_ns;
+    bool has_second_swap; /* the store accepted or refused a write after a holder's first one */
 };
 
 /* A new item is zeroed. The pointer is valid until the next new item. */
@@ -103,7 +104,8 @@ static bool is_valid(const struct review *review, const struct lease *lease, sq_
            !coordination_has_clock_fault(review->check, lease->renewal->invoked, time);
 }
 
-static void review_all(struct check *check,
+/* Returns review.has_second_swap. */
+static bool review_all(struct check *check,
                        void (*examine)(struct review *review, const struct sq_operation *operation))
 {
     struct review review;
@@ -123,6 +125,7 @@ static void review_all(struct check *check,
     vec_release(&review.leases.items);
     vec_release(&review.locks.items);
     coordination_conclude(check);
+    return review.has_second_swap;
 }
 
 /* A late duplicate of a grant can create an expired lease again, without its lock. */
@@ -258,6 +261,10 @@ static void examine_lock(struct review *review, const struct sq_operation *opera
 {
     const uint32_t kind = operation->steps[0].kind;
     struct lock *lock = item_of(&review->locks, operation->steps[0].key);
+    if (kind == SQ_STEP_SWAP && sq_is_answered(operation) &&
+        lease_of(review, operation)->first_swap != NULL) {
+        review->has_second_swap = true;
+    }
     if (kind == SQ_STEP_LOCK && spec_has_results(operation)) {
         examine_holder(review, lock, operation);
         examine_token(review, lock, operation);
@@ -268,7 +275,10 @@ static void examine_lock(struct review *review, const struct sq_operation *opera
 
 static void finish_lock(struct check *check)
 {
-    review_all(check, examine_lock);
+    if (!review_all(check, examine_lock) && check->comparisons > 0 && !check->is_violated) {
+        check_doubt(check, EVIDENCE_PREFIX "no lock holder got as far as a second write, so the "
+                                           "protected resource was not tested");
+    }
 }
 
 const struct check_ops check_lease = {.state_size = sizeof(struct coordination),

@@ -5,8 +5,8 @@
  * to its first poll that failed. An event at a revision promises all earlier revisions, and a
  * progress notification promises its own too. The events of one revision may come in any order.
  *
- * No delay is a violation. A watch that is still behind after the final reads makes the check
- * unknown. */
+ * No delay is a violation: a correct node that is cut off from the others stays behind. A watch
+ * that is still behind after the final reads therefore makes the check unknown. */
 #include "analysis/check/known_changes.h"
 
 #include <inttypes.h>
@@ -136,6 +136,18 @@ static void check_progress(struct review *review, struct watch *watch, uint64_t 
     }
 }
 
+/* A store may compact by itself, but a watch from the oldest revision that is left must work. */
+static void check_compaction(struct review *review, struct watch *watch, uint64_t oldest)
+{
+    watch->is_over = true;
+    if (oldest != 0 && oldest <= watch->start) {
+        coordination_violate(review->check, watch->poll, watch->opening,
+                             "false-compaction: %s was ended as compacted in poll #%" PRIu64
+                             ", but the store still had all revisions from %" PRIu64 " on",
+                             watch_name(review, watch).text, watch->poll->id, oldest);
+    }
+}
+
 static void check_change(struct review *review, struct watch *watch, struct sq_watch_event event)
 {
     const struct known_change seen = {.key = event.key,
@@ -181,7 +193,7 @@ static void check_poll(struct review *review, struct watch *watch)
     for (uint64_t i = 0; i < spec_event_count(watch->poll) && !watch->is_over; i++) {
         const struct sq_watch_event event = spec_event_at(spec_results(watch->poll, 0), i);
         if (event.kind == SQ_EVENT_COMPACTED) {
-            watch->is_over = true;
+            check_compaction(review, watch, event.revision);
         } else if (event.kind == SQ_EVENT_PROGRESS) {
             check_progress(review, watch, event.revision);
         } else {

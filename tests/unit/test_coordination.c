@@ -285,6 +285,7 @@ TEST(coordination, each_wrong_event_is_named)
         {2, 2, {PUT_EVENT(2, 1, 10)}, "event-of-other-key"},
         {1, 2, {PUT_EVENT(2, 1, 10), PROGRESS_EVENT(3)}, "early-progress"},
         {1, 9, {PROGRESS_EVENT(5)}, "progress-before-start"},
+        {1, 3, {SQ_EVENT_COMPACTED, 3, 0, 0}, "false-compaction"},
         {1, 2, {PUT_EVENT(2, 1, 99)}, "unwritten-value"},
         {1, 2, {DELETE_EVENT(2, 1)}, "conflicting-change"},
         {SQ_KEY_ALL, 2, {DELETE_EVENT(2, 7)}, "conflicting-change"},
@@ -418,9 +419,27 @@ TEST(coordination, two_holders_and_old_tokens_violate_the_lock)
         start("lock");
         load.lock.is_fenced = is_fenced;
         acquire(7, 5);
+        swap(7, 0);
+        swap(7, 7);
         sleep_ms(100);
         acquire(8, 5);
         expect(is_fenced ? VERDICT_FAIL : VERDICT_PASS, is_fenced ? "token-not-increasing" : "");
+    }
+}
+
+TEST(coordination, a_lock_needs_a_holder_that_writes_twice)
+{
+    for (uint32_t has_second = 0; has_second < 2; has_second++) {
+        start("lock");
+        acquire(7, 1);
+        swap(7, 0);
+        sleep_ms(100);
+        acquire(8, 2);
+        swap(8, 7);
+        if (has_second) {
+            refuse(invoke(SQ_STEP_SWAP, 0, 7, 1), SQ_E_PRECONDITION);
+        }
+        expect(has_second ? VERDICT_PASS : VERDICT_UNKNOWN, has_second ? "" : "a second write");
     }
 }
 
