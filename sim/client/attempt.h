@@ -25,7 +25,7 @@ struct stub {
     struct stub_caller caller;
     struct stub_count *count; /* request counters */
     struct balance balance;
-    bool targets_client;  /* the target group runs the user's client (`protocol: client`) */
+    bool applies_repeats; /* the target would apply a repeated update again (stub.c) */
     uint32_t running;     /* operations in progress */
     uint32_t outstanding; /* attempts in flight */
     struct budget budget;

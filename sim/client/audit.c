@@ -173,7 +173,7 @@ static void on_done(void *context, uint64_t word, const struct stub_result *resu
         audit->progress_ns = world_now(world);
     }
     load->running--;
-    /* A take with an unknown outcome is not retried for the user's client. */
+    /* A take with an unknown outcome is not retried for every target (stub.c). */
     if ((has_taken || (is_take && operation->outcome == SQ_OUTCOME_INFO)) && audit->takes_max > 0) {
         audit->takes_max--;
         read_key(load, operation->key);

@@ -38,8 +38,9 @@
  * that is still out when the call ends. A call whose deadline had passed before it started sends
  * nothing and is definite, and so is one that was refused before it sent anything.
  *
- * The user's client (`protocol: client`) cannot recognize a repeated request. An update for it is
- * therefore never hedged, and is not retried once it is tainted.
+ * The user's client (`protocol: client`) and etcd cannot recognize a repeated request. An update
+ * for them is therefore never hedged, and is not retried once it is tainted. This also holds for a
+ * call to a proxy in front of them.
  *
  * Hedging (gRPC A6). The next attempt leaves hedgingDelay after the one before, without waiting for
  * its answer, or as soon as a non-fatal answer (or time-out) has come; SQ_OK or a fatal answer to
@@ -535,7 +536,8 @@ struct stub *stub_new(struct world *world, const struct stub_caller *caller,
         .policy = policy,
         .caller = *caller,
         .count = &caller->counts[index],
-        .targets_client = spec_is_client_group(group),
+        .applies_repeats = spec_reaches_protocol(world->spec, group, "client") ||
+                           spec_reaches_protocol(world->spec, group, "etcd"),
         .jitter = rng_stream(world->seed, caller->name, caller->incarnation, "jitter"),
     };
     balance_init(&stub->balance, group, policy,
@@ -619,7 +621,7 @@ void stub_call(struct stub *stub, const struct stub_call_options *options)
     call->phase = CALL_QUEUED;
     call->is_pinned = options->has_index;
     call->node = options->has_index ? stub->balance.first + options->index : SQ_NODE_NONE;
-    call->is_unrepeatable = stub->targets_client && request_changes(options->data, options->size);
+    call->is_unrepeatable = stub->applies_repeats && request_changes(options->data, options->size);
     call->is_hedged = policy->hedging.is_enabled && !call->is_unrepeatable;
     call->has_condition = options->has_condition;
     call->hedge_at_ns = INT64_MAX;

@@ -6,6 +6,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/input/language.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -221,20 +222,12 @@ static void check_target(struct build *build, struct view view, const struct spe
 static void check_protocol(struct build *build, struct view view, const struct spec_load *load)
 {
     const struct spec_group *group = &build->spec->groups[load->client.target_group];
-    const struct sq_model *model = group->model;
-    if (model == NULL || group->options == NULL || build->catalog->is_program == NULL ||
-        !build->catalog->is_program(model)) {
-        return;
-    }
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        const char *text = group->options[i].text;
-        if (strcmp(model->options[i].name, "protocol") == 0 && text != NULL &&
-            strcmp(text, "client") != 0 && strcmp(text, "etcd") != 0) {
-            build_complain(build, view, "type",
-                           "the protocol '%s' does not support the type %s: use the protocol "
-                           "'client' or 'etcd'",
-                           text, spec_workload_row(load->workload)->word);
-        }
+    const char *protocol = spec_program_option(group, "protocol").text;
+    if (protocol[0] != '\0' && strcmp(protocol, "client") != 0 && strcmp(protocol, "etcd") != 0) {
+        build_complain(build, view, "type",
+                       "the protocol '%s' does not support the type %s: use the protocol 'client' "
+                       "or 'etcd'",
+                       protocol, spec_workload_row(load->workload)->word);
     }
 }
 

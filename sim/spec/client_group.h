@@ -5,27 +5,42 @@
 #ifndef SQUALL_SPEC_CLIENT_GROUP_H
 #define SQUALL_SPEC_CLIENT_GROUP_H
 
+#include "sim/spec/program.h"
 #include "sim/spec/run.h"
 
 #include <string.h>
 
+static inline bool spec_has_protocol(const struct spec_group *group, const char *protocol)
+{
+    return strcmp(spec_program_option(group, "protocol").text, protocol) == 0;
+}
+
 static inline bool spec_is_client_group(const struct spec_group *group)
 {
-    const struct sq_model *model = group->model;
-    if (model == NULL || group->options == NULL || strcmp(model->name, "process") != 0) {
-        return false;
+    return spec_has_protocol(group, "client");
+}
+
+/* `seen` has the first node of each group that was visited. */
+static inline bool spec_search_protocol(const struct run_spec *spec, const struct spec_group *group,
+                                        const char *protocol, struct node_set *seen)
+{
+    bool is_found = spec_has_protocol(group, protocol);
+    node_set_add(seen, group->first);
+    for (uint32_t i = 0; i < group->client_count && !is_found; i++) {
+        const uint32_t next = group->clients[i].target_group;
+        is_found = next < spec->group_count && !node_set_has(seen, spec->groups[next].first) &&
+                   spec_search_protocol(spec, &spec->groups[next], protocol, seen);
     }
-    for (uint32_t i = 0; i < model->option_count; i++) {
-        if (strcmp(model->options[i].name, "protocol") == 0) {
-            const char *choice = model->options[i].choices;
-            for (int64_t k = 0; k < group->options[i].number; k++) {
-                choice = strchr(choice, '|') + 1;
-            }
-            return strcspn(choice, "|") == strlen("client") &&
-                   strncmp(choice, "client", strlen("client")) == 0;
-        }
-    }
-    return false;
+    return is_found;
+}
+
+/* Can a request to the group reach a program with this protocol, directly or through proxies? */
+static inline bool spec_reaches_protocol(const struct run_spec *spec,
+                                         const struct spec_group *group, const char *protocol)
+{
+    return group->client_count == 0
+               ? spec_has_protocol(group, protocol)
+               : spec_search_protocol(spec, group, protocol, &(struct node_set){{0}});
 }
 
 static inline struct node_set spec_client_nodes(const struct run_spec *spec)

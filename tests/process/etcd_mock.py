@@ -6,6 +6,7 @@ import threading
 
 DEFECT = sys.argv[1]
 pairs = []
+written = set()
 
 
 def respond(path, request):
@@ -16,6 +17,10 @@ def respond(path, request):
         return 500, {'error': 'etcdserver: corrupt cluster', 'message': 'etcdserver: corrupt cluster', 'code': 15}
     if path.endswith('put'):
         pairs[:] = [{'key': request['key'], 'value': request['value'], 'mod_revision': '7'}]
+        if DEFECT == 'unknown':  # a repeated put gets a malformed response
+            is_repeated = request['value'] in written
+            written.add(request['value'])
+            return (200, {}) if is_repeated else (503, {'message': 'etcdserver: request timed out', 'code': 14})
         return 200, {} if DEFECT == 'revision' else {'header': header}
     changes = {'key': {'key': 'b3RoZXI='}, 'value': {'value': 'b3RoZXI='}, 'base64': {'value': '*'}}.get(DEFECT, {})
     found = [{**pair, **changes} for pair in pairs]
