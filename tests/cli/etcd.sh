@@ -5,7 +5,7 @@
 
 cp "$root/tests/process/etcd_mock.py" "$root/scenarios/servers/etcd.yaml" .
 
-# mock DEFECT
+# mock DEFECT [ATTEMPTS]
 mock()
 {
     cat >mock.yaml <<END
@@ -14,7 +14,7 @@ name: mock
 time: {warmup: 0s, limit: 600ms}
 system: {model: process, nodes: 1, options: {protocol: etcd, command: [/usr/bin/python3, -S, ./etcd_mock.py, $1], ready: {port: 2379}}}
 load: {all: {rate: 20/s, workload: {recordCount: 1}}}
-client: {retry: {maxAttempts: 1}}
+client: {retry: {maxAttempts: ${2:-1}}}
 checks: [{always: {invariant: process.replies}}]
 END
     squall run mock.yaml --allow-processes --seed 1 --recheck 0% --out "mock-$1"
@@ -23,6 +23,7 @@ END
 expect 0 ' 100.0000%' -- mock none
 expect 0 ' 100.0000%' -- mock closes
 expect 0 'server-error' 'the server replied "etcdserver: corrupt cluster"' -- mock error
+expect 0 ' crash' -- mock unknown 3 # an update with an unknown outcome is not retried
 expect 1 'POST /v3/kv/put, the header has no revision' -- mock revision
 expect 1 'a key is outside the requested range' -- mock key
 expect 1 'no client has written the value' -- mock value
@@ -57,9 +58,10 @@ END
 }
 
 for each in register:linearizable bank:bank list-append:strict-serializable rw-register:strict-serializable \
-    queue:queue log:log text:sound-by-type set:set unique-ids:unique-ids; do
+    queue:queue log:log set:set unique-ids:unique-ids; do
     expect 0 '!server-error' -- member "${each%:*}" "${each#*:}"
 done
+expect 0 '!server-error' -- member text 'sound-by-type}, {always: linearizable'
 expect 0 '✓ always +watch' '✓ always +revisions' '!server-error' -- \
     member watch 'watch}, {always: revisions' ', valueSize: 100B, watch: {compactProportion: 10%, progress: 0%, duration: 300ms}'
 

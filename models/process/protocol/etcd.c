@@ -177,6 +177,13 @@ enum sq_status etcd_post(struct etcd_call *call,
     return status;
 }
 
+enum sq_status etcd_on_done(struct etcd_call *call, const char *result)
+{
+    etcd_read_revision(call->etcd, result);
+    etcd_add_results(call->etcd, NULL, 0);
+    return SQ_OK;
+}
+
 static bool is_among(const struct sq_step *steps, uint32_t count, uint32_t first, uint32_t last)
 {
     bool is = true;

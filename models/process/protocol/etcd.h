@@ -73,6 +73,8 @@ enum etcd_operation {
 /* Sends etcd->body to call->path. */
 enum sq_status etcd_post(struct etcd_call *call,
                          enum sq_status (*on_result)(struct etcd_call *, const char *));
+/* An on_result for one step that has no results. */
+enum sq_status etcd_on_done(struct etcd_call *call, const char *result);
 /* Returns the result in a response or in a line of a stream. For an error, it returns NULL and sets
  * `status`, which is SQ_E_CRASH if the request may have taken effect. */
 const char *etcd_result_of(struct etcd *etcd, const struct http_call *call, const char *text,

@@ -73,25 +73,22 @@ static uint64_t *items_of(const struct copy *copy)
 
 /* ------------------------------------------------------------------------ steps on the client */
 
-/* The position of an item, or the length of the list if it is absent. */
-static size_t find_item(const struct copy *copy, uint64_t item)
+static bool has_item(const struct copy *copy, uint64_t item)
 {
-    size_t at = 0;
-    while (at < copy->items.size / WORD && items_of(copy)[at] != item) {
-        at++;
+    bool has = false;
+    for (size_t i = 0; i < copy->items.size / WORD && !has; i++) {
+        has = items_of(copy)[i] == item;
     }
-    return at;
+    return has;
 }
 
-static void insert_item(struct etcd *etcd, struct copy *copy, size_t at, uint64_t item)
+static void add_item(struct etcd *etcd, struct copy *copy, uint64_t item)
 {
-    const size_t behind = copy->items.size - at * WORD;
-    http_buffer_extend(etcd->env, &copy->items, WORD);
-    memmove(items_of(copy) + at + 1, items_of(copy) + at, behind);
-    items_of(copy)[at] = item;
+    http_buffer_add(etcd->env, &copy->items, &item, WORD);
     copy->is_changed = true;
 }
 
+/* Lists grow at the end and shrink at the front, as in the checker of linearizability. */
 static void apply_to_list(struct etcd *etcd, struct copy *copy, const struct sq_step *step)
 {
     const size_t count = copy->items.size / WORD;
@@ -100,20 +97,18 @@ static void apply_to_list(struct etcd *etcd, struct copy *copy, const struct sq_
         etcd_add_results(etcd, rest > 0 ? items_of(copy) + step->value : NULL,
                          step->other != 0 && step->other < rest ? step->other : rest);
     } else if (step->kind == SQ_STEP_APPEND) {
-        const uint64_t at = step->other != 0 ? find_item(copy, step->other) : count;
-        insert_item(etcd, copy, at, step->value);
+        const uint64_t at = count;
+        add_item(etcd, copy, step->value);
         etcd_add_results(etcd, &at, 1);
     } else if (step->kind == SQ_STEP_INCLUDE) {
-        if (find_item(copy, step->value) == count) {
-            insert_item(etcd, copy, count, step->value);
+        if (!has_item(copy, step->value)) {
+            add_item(etcd, copy, step->value);
         }
         etcd_add_results(etcd, NULL, 0);
     } else {
-        const size_t at = step->value != 0 ? find_item(copy, step->value) : 0;
-        etcd_add_results(etcd, at < count ? items_of(copy) + at : NULL, at < count ? 1 : 0);
-        if (at < count) {
-            memmove(items_of(copy) + at, items_of(copy) + at + 1, (count - at - 1) * WORD);
-            copy->items.size -= WORD;
+        etcd_add_results(etcd, items_of(copy), count > 0 ? 1 : 0);
+        if (count > 0) {
+            http_buffer_drop(&copy->items, WORD);
             copy->is_changed = true;
         }
     }
@@ -133,7 +128,7 @@ static bool apply(struct etcd *etcd, struct copy *copy, const struct sq_step *st
     }
     const uint64_t value = step->kind == SQ_STEP_ADD ? old + step->value : step->value;
     copy->items.size = 0;
-    insert_item(etcd, copy, 0, value);
+    add_item(etcd, copy, value);
     etcd_add_results(etcd, NULL, 0);
     return step->kind == SQ_STEP_COMPARE
                ? old == step->other

@@ -26,13 +26,6 @@ static enum sq_status on_renewed(struct etcd_call *call, const char *result)
     return etcd_read_number(etcd, result, "TTL") > 0 ? SQ_OK : SQ_E_PRECONDITION;
 }
 
-static enum sq_status on_revoked(struct etcd_call *call, const char *result)
-{
-    etcd_read_revision(call->etcd, result);
-    etcd_add_results(call->etcd, NULL, 0);
-    return SQ_OK;
-}
-
 static enum sq_status on_locked(struct etcd_call *call, const char *result)
 {
     struct etcd *etcd = call->etcd;
@@ -120,5 +113,5 @@ enum sq_status etcd_lease_start(struct etcd_call *call)
     }
     call->path = step->kind == SQ_STEP_RENEW ? "/v3/lease/keepalive" : "/v3/lease/revoke";
     etcd_write(call->etcd, "}");
-    return etcd_post(call, step->kind == SQ_STEP_RENEW ? on_renewed : on_revoked);
+    return etcd_post(call, step->kind == SQ_STEP_RENEW ? on_renewed : etcd_on_done);
 }

@@ -10,13 +10,6 @@ static enum etcd_operation operation_of(const struct sq_step *step)
                                           : ETCD_RANGE;
 }
 
-static enum sq_status on_compacted(struct etcd_call *call, const char *result)
-{
-    etcd_read_revision(call->etcd, result);
-    etcd_add_results(call->etcd, NULL, 0);
-    return SQ_OK;
-}
-
 static enum sq_status on_steps(struct etcd_call *call, const char *result)
 {
     struct etcd *etcd = call->etcd;
@@ -50,7 +43,7 @@ enum sq_status etcd_revision_start(struct etcd_call *call)
         call->path = "/v3/kv/compaction";
         call->may_change = true;
         etcd_write(etcd, "{\"revision\":\"%" PRIu64 "\"}", call->steps[0].value);
-        return etcd_post(call, on_compacted);
+        return etcd_post(call, etcd_on_done);
     }
     for (uint32_t i = 0; i < call->step_count; i++) {
         only_reads = only_reads && call->steps[i].kind == SQ_STEP_GET;
