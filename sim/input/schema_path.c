@@ -123,6 +123,21 @@ static const struct yaml_node *unknown_item(const struct setting *setting,
     return NULL;
 }
 
+/* Does the path name an entry of an option? The option of a plugin may have a dot in its name. */
+static bool is_in_option(const struct setting *setting, const struct yaml_node *group,
+                         const struct yaml_node *options, const char *rest)
+{
+    const struct yaml_node *model = yaml_find(group, "model");
+    const size_t length = strcspn(rest, ".");
+    if (rest[length] == '\0' || options == NULL || options->kind != YAML_MAPPING ||
+        yaml_find(options, rest) != NULL) {
+        return false;
+    }
+    const struct yaml_node *map = yaml_find(options, arena_strndup(setting->arena, rest, length));
+    return (map != NULL && map->kind == YAML_MAPPING) ||
+           (model != NULL && model->kind == YAML_SCALAR && strcmp(model->text, "process") == 0);
+}
+
 /* Sets one entry of an option that is a map: "environment.NAME" or "files.redis.conf". */
 static const struct yaml_node *set_in_option(const struct setting *setting,
                                              const struct yaml_node *options, const char *rest)
@@ -151,9 +166,6 @@ static const struct yaml_node *set_in_map(const struct setting *setting,
         err_set(setting->err, ERR_INPUT, "'%s' is not a map, so '%s' cannot be set", key->name,
                 setting->path);
         return NULL;
-    }
-    if (key->form == SCHEMA_OPTIONS && strchr(rest, '.') != NULL && yaml_find(map, rest) == NULL) {
-        return set_in_option(setting, map, rest);
     }
     if (key->form == SCHEMA_MAP_OF_LISTS || key->form == SCHEMA_SWEEP || key->object == NULL) {
         return yaml_with(setting->arena, map, key_node(setting, rest), setting->value);
@@ -320,7 +332,11 @@ static const struct yaml_node *set_in_object(const struct setting *setting,
                    ? unknown_key_of(setting, name, meant)
                    : unknown_name(setting, name, names, object->key_count);
     }
-    const struct yaml_node *value = set_below(setting, key, yaml_find(node, name), rest);
+    const struct yaml_node *old = yaml_find(node, name);
+    const struct yaml_node *value =
+        key->form == SCHEMA_OPTIONS && is_in_option(setting, node, old, rest)
+            ? set_in_option(setting, old, rest)
+            : set_below(setting, key, old, rest);
     if (value == NULL) {
         return NULL;
     }

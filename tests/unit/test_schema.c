@@ -342,6 +342,10 @@ TEST(schema, a_path_sets_a_value_in_a_copy)
     CHECK_TEXT(set("{labels: {}}", "labels.tier", "pr"), "{labels: {tier: pr}}");
     CHECK_TEXT(set("{}", "system.options.electionTimeout", "1s"),
                "{system: {options: {electionTimeout: 1s}}}");
+    CHECK_TEXT(set("{system: {options: {a: 1}}}", "system.options.raft.timeout", "1s"),
+               "{system: {options: {a: 1, raft.timeout: 1s}}}");
+    CHECK_TEXT(set("{system: {model: process, options: {}}}", "system.options.files.a.conf", "x"),
+               "{system: {model: process, options: {files: {a.conf: x}}}}");
     CHECK_TEXT(set("{faults: [{name: x, between: [1s, 2s]}]}", "faults.x.between[1]", "9s"),
                "{faults: [{name: x, between: [1s, 9s]}]}");
     CHECK_TEXT(set("{network: {default: {loss: 1%}}}", "network.default.loss.loss", "2%"),
