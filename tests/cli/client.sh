@@ -85,6 +85,21 @@ expect 0 '✓ always +linearizable' 'messages duplicated' -- workload append lin
     --set 'faults=[{name: twice, kind: NetworkChaos, action: duplicate, duplicate: {duplicate: 50%}, direction: both, clients: true, at: 0s, duration: 1s}]'
 expect 0 '✓ always +queue' -- workload 'queue, readProportion: 10%, updateProportion: 90%' queue \
     'if op["id"] > 100 and op["id"] % 3 == 0: response.update(type="info")'
+cat >proxy.yaml <<'END'
+squall: 2
+name: proxy
+time: {warmup: 0s, limit: 1s}
+system:
+  groups:
+    - {name: front, model: balancer, nodes: 1, options: {target: app}, client: {target: app}}
+    - {name: app, model: process, nodes: 1, options: {protocol: client, copies: 1, command: [python3, -S, ./memory_client.py,
+        'if op["f"] == "write": assert op["value"] not in lists[-1]; lists[-1].append(op["value"]); response.update(type="info")']}}
+load: {ops: {rate: 20/s}}
+client: {retry: {maxAttempts: 3}}
+checks: [always: process.runs]
+seeds: 1
+END
+expect 0 'reported info' '!client exit' -- squall run proxy.yaml --allow-processes --recheck 0% --out proxied
 
 # One operation takes 1 s. It is the only one with an unknown outcome, the copy is not restarted, and a request that
 # was rejected never reaches it.
