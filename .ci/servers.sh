@@ -8,7 +8,7 @@ mkdir -p "$1/bin"
 cd "$1"
 
 # None of these packages has a daemon.
-"$deps" redis-tools etcd-client libzookeeper-java default-jre-headless openssl tzdata \
+"$deps" redis-tools etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata \
     python3 python3-redis python3-psycopg2 python3-kazoo
 
 # unpack PACKAGE: also installs the libraries that it needs. PostgreSQL loads LLVM only to compile expensive queries.

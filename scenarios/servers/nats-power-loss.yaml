@@ -1,0 +1,21 @@
+squall: 2
+extends: nats.yaml
+name: nats-power-loss
+summary: NATS JetStream loses acknowledged writes in a power loss
+description: >
+  Does a write survive once two of three replicas have acknowledged it? Not after a power loss, because
+  JetStream acknowledges writes without a sync (nats-server issue 7564). One follower is down and
+  misses some writes. The leader then crashes, the other follower loses power, and both followers
+  restart. If that follower is only killed, its page cache keeps the writes.
+labels: {class: durability, tier: server}
+time: {limit: 30s}
+load:
+  writes: {rate: 2/s, workload: {recordCount: 100, updateProportion: 100%}}
+faults:
+  - {name: lag, kind: NodeChaos, action: kill, selector: {role: follower}, at: 1s, duration: 8s}
+  - {name: leader-down, kind: NodeChaos, action: kill, selector: {role: leader}, at: 8s, duration: forever}
+  - {name: outage, kind: NodeChaos, action: power-loss, selector: {role: follower}, at: 8s, duration: 1s}
+sweep:
+  faults[2].action: [power-loss, kill]
+expect: {violated: [no-lost-acked-write], cells: [action=power-loss]}
+seeds: 1..10

@@ -1,0 +1,19 @@
+squall: 2
+extends: nats.yaml
+name: nats-stale-read
+summary: A deposed JetStream leader serves stale reads
+description: >
+  Are reads from a stream's leader linearizable? No. A partitioned leader serves reads from its own
+  copy for several seconds after the other nodes have elected a new leader. A killed leader cannot.
+labels: {class: consistency, tier: server}
+time: {limit: 56s}
+load:
+  writes: {rate: 7/s, workload: {recordCount: 1, updateProportion: 50%}}
+checks:
+  - always: {consistency: linearizable}
+sweep:
+  leader=faults:
+    - [{name: isolated, kind: NetworkChaos, action: partition, selector: {role: leader}, every: 6s, everyFrom: end, duration: 12s}]
+    - [{name: killed, kind: NodeChaos, action: kill, selector: {role: leader}, every: 6s, everyFrom: end, duration: 12s}]
+expect: {violated: [linearizable], cells: [leader=isolated]}
+seeds: 1..10

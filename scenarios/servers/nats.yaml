@@ -1,0 +1,63 @@
+# Does NATS JetStream keep my writes?
+squall: 2
+name: nats
+summary: A replicated JetStream stream survives the crash of its leader
+description: >
+  Does a replicated JetStream stream keep acknowledged writes when its leader crashes? Yes, because a
+  majority has each of them. This file is the recipe that the other NATS scenarios extend.
+labels: {class: replication, tier: server}
+time: {warmup: 0s, limit: 20s}
+
+system:
+  groups:
+    - name: nats
+      model: process
+      nodes: 3
+      options:
+        protocol: none
+        requires: {nats-server: nats-server}
+        files:
+          nats.conf: |
+            server_name: ${{name}}
+            debug: true  # logs the changes of role
+            jetstream { store_dir: data }
+            cluster { name: squall, port: 6222, routes: [${{others "nats://{name}:6222"}}] }
+        command: [nats-server, --config, nats.conf]
+        ready: {log: Server is ready}
+        roles:  # in the stream's Raft group, whose name starts with S-
+          leader: ' - S-.*Switching to leader'
+          candidate: ' - S-.*Switching to candidate'
+          follower: [' - S-.*Switching to follower', Server is ready]
+
+    - name: app
+      model: process
+      nodes: 1
+      options:
+        protocol: client
+        requires: {cc: gcc, /usr/include/nats/nats.h: libnats-dev}
+        # The client is compiled once, and again when its source changes.
+        setup: [cc, -o, client, ./nats_client.c, -lnats]
+        command: [sh, -c, exec ./client]
+        ready: {command: ./client create}  # succeeds once the cluster can create the stream
+        copies: 6
+        environment:
+          SERVERS: ${{nodes nats "nats://{name}:4222"}}
+          REPLICAS: ${{size nats}}  # at most 5
+
+# Without jitter, two servers can keep closing each other's routes as duplicates.
+network: {default: {latency: 500us, jitter: 200us}}
+
+load:
+  writes: {rate: 5/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
+
+faults:
+  # Try `action: power-loss`, or `kind: NetworkChaos, action: partition`.
+  - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 5s, duration: 1s}
+
+checks:
+  - always: {invariant: no-lost-acked-write}
+
+thresholds:
+  success: ["rate > 50%"]
+
+seeds: 1..5
