@@ -338,11 +338,23 @@ static void check_switch(const struct subject *subject, const char *name)
     }
 }
 
+/* The value is in normal form, but the model may spell its default in another way. */
+static bool has_default(const struct subject *subject)
+{
+    const struct schema_key key = option_key(&subject->group->model->options[subject->option]);
+    const struct sq_value *value = &subject->group->options[subject->option];
+    int64_t number = 0;
+    return key.initial != NULL &&
+           (strcmp(value->text, key.initial) == 0 ||
+            (key.type != SCHEMA_TEXT && schema_read(&key, key.initial, &number, NULL) &&
+             number == value->number));
+}
+
 /* Can anything come of an option that is not as it is by default? */
 static void check_effect(const struct subject *subject)
 {
     const struct sq_option *option = &subject->group->model->options[subject->option];
-    if (option->initial != NULL && has_text(subject->group, option->name, option->initial)) {
+    if (has_default(subject)) {
         return;
     }
     struct diag *diag = subject->build->diag;

@@ -639,7 +639,13 @@ static const struct yaml_node *default_of(const struct completion *completion,
     }
     char first = key->initial[0];
     if (first != '{' && first != '[') {
-        return yaml_scalar_new(completion->arena, place, key->initial);
+        int64_t number = 0;
+        char plain[UNITS_BYTES];
+        const char *text = key->initial; /* the caller reports a plugin's invalid default */
+        if (read_scalar(key, text, &number, plain, NULL)) { /* stored scenarios must read back */
+            text = normalise(completion, key, text, plain, number);
+        }
+        return yaml_scalar_new(completion->arena, place, text);
     }
     struct diag diag;
     diag_init(&diag);

@@ -94,4 +94,18 @@ expect 0 -- squall replay tiny.yaml --seed 1 --record new.rec
 python3 -c 'import sys; sys.stdout.buffer.write(open("new.rec", "rb").read().split(b"\0", 4)[4])' >old.rec
 expect 0 'without a header' '^the runs are identical: [0-9]+ records' -- squall diff old.rec tiny.yaml --seed 1
 expect 1 '^the runs diverge at' -- squall diff old.rec tiny.yaml --seed 2
+
+# The default of the pool's idleTimeout is spelled 60s, and a written 60s is stored as 1m.
+scenario pool.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system:
+  groups:
+    - {name: app, model: pool, nodes: 1, options: {target: db}, client: {target: db}}
+    - {name: db, model: server, nodes: 1}
+load: {web: {rate: 20/s, target: app}}
+seeds: 1
+END
+squall run pool.yaml -j1 >run.log 2>&1
+expect 0 'digest matches the stored digest' -- squall replay pool.yaml --seed 1
+
 finish

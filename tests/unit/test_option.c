@@ -173,3 +173,38 @@ TEST(option, lists_and_maps_are_texts_one_behind_the_other)
     CHECK(memcmp(value.text, pairs, sizeof(pairs)) == 0);
     arena_release(&arena);
 }
+
+/* A stored scenario spells out the defaults. Replay and reuse find its runs only if it reads back
+ * as the same text. */
+static void check_defaults_read_back(const struct sq_model *subject)
+{
+    struct arena arena;
+    struct diag diag;
+    arena_init(&arena);
+    diag_init(&diag);
+    const struct schema_object object = option_object(subject, &arena);
+    const struct yaml_node *stored =
+        schema_complete(&object, NULL, "", SCHEMA_FILL_ALL, &arena, &diag);
+    const struct yaml_node *read =
+        schema_complete(&object, stored, "", SCHEMA_FILL_ALL, &arena, &diag);
+    CHECK_EQUAL(read->count, stored->count);
+    for (uint32_t i = 0; i < stored->count && i < read->count; i++) {
+        if (stored->items[i]->kind == YAML_SCALAR) {
+            CHECK_TEXT(stored->items[i]->text, read->items[i]->text);
+        }
+    }
+    diag_release(&diag);
+    arena_release(&arena);
+}
+
+TEST(option, defaults_of_all_models_read_back_unchanged)
+{
+    static const struct sq_option unusual[] = {{"idle", SQ_OPTION_DURATION, "120000ms", NULL, ""},
+                                               {"mask", SQ_OPTION_COUNT, "0x10", NULL, ""},
+                                               {"mode", SQ_OPTION_CHOICE, "Fast", "fast|slow", ""}};
+    check_defaults_read_back(&(struct sq_model){
+        .name = "plugin", .options = unusual, .option_count = ARRAY_COUNT(unusual)});
+    for (uint32_t i = 0; models_builtin[i] != NULL; i++) {
+        check_defaults_read_back(models_builtin[i]);
+    }
+}
