@@ -200,7 +200,7 @@ static void apply_reads(struct walk *walk, const char *parent, const char *key, 
     }
 }
 
-/* The text of a condition's key; "" when it is absent. */
+/* The text of a condition's key; "" when it is absent or empty. */
 static const char *text_at(struct walk *walk, const struct yaml_node *node, const char *key)
 {
     static const char client[] = "client.";
@@ -213,7 +213,10 @@ static const char *text_at(struct walk *walk, const struct yaml_node *node, cons
         node = yaml_find(node, arena_strndup(&walk->arena, key, length));
         key += length + (key[length] == '.' ? 1 : 0);
     }
-    return node == NULL ? "" : node->kind == YAML_SCALAR ? node->text : "...";
+    if (node == NULL || node->kind == YAML_SCALAR) {
+        return node == NULL ? "" : node->text;
+    }
+    return node->count > 0 ? "..." : "";
 }
 
 /* NULL if the condition holds in the mapping. Otherwise what it needs: "'type' is grpc". */
@@ -274,6 +277,27 @@ static bool has_only_programs(const struct run_spec *spec)
         has_only &= strcmp(spec->groups[i].model_name, "process") == 0;
     }
     return has_only;
+}
+
+/* Options of programs that only faults use. A recipe may state its server's stop signal for later
+ * use, so that option is reported only beside a fault that seems to send it. */
+static const char *why_unused_by_faults(const struct run_spec *spec, const char *key)
+{
+    bool has_upgrade = false;
+    bool has_kill = false;
+    bool has_grace_period = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        has_upgrade |= fault->action == SPEC_ACTION_UPGRADE;
+        has_kill |= fault->action == SPEC_ACTION_KILL || spec_is_restart(fault->action);
+        has_grace_period |= fault->grace_ns > 0;
+    }
+    if (strcmp(key, "upgrade") == 0 && !has_upgrade) {
+        return " unless a fault has 'action: upgrade'";
+    }
+    return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period
+               ? ": a fault without a 'gracePeriod' sends SIGKILL"
+               : NULL;
 }
 
 /* Keys whose effect depends on another part of the scenario. */
@@ -404,6 +428,9 @@ static void visit_object(struct walk *walk, const struct schema_object *object, 
         }
         if (at.why == NULL && !at.is_unconditional) {
             at.why = why_unneeded(walk, owner, mapping, key->name);
+        }
+        if (at.why == NULL && strcmp(owner, "model process") == 0) {
+            at.why = why_unused_by_faults(walk->cell->spec, key->name);
         }
         if (key->form == SCHEMA_OPTIONS) {
             visit_options(walk, mapping, &at);

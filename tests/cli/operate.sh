@@ -208,4 +208,24 @@ given 1 'command: [./service, "long:5000"]' "{$stall, at: 0s, duration: 1s}"
 expect 0 'followed by a stall' -- run
 expect 2 "'action: stall' needs real programs" -- squall check tiny.yaml --set "faults=[{$stall, at: 1s, duration: 1s}]"
 
+# ---------------------------------------------------------------------------------------------- options without an effect
+while IFS='|' read -r option needed fault; do
+    given 2 "command: [./service], $option" '{name: kill, kind: NodeChaos, action: kill, at: 1s, duration: 1s}'
+    expect 0 "warning: 'system.options.${option%%:*}' has no effect" -- squall check ops.yaml
+    given 2 "command: [./service], $option, $needed" "$fault"
+    expect 0 '!warning' -- squall check ops.yaml
+done <<END
+readyTimeout: 5s|ready: {port: 80}
+roleInterval: 5s|roleCommand: echo leader
+commandTimeout: 5s|ready: {command: sync}
+commandTimeout: 5s|compare: ls
+stopSignal: SIGINT||$stop
+upgrade: [./newer]||$upgrade
+END
+for option in 'copies: 2' 'stuckTimeout: 5s'; do
+    given 2 "command: [./service], $option"
+    expect 0 "has no effect unless 'protocol' is client" -- squall check ops.yaml
+    expect 0 '!has no effect' -- squall check ops.yaml --set system.options.protocol=client
+done
+
 finish
