@@ -160,9 +160,12 @@ void log_flush(struct process *process, int32_t pid)
 
 void log_end(struct process *process)
 {
-    const struct source *source = process->log != NULL ? process->log->sources : NULL;
+    struct source *source = process->log != NULL ? process->log->sources : NULL;
     for (; source != NULL; source = source->next) {
-        program_print(process->env, escape(source->splitter.data, source->splitter.size));
+        if (source->splitter.size > 0) {
+            program_print(process->env, escape(source->splitter.data, source->splitter.size));
+        }
+        source->splitter.size = 0;
     }
 }
 

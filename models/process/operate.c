@@ -229,9 +229,14 @@ void operate_exit(struct process *process)
     abort();
 }
 
+static void finish(struct sq_env *env)
+{
+    log_end(process_of(env));
+}
+
 void operate_begin(struct process *process)
 {
-    static const struct operator_ops ops = {.stop = stop, .run = run_job};
+    static const struct operator_ops ops = {.stop = stop, .run = run_job, .finish = finish};
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
 }
 

@@ -593,11 +593,11 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     result_init(&result);
     const bool is_written = run_to_end(&run, arguments, &err);
     is_whole = is_whole && is_written;
-    log_lines_end(&readers.log, runner.world);
     struct text swarm;
     tell_swarm(&derived, runner.world, &swarm);
     stop_trace(&readers.trace, arguments, is_whole);
     runner_finish(&runner, 0, &result);
+    log_lines_end(&readers.log, runner.world); /* the end of the run prints incomplete lines */
     struct text story;
     text_init(&story);
     if (is_whole && !arguments->has_episode && !arguments->is_traced && arguments->record == NULL) {

@@ -507,7 +507,7 @@ static void strike(struct fault_process *process)
 }
 
 /* At one instant, and not again and again. */
-static bool is_once(const struct spec_fault *fault)
+bool fault_is_once(const struct spec_fault *fault)
 {
     return fault->has_at || fault->when.kind != SPEC_EVENT_NONE;
 }
@@ -543,7 +543,7 @@ void fault_strike(struct fault_process *process)
     }
     /* Of mode each, one strike is enough: those that come to lead later are not meant. */
     is_early = is_early && process->count->began == 0;
-    if (is_once(process->fault) && is_early && process->tries < EARLY_TRIES) {
+    if (fault_is_once(process->fault) && is_early && process->tries < EARLY_TRIES) {
         process->tries++;
         push(process, world_now(process->set->world) + EARLY_RETRY_NS, fire_start);
         return;
@@ -558,7 +558,7 @@ static void schedule_next(struct fault_process *process)
         process->heard = 0;
         process->source = SQ_NODE_NONE;
     }
-    if (process->set->is_healed || is_once(fault)) {
+    if (process->set->is_healed || fault_is_once(fault)) {
         return;
     }
     const int64_t now = world_now(process->set->world);
@@ -732,7 +732,7 @@ static void heal_kind(struct fault_set *set, bool is_node_chaos)
 static void note_unfinished_rollout(const struct fault_process *process)
 {
     const struct spec_fault *fault = process->fault;
-    if (process->is_active && fault->grace_ns > 0 && is_once(fault) &&
+    if (process->is_active && fault->grace_ns > 0 && fault_is_once(fault) &&
         !node_set_is_empty(&process->waiting)) {
         notes_add(&process->set->world->notes, SQ_NOTE_FAILED_COMMAND,
                   node_set_first(&process->waiting), fault->name,

@@ -48,4 +48,7 @@ void fault_renew_chance(struct fault_set *set, uint64_t chance); /* rng_renew */
  * before the audit. */
 void fault_heal(struct fault_set *set);
 
+/* False for a fault that repeats. */
+bool fault_is_once(const struct spec_fault *fault);
+
 #endif

@@ -155,7 +155,7 @@ void strike_kill(struct fault_process *process, struct node *node)
 {
     fault_pass(process, node->state != NODE_DOWN);
     if (process->fault->grace_ns > 0) {
-        operator_stop(node, process->fault->grace_ns);
+        operator_stop(node, process->fault);
     } else {
         node_crash(node, SQ_LIFE_CRASH);
     }
@@ -170,7 +170,7 @@ void strike_restart(struct fault_process *process, struct node *node)
 {
     fault_pass(process, true);
     if (process->fault->grace_ns > 0) {
-        operator_stop(node, process->fault->grace_ns);
+        operator_stop(node, process->fault);
     } else {
         node_crash(node, SQ_LIFE_CRASH);
         node_boot(node);

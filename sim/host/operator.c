@@ -12,6 +12,7 @@
 struct operator_node {
     const struct operator_ops *ops; /* NULL: it is of another model, or has never booted */
     uint32_t stopping_life;         /* the life that got the stop signal; 0: none */
+    const struct spec_fault *stopping_fault;
     bool is_upgraded;
     bool is_swapped; /* its options are those of an upgraded node */
     struct operator_stalls stalls;
@@ -21,6 +22,7 @@ struct operator_state {
     struct operator_node *nodes;
     struct operator_job *jobs;       /* of faults, the latest first */
     struct comparison **comparisons; /* by group; NULL before the closing, or for no `compare` */
+    uint32_t stop_count;             /* of stop signals that were sent */
 };
 
 static struct operator_node *state_of(struct node *node)
@@ -130,7 +132,7 @@ static void end_grace_period(void *context, struct sched_event *event)
     }
 }
 
-void operator_stop(struct node *node, int64_t grace_ns)
+void operator_stop(struct node *node, const struct spec_fault *fault)
 {
     struct operator_node *own = state_of(node);
     if (node->state != NODE_UP || own->ops == NULL) {
@@ -138,13 +140,15 @@ void operator_stop(struct node *node, int64_t grace_ns)
         return;
     }
     struct sched_event *event =
-        sched_push(&node->world->sched, time_add(world_now(node->world), grace_ns), NULL);
+        sched_push(&node->world->sched, time_add(world_now(node->world), fault->grace_ns), NULL);
     event->fire = end_grace_period;
     event->context = node;
     event->kind = TRACE_LIFE;
     event->words[0] = node->life;
     if (own->stopping_life != node->life) {
         own->stopping_life = node->life;
+        own->stopping_fault = fault;
+        node->world->operator_state->stop_count++;
         node_post(node, (struct item){.kind = ITEM_POST, .run = own->ops->stop});
     }
 }
@@ -205,6 +209,24 @@ bool operator_begin_closing(struct world *world)
     return true;
 }
 
+/* A program that is still stopping has not restarted, and has not run its upgrade. The end of the
+ * run may cut off a repeated fault, provided that an earlier stop has finished. */
+static void note_unfinished_stops(struct world *world)
+{
+    uint32_t finished = world->operator_state->stop_count;
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        finished -= operator_is_stopping(&world->nodes[i]) ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        const struct spec_fault *fault = state_of(&world->nodes[i])->stopping_fault;
+        if (operator_is_stopping(&world->nodes[i]) && (fault_is_once(fault) || finished == 0)) {
+            notes_add(&world->notes, SQ_NOTE_FAILED_COMMAND, i, fault->name,
+                      "the program was still stopping when the run ended (see the option "
+                      "'stopSignal', and the fault's 'gracePeriod')");
+        }
+    }
+}
+
 void operator_finish(struct world *world)
 {
     struct operator_state *state = world->operator_state;
@@ -219,6 +241,14 @@ void operator_finish(struct world *world)
         }
     }
     state->jobs = NULL;
+    if (world->end == WORLD_TIME_LIMIT) {
+        note_unfinished_stops(world);
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (state->nodes[i].ops != NULL && world->nodes[i].state == NODE_UP) {
+            state->nodes[i].ops->finish(&world->nodes[i].env);
+        }
+    }
     for (uint32_t i = 0; i < world->spec->group_count; i++) {
         if (state->comparisons[i] != NULL) {
             comparison_give_up(state->comparisons[i]);

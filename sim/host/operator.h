@@ -11,6 +11,7 @@
 #include "squall.h"
 
 struct node;
+struct spec_fault;
 struct world;
 
 /* One run of a shell command on a node. It lives as long as the simulated run. */
@@ -26,12 +27,14 @@ struct operator_job {
     size_t size;
 };
 
-/* Both callbacks run on the node's main fiber. */
+/* `stop` and `run` are called on the node's main fiber. */
 struct operator_ops {
     /* Sends the stop signal. The model calls sq_fiber_ops.exit when the program has ended. */
     void (*stop)(struct sq_env *env, void *unused);
     /* Starts a struct operator_job. The model calls operator_job_done when it has ended. */
     void (*run)(struct sq_env *env, void *job);
+    /* The run has ended while the node is up. The program must not run again. */
+    void (*finish)(struct sq_env *env);
 };
 
 struct operator_stalls {
@@ -60,8 +63,9 @@ _Noreturn void operator_expected_exit(struct sq_env *env);
 struct operator_job *operator_run(struct node *node, const char *command, const char *fault);
 /* True until the job is done or its node has gone down. */
 bool operator_job_is_running(const struct operator_job *job);
-/* Stops a program, and kills it after `grace_ns`. The node then boots unless a fault holds it. */
-void operator_stop(struct node *node, int64_t grace_ns);
+/* Stops a program, and kills it after the fault's grace period. The node then boots unless a fault
+ * holds it. */
+void operator_stop(struct node *node, const struct spec_fault *fault);
 bool operator_is_stopping(struct node *node);
 /* Selects the command of the node's next boots. False: it was selected already. */
 bool operator_set_upgraded(struct node *node, bool is_upgraded);
@@ -71,7 +75,7 @@ struct operator_stalls *operator_stalls(struct node *node);
  * commands and to compare outputs. */
 bool operator_begin_closing(struct world *world);
 bool operator_has_closed(const struct world *world);
-/* Reports the commands and comparisons that have not finished. */
+/* Reports the commands, stops and comparisons that have not finished. */
 void operator_finish(struct world *world);
 
 #endif

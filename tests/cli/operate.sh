@@ -49,6 +49,9 @@ expect 0 '^   1\.50[0-9]+  n1       first half$' '  n2       error$' '  n1      
 expect 0 '  n2       error$' '!  n1  ' -- logs --program-log=n2
 expect 0 "no node matches 'db-1'; the first node is n1" -- logs --program-log=db-1
 expect 2 'omit it with --program-log' -- logs --trace text
+given 1 'command: [./service, "out:Password:"]'
+expect 0 -- logs
+times_is 1 '  n1       Password:$'
 given 1 'command: [./service, "out:\e[31mlast words", "exit:3"]'
 expect 1 'n1 exited with status 3; its last output: \\x1b\[31mlast words' -- run
 given 1 'command: [sh, -c, "test -p /dev/stdout && test -p /dev/stderr && echo two pipes; exec sleep 9"]'
@@ -187,6 +190,12 @@ echo changed >>newer
 expect 0 '!reused' -- run
 given 2 'command: [./service, deaf], upgrade: [./newer]' "$upgrade"
 expect 3 'n2: the rolling fault did not reach this node' -- run
+given 1 'command: [./service, deaf], upgrade: [./newer]' '{name: up, kind: NodeChaos, action: upgrade, at: 1s}'
+expect 3 'failed-command: up' 'n1: the program was still stopping when the run ended' -- run
+# The end of the run may cut off the last stop of a repeated fault, but not its only one.
+given 1 'command: [./service, deaf]' '{name: again, kind: NodeChaos, action: restart, gracePeriod: 1500ms, every: 2s}'
+expect 0 -- run
+expect 3 'still stopping' -- run --set time.limit=3s
 given 2 "$versions" '{name: back, kind: NodeChaos, action: downgrade, at: 1s}'
 expect 3 'its nodes were not upgraded' -- run
 given 2 'command: [./service]' "$upgrade"
