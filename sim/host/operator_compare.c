@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "sim/host/operator_compare.h"
 
+#include "sim/base/base.h"
 #include "sim/base/time.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
@@ -89,6 +90,20 @@ static void report_difference(const struct operator_job *one, const struct opera
                                     number, one->node->env.name, left, env->name, right));
 }
 
+/* A pipeline has the status of its last command, so `dump | md5sum` succeeds if `dump` fails. */
+static bool is_checksum_of_nothing(const char *output)
+{
+    static const char *const starts[] = {
+        "d41d8cd98f00b204", "da39a3ee5e6b4b0d", "e3b0c44298fc1c14", /* MD5, SHA-1, SHA-256 */
+        "cf83e1357eefb8bd", "786a02f742015903", "4294967295 0\n"};  /* SHA-512, BLAKE2b, cksum */
+    for (uint32_t i = 0; i < ARRAY_COUNT(starts); i++) {
+        if (strncmp(output, starts[i], strlen(starts[i])) == 0) {
+            return output[strcspn(output, "\n")] == '\0' || strchr(output, '\n')[1] == '\0';
+        }
+    }
+    return false;
+}
+
 /* False: the round is no proof of agreement, and another one follows. */
 static bool judge_round(const struct comparison *comparison)
 {
@@ -119,6 +134,8 @@ static bool judge_round(const struct comparison *comparison)
         note_failure(comparison, 0, "needs at least two nodes to compare");
     } else if (strspn(first->output, " \t\r\n") == first->size) {
         note_failure(comparison, 0, "printed nothing on any node");
+    } else if (is_checksum_of_nothing(first->output)) {
+        note_failure(comparison, 0, "printed the checksum of empty input on all nodes");
     } else {
         first->node->env.trace->always(&first->node->env, true, "process.agrees", NULL);
     }

@@ -133,6 +133,12 @@ compare 'echo same; [ ${{index}} != 2 ] || kill -STOP $$'
 expect 3 'n2: the command .compare. did not finish within 2s' -- run
 compare 'echo'
 expect 3 'printed nothing' -- run
+for tool in md5sum sha1sum sha256sum sha512sum b2sum cksum; do
+    compare "false | $tool" 2
+    expect 3 'printed the checksum of empty input' -- run
+done
+compare 'echo rows | md5sum' 2
+expect 0 -- run
 compare 'echo same' 1
 expect 3 'needs at least two nodes' -- run
 given 2 'command: [./service]'
