@@ -15,6 +15,7 @@
 #include "sim/run.h"
 #include "sim/spec/model.h"
 #include "sim/worker/code_hash.h"
+#include "sim/worker/cpu_features.h"
 #include "sim/worker/inputs.h"
 
 #include <errno.h>
@@ -85,7 +86,8 @@ uint64_t setup_run_key(const struct run_spec *spec, uint32_t group)
     return key;
 }
 
-/* PATH decides where programs are found, and a command may write those paths to its disk. */
+/* PATH decides where programs are found, and a command may write those paths to its disk. Machines
+ * with different CPUs may share a cache. */
 uint64_t setup_run_code(const struct run_spec *spec, uint32_t group)
 {
     const char *path = getenv("PATH");
@@ -95,7 +97,7 @@ uint64_t setup_run_code(const struct run_spec *spec, uint32_t group)
         spec_code(spec->groups[group].model, options_for_setup(&spec->groups[group], &arena));
     arena_release(&arena);
     return hash_mix(hash_mix(programs, code_hash_file("/proc/self/exe")),
-                    hash_text(path != NULL ? path : ""));
+                    hash_mix(hash_text(path != NULL ? path : ""), cpu_features_of_host()));
 }
 
 /* ----------------------------------------------------------------------------------- the child */

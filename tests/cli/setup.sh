@@ -100,6 +100,13 @@ for image in "$cache"/*.image; do
 done
 expect 0 "warning: the result of 'setup' is not cached" "digest $cold" -- \
     env XDG_CACHE_HOME="$work/input" squall run image.yaml --allow-processes --restart -j1
+sed 's/^flags.*/flags : sse2 popcnt/' /proc/cpuinfo >cpuinfo
+if unshare -rm mount --bind cpuinfo /proc/cpuinfo 2>/dev/null; then
+    expect 0 -- unshare -rm sh -c 'mount --bind cpuinfo /proc/cpuinfo && squall run image.yaml --allow-processes -j1 --seed 1 -o cpu'
+    holds 'a CPU with other features gets its own image' images 2
+else
+    echo 'not run: a cache shared with another CPU (no user namespaces)'
+fi
 
 # A host file that only setup reads invalidates the image and the stored runs.
 sed -i 's|, ./input]|]|; s|STATUS: "0"|&, INPUT: ./input|' image.yaml
