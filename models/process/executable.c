@@ -103,6 +103,18 @@ const char *executable_find(const char *name, struct executable *program)
     return "command: too many levels of script interpreters";
 }
 
+const char *executable_refuse(const char *option, const struct sq_value *command)
+{
+    static struct executable program;
+    static char reason[PATH_SIZE + 320];
+    const char *wrong = command->number > 0 ? executable_find(command->text, &program) : NULL;
+    if (wrong == NULL) {
+        return NULL;
+    }
+    snprintf(reason, sizeof(reason), "%s%s", option, wrong + strlen("command"));
+    return reason;
+}
+
 /* -------------------------------------------------------------------------------------- hashes */
 
 uint64_t executable_hash(const struct sq_value *command)

@@ -18,18 +18,13 @@
 #define STATUS_MAX    255
 #define SIGNAL_STATUS 128 /* a shell or JVM exits with this plus the signal that ends it */
 
-static const char *after(const char *text)
-{
-    return text + strlen(text) + 1;
-}
-
 /* The first value with this name in a map, after the value `last` unless that is NULL. */
 static const char *next_value(const struct sq_value *map, const char *name, const char *last)
 {
     const char *key = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, key = after(after(key))) {
+    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
         if ((last == NULL || key > last) && strcmp(key, name) == 0) {
-            return after(key);
+            return next_text(key);
         }
     }
     return NULL;
@@ -55,13 +50,13 @@ static int parse_status(const char *text)
 
 /* ---------------------------------------------------------------------------------- validation */
 
-#define REASON_SIZE (PATH_SIZE + 512)
+#define REASON_SIZE 512
 
 static bool refuse_expected_exit(const struct sq_value *map, char *reason)
 {
     const char *key = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, key = after(after(key))) {
-        const char *value = after(key);
+    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
+        const char *value = next_text(key);
         const bool is_log = strcmp(key, "log") == 0;
         if (!is_log && strcmp(key, "status") != 0) {
             (void)snprintf(reason, REASON_SIZE,
@@ -85,10 +80,10 @@ static bool refuse_expected_exit(const struct sq_value *map, char *reason)
 static bool refuse_commands(const struct sq_value *map, char *reason)
 {
     const char *name = map->text;
-    for (int64_t i = 0; i < map->number; i += 2, name = after(after(name))) {
-        const char *wrong = strcmp(name, "tell") == 0 ? "is a built-in signal; use another name"
-                            : after(name)[0] == '\0'  ? "is empty; write a shell command"
-                            : next_value(map, name, after(name)) != NULL
+    for (int64_t i = 0; i < map->number; i += 2, name = next_text(next_text(name))) {
+        const char *wrong = strcmp(name, "tell") == 0    ? "is a built-in signal; use another name"
+                            : next_text(name)[0] == '\0' ? "is empty; write a shell command"
+                            : next_value(map, name, next_text(name)) != NULL
                                 ? "is a list; write the shell command as one string"
                                 : NULL;
         if (wrong != NULL) {
@@ -101,17 +96,8 @@ static bool refuse_commands(const struct sq_value *map, char *reason)
 
 const char *operate_refuse(const struct sq_value *values)
 {
-    static char reason[REASON_SIZE];
-    static struct executable program;
-    const struct sq_value *upgrade = &values[OPTION_UPGRADE];
-    const char *wrong = upgrade->number > 0 ? executable_find(upgrade->text, &program) : NULL;
-    if (wrong != NULL) {
-        const size_t prefix = strlen("command: ");
-        (void)snprintf(reason, sizeof(reason), "upgrade: %s",
-                       strncmp(wrong, "command: ", prefix) == 0 ? wrong + prefix : wrong);
-        return reason;
-    }
-    return models_check_program_options(values);
+    const char *wrong = executable_refuse("upgrade", &values[OPTION_UPGRADE]);
+    return wrong != NULL ? wrong : models_check_program_options(values);
 }
 
 const char *models_check_program_options(const struct sq_value *values)

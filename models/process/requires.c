@@ -69,11 +69,6 @@ bool requires_find_program(const char *name, char path[PATH_SIZE])
            find_in_postgresql(name, path) || find_in_build(name, path);
 }
 
-static const char *next_text(const char *text)
-{
-    return text + strlen(text) + 1;
-}
-
 const char *requires_refuse(const struct sq_value *required)
 {
     static char reason[1024];
@@ -87,6 +82,16 @@ const char *requires_refuse(const struct sq_value *required)
         }
     }
     return NULL;
+}
+
+uint64_t requires_hash(const struct sq_value *required, uint64_t hash)
+{
+    char path[PATH_SIZE];
+    const char *name = required->text;
+    for (int64_t i = 0; i < required->number; i += 2, name = next_text(next_text(name))) {
+        hash = requires_find_program(name, path) ? elf_deps_hash(path, hash) : hash;
+    }
+    return hash;
 }
 
 /* Appends the directory of a file, unless the list has it or is full. */

@@ -20,11 +20,6 @@ static const struct {
              {"standby", SQ_ROLE_FOLLOWER},    {"replica", SQ_ROLE_FOLLOWER},
              {"slave", SQ_ROLE_FOLLOWER},      {"secondary", SQ_ROLE_FOLLOWER}};
 
-static const char *after(const char *text)
-{
-    return text + strlen(text) + 1;
-}
-
 /* Looks among the first `count` words. */
 static bool find_word(const char *word, size_t count, enum sq_role *role)
 {
@@ -41,8 +36,8 @@ static bool find_word(const char *word, size_t count, enum sq_role *role)
 static bool match_patterns(const struct sq_value *roles, const char *line, enum sq_role *role)
 {
     const char *name = roles->text;
-    for (int64_t i = 0; i < roles->number; i += 2, name = after(after(name))) {
-        if (pattern_matches(after(name), line)) {
+    for (int64_t i = 0; i < roles->number; i += 2, name = next_text(next_text(name))) {
+        if (pattern_matches(next_text(name), line)) {
             return find_word(name, KEY_COUNT, role);
         }
     }
@@ -53,9 +48,10 @@ const char *roles_refuse(const struct sq_value *values)
 {
     static char reason[512];
     const char *name = values[OPTION_ROLES].text;
-    for (int64_t i = 0; i < values[OPTION_ROLES].number; i += 2, name = after(after(name))) {
+    for (int64_t i = 0; i < values[OPTION_ROLES].number;
+         i += 2, name = next_text(next_text(name))) {
         enum sq_role role = SQ_ROLE_NONE;
-        const char *error = pattern_error(after(name));
+        const char *error = pattern_error(next_text(name));
         if (!find_word(name, KEY_COUNT, &role)) {
             (void)snprintf(
                 reason, sizeof(reason),
@@ -64,7 +60,7 @@ const char *roles_refuse(const struct sq_value *values)
         }
         if (error != NULL) {
             (void)snprintf(reason, sizeof(reason), "roles: the pattern '%.200s' is invalid: %s",
-                           after(name), error);
+                           next_text(name), error);
             return reason;
         }
     }

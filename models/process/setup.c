@@ -16,41 +16,16 @@
 
 #define NS_PER_MINUTE INT64_C(60000000000)
 
-static const char *next_text(const char *text)
-{
-    return text + strlen(text) + 1;
-}
-
 const char *setup_refuse(const struct sq_value *options)
 {
-    static struct executable program;
-    static char reason[PATH_SIZE + 256];
-    static const char prefix[] = "command: ";
-    const struct sq_value *command = &options[OPTION_SETUP];
-    const char *wrong = command->number > 0 ? executable_find(command->text, &program) : NULL;
-    if (wrong == NULL) {
-        return NULL;
-    }
-    wrong += strncmp(wrong, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0;
-    (void)snprintf(reason, sizeof(reason), "setup: %s", wrong);
-    return reason;
+    return executable_refuse("setup", &options[OPTION_SETUP]);
 }
 
-/* The required programs count too: after an upgrade into another directory, the files that the
- * command has read are unchanged, but it would now find other ones. */
 uint64_t setup_hash(const struct sq_value *options, uint64_t hash)
 {
-    const char *name = options[OPTION_REQUIRES].text;
-    char path[PATH_SIZE];
-    if (options[OPTION_SETUP].number == 0) {
-        return hash;
-    }
-    hash = (hash * 3) + executable_hash(&options[OPTION_SETUP]);
-    for (int64_t i = 0; i < options[OPTION_REQUIRES].number; i += 2) {
-        hash = requires_find_program(name, path) ? elf_deps_hash(path, hash) : hash;
-        name = next_text(next_text(name));
-    }
-    return hash;
+    const struct sq_value *command = &options[OPTION_SETUP];
+    hash = command->number > 0 ? (hash * 3) + executable_hash(command) : hash;
+    return requires_hash(&options[OPTION_REQUIRES], hash);
 }
 
 static void on_exit_of_command(struct process *process, void *context, int status)

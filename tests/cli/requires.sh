@@ -29,4 +29,13 @@ PATH=$PATH:$work/links
 expect 1 "PATH is :$work/links:$work/tools" -- squall run needs.yaml --allow-processes
 sed 's|/usr/lib:|/usr/lib/no-such-file:|' needs.yaml >file.yaml
 expect 2 '/usr/lib/no-such-file is not installed. Install base-files' -- squall run file.yaml --allow-processes
+
+# Stored runs are not reused once PATH leads to another build of a required program.
+mkdir good bad
+printf '#!/bin/sh\nexec sleep 100\n' >good/store
+printf '#!/bin/sh\nexit 7\n' >bad/store
+chmod +x good/store bad/store
+sed 's|command: .*|command: [sh, -c, exec store]|; s|my-server:|store:|' needs.yaml >builds.yaml
+expect 0 -- env PATH="$PATH:$work/good" squall run builds.yaml --allow-processes
+expect 1 'exited with status 7' '!NONDETERMINISM' -- env PATH="$PATH:$work/bad" squall run builds.yaml --allow-processes
 finish
