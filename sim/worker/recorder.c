@@ -11,7 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
-#include "sim/host/startup.h"
+#include "sim/spec/program.h"
 #include "sim/worker/trace_format.h"
 
 #include <inttypes.h>
@@ -519,7 +519,7 @@ static void end_boot(struct recorder *recorder, const struct trace_record *recor
 {
     char when[32];
     struct story_event *event = story_at(recorder->story, recorder->booting[record->node]);
-    if (startup_option(recorder->world->nodes[record->node].group, "ready") != NULL) {
+    if (spec_program_option(recorder->world->nodes[record->node].group, "ready").number > 0) {
         return; /* its program has only been started */
     }
     text_add(&recorder->words, story_text(recorder->story, event));

@@ -24,9 +24,11 @@ LAYERS = {
     'sim/include/': ['squall.h'],
     'sim/base/': ['sim/base/'],
     'sim/spec/': ['sim/base/', 'sim/spec/', 'squall.h'],
+    'sim/spec/coordination.h': ['sim/spec/', 'squall_check.h'],  # for struct sq_operation
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
+             'sim/spec/client_group.h', 'sim/spec/coordination.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'squall'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
     'sim/worker/': WORKER,
