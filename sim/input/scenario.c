@@ -13,6 +13,7 @@
 #include "sim/base/units.h"
 #include "sim/input/about.h"
 #include "sim/input/access_log.h"
+#include "sim/input/base_paths.h"
 #include "sim/input/build.h"
 #include "sim/input/discard.h"
 #include "sim/input/edit.h"
@@ -26,7 +27,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define AXES_MAX        16
 #define AXIS_VALUES_MAX 1000
@@ -113,38 +113,6 @@ static bool load_base(struct scenario *scenario, const struct yaml_node *tree,
     return true;
 }
 
-static bool exists_beside(struct scenario *scenario, const char *path)
-{
-    return access(arena_printf(&scenario->arena, "%s/%s", scenario->folder, path), F_OK) == 0;
-}
-
-/* Makes the base scenario's paths ("./client.py") relative to the extending scenario. `directory`
- * leads from there to the base. A file next to the extending scenario takes precedence. */
-static const struct yaml_node *rebase_paths(struct scenario *scenario, const struct yaml_node *tree,
-                                            const char *directory)
-{
-    struct arena *arena = &scenario->arena;
-    if (tree->kind == YAML_SCALAR) {
-        if ((strncmp(tree->text, "./", 2) != 0 && strncmp(tree->text, "../", 3) != 0) ||
-            exists_beside(scenario, tree->text)) {
-            return tree;
-        }
-        const bool is_absolute = directory[0] == '/';
-        const char *path =
-            arena_printf(arena, "%s%s/%s", is_absolute ? "" : "./", directory, tree->text);
-        const bool exists = is_absolute ? access(path, F_OK) == 0 : exists_beside(scenario, path);
-        return exists ? yaml_scalar_new(arena, tree->place, path) : tree;
-    }
-    for (uint32_t i = 0; i < tree->count; i++) {
-        const struct yaml_node *item = rebase_paths(scenario, tree->items[i], directory);
-        if (item != tree->items[i]) {
-            tree = tree->kind == YAML_MAPPING ? yaml_with(arena, tree, tree->keys[i], item)
-                                              : yaml_with_item(arena, tree, i, item);
-        }
-    }
-    return tree;
-}
-
 /* The tree over the one that it extends, both in the newest language. A file without a number has
  * that of the other one. NULL after a report. */
 static const struct yaml_node *resolve(struct scenario *scenario, const struct yaml_node *tree,
@@ -180,8 +148,8 @@ static const struct yaml_node *resolve(struct scenario *scenario, const struct y
     diag_set_version(diag, base->place.file, below);
     base = samples_take(base, folder_of(arena, base->place.file), arena, diag);
     base = access_log_take(base, "", folder_of(arena, base->place.file), arena, diag);
-    base =
-        rebase_paths(scenario, base, folder_of(arena, yaml_find(scenario->own, "extends")->text));
+    base = base_paths_rebase(base, scenario->folder,
+                             folder_of(arena, yaml_find(scenario->own, "extends")->text), arena);
     base = version_raise(&version, about_inherited(base, tree, arena), arena, diag);
     scenario->base = version_fill_base(&version, base, arena);
     return yaml_overlay(arena, below != own ? scenario->base : base, tree, &expand_restart);

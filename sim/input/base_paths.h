@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Paths in a base scenario ("./client.py"), as seen from the scenario that extends it. */
+#ifndef SQUALL_INPUT_BASE_PATHS_H
+#define SQUALL_INPUT_BASE_PATHS_H
+
+#include "sim/input/yaml.h"
+
+/* Makes the paths in the base's `tree` relative to `own`, the directory of the extending scenario.
+ * `directory` leads from there to the base. A file in `own` takes precedence. */
+const struct yaml_node *base_paths_rebase(const struct yaml_node *tree, const char *own,
+                                          const char *directory, struct arena *arena);
+
+#endif
