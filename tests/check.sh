@@ -107,6 +107,7 @@ extra_first()
     counted 'planted bugs are found' tests/bugs/bugs.sh $squall
     counted 'no check passes a broken store' $make_quiet WERROR=1 matrix
     counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
+    counted 'real servers fail and pass as expected' tests/servers.sh $squall
     counted 'golden digests in the other builds' tests/golden/golden.sh check \
         build/clang/release/squall build/plain/squall build/debug/squall
 }
