@@ -1,0 +1,24 @@
+squall: 2
+extends: postgres.yaml
+name: postgres-failover
+summary: A PostgreSQL failover to a lagging standby loses commits, even with ANY 1
+description: >
+  Does a failover keep acknowledged commits? Only if the promoted standby has them. Here db-2 is
+  partitioned, the primary loses power, and an operator promotes db-2. With ANY 1, db-3 alone
+  acknowledged the latest commits, so they are lost. With ANY 2, commits wait for db-2. Commits were
+  lost in 5 of 5 runs with ANY 1, and in 0 of 5 with ANY 2.
+labels: {class: replication, tier: server}
+time: {limit: 7s}
+load:
+  app: {rate: 15/s, workload: {recordCount: 1000, requestDistribution: uniform}}
+faults:
+  - {name: lag, kind: NetworkChaos, action: partition, selector: {node: db-2}, at: 1s, duration: 600ms}
+  - {name: blackout, kind: NodeChaos, action: power-loss, selector: {role: leader}, at: 1500ms, duration: forever}
+  - {name: promote, kind: AppChaos, signal: promote, selector: {node: db-2}, at: 1700ms}
+  # The new primary has too few standbys for synchronous commits.
+  - {name: stop-waiting, kind: AppChaos, signal: stop-waiting, selector: {node: db-2}, at: 1900ms}
+sweep:
+  system.groups.db.nodes: [3]
+  standbys=system.groups.db.options.environment.synchronous_standby_names: [ANY 1 (*), ANY 2 (*)]
+expect: {violated: [no-lost-acked-write], cells: [ANY 1]}
+seeds: 1..10
