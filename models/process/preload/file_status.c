@@ -262,7 +262,7 @@ long sys_readlink(const long *arg)
 
 long sys_getdents64(const long *arg)
 {
-    const struct shm_description *description = fd_get(arg[0]);
+    struct shm_description *description = fd_get(arg[0]);
     const uint32_t room = (uint32_t)arg[2] < SHM_CHUNK ? (uint32_t)arg[2] : SHM_CHUNK;
     long size = -ENOTDIR;
     if (description == NULL) {
@@ -270,8 +270,8 @@ long sys_getdents64(const long *arg)
     } else if (description->kind == FD_SYSTEM) {
         size = system_list(fd_peek(arg[0]), file_data(), room);
     } else if (description->kind == FD_DISK) {
-        size =
-            file_call(&(struct fs_call){.op = FS_LIST, .file = description->object, .size = room});
+        const struct fs_call call = {.op = FS_LIST, .file = description->object, .size = room};
+        size = file_call_moving(description, &call);
     }
     if (size > 0) {
         memcpy(POINTER(char, arg[1]), file_data(), (size_t)size);
