@@ -34,6 +34,31 @@ uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uint
     return top;
 }
 
+/* `syscall` leaves the return address in rcx, so no register is needed for the jump. */
+void frame_return(const ucontext_t *context)
+{
+    const greg_t *registers = context->uc_mcontext.gregs;
+    const char *state = (const char *)context->uc_mcontext.fpregs;
+    uint32_t extension[4]; /* the magic number, the size, and the mask of the saved components */
+    if (state == NULL || registers[REG_RCX] != registers[REG_RIP]) {
+        return;
+    }
+    memcpy(extension, state + EXTENSION_AT, sizeof(extension));
+    if (extension[0] != EXTENSION_MARK) {
+        return;
+    }
+    __asm__ volatile("xrstor64 (%%rsi); pushq %c[flags](%%rcx); popfq\n"
+                     ".irp n, 8, 9, 10, 11, 12, 13, 14, 15; mov 8*(\\n-8)(%%rcx), %%r\\n; .endr\n"
+                     "mov 64(%%rcx), %%rdi; mov 72(%%rcx), %%rsi; mov 80(%%rcx), %%rbp\n"
+                     "mov 88(%%rcx), %%rbx; mov 96(%%rcx), %%rdx; mov 104(%%rcx), %%rax\n"
+                     "pushq 120(%%rcx); mov 112(%%rcx), %%rcx; pop %%rsp; jmp *%%rcx"
+                     :
+                     : "c"(registers), "S"(state), "a"(extension[2]),
+                       "d"(extension[3]), [flags] "i"(REG_EFL * sizeof(greg_t))
+                     : "memory");
+    __builtin_unreachable();
+}
+
 /* ------------------------------------------------------------------------- the alternate stack */
 
 static bool is_within_stack(uint64_t address)

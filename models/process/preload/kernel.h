@@ -116,6 +116,9 @@ struct frame_context {
 /* Copies a context. Its floating-point state goes directly below `top`. Returns the lowest address
  * that it used. */
 uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uintptr_t top);
+/* Continues the program after a trapped call, at less cost than rt_sigreturn(2). It restores only
+ * registers, and returns if it cannot. */
+void frame_return(const ucontext_t *context);
 /* Saves the context on the program's stack, and makes it enter the signal's handler. `mask`
  * applies when the handler returns. False: the stack is invalid or full. */
 bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
