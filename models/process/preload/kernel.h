@@ -28,7 +28,7 @@ struct thread_private {
     bool has_result;
     bool is_uncounted;
     bool has_stack;
-    uint32_t is_alive; /* the kernel clears this futex when the real thread no longer runs */
+    void *suspended; /* its stack pointer while another thread of the process has the real thread */
 };
 extern struct thread_private thread_privates[SHM_THREADS];
 
@@ -46,6 +46,8 @@ static inline struct shm_process *own_process(void)
 
 /* Installs the signal handlers of the library for the thread in this slot. False: it failed. */
 bool trap_begin(uint32_t slot);
+/* The stack on which they run for a thread. */
+stack_t trap_stack(uint32_t slot);
 /* Makes a system call outside the stub, so that the filter traps it. */
 long trap_syscall(long number, const struct syscall_args *args);
 /* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
@@ -61,9 +63,28 @@ struct trap_clone {
     long stack;     /* of the program; 0: that of the caller */
     long child_tid; /* the new thread stores its tid here; 0: nowhere */
 };
-/* Creates a real thread or process. At its first turn, it returns 0 from the caller's trapped
- * system call. Returns the real tid or -errno. */
+/* Creates a thread or a real process. At its first turn, it returns 0 from the caller's trapped
+ * system call. Returns the real pid of a process, 0 for a thread, or -errno. */
 long trap_clone(const struct trap_clone *request);
+
+/* ----------------------------------------------------------------------------------- context.c */
+
+/* The segment bases, which point to thread-local storage. */
+struct context_bases {
+    long fs;
+    long gs;
+};
+
+void context_begin(const Elf64_auxv_t *vector);
+struct context_bases context_bases(void);
+/* Makes the first switch to a new thread jump to the address at `entry`, on that stack, with the
+ * value of the switch in eax. The thread then calls context_enter. */
+void context_prepare(uint32_t slot, void *entry);
+void context_enter(uint32_t slot, struct context_bases bases);
+/* Suspends a thread, and resumes another one of its process, whose own call returns `value`. */
+uint32_t context_switch(uint32_t from, uint32_t to, uint32_t value);
+/* Changes the real mask of SHM_SAMPLE_SIGNAL. `how` is SIG_BLOCK or SIG_UNBLOCK. */
+void context_mask_samples(int how);
 
 /* ---------------------------------------------------------------------------------- dispatch.c */
 
@@ -76,8 +97,10 @@ extern uint64_t syscall_entries;
 
 /* --------------------------------------------------------------------------------- scheduler.c */
 
-/* Waits for the first turn of a new thread. */
+/* Waits for the first turn of a new process. */
 void scheduler_enter(uint32_t slot);
+/* Passes the turn to `next`, and returns when the calling thread, in `slot`, has it. */
+void scheduler_pass(uint32_t slot, uint32_t next);
 /* Ends a counted call: charges its CPU time, and lets others run if it is their turn. */
 void scheduler_account(bool may_switch);
 /* Sleeps. No signal interrupts it. */
@@ -87,8 +110,10 @@ void scheduler_preempt(void);
 /* Takes a sample of a long-running thread. `state` is a hash of its registers. True: the thread
  * was spinning, and has slept. */
 bool scheduler_sample(uint64_t state);
-/* Passes the turn on from a thread whose slot is free. */
+/* Passes the turn on from a process whose slots are free. */
 void scheduler_leave(bool to_squall);
+/* The same for one thread. `sibling` is another thread of its process. */
+_Noreturn void scheduler_leave_thread(uint32_t sibling);
 
 /* ------------------------------------------------------------------------ signal.c and frame.c */
 
