@@ -6,7 +6,7 @@ description: >
   Is it safe to retry a failed fsync? Not on Linux, which marks the unwritten pages as clean. With
   data_sync_retry=on, the next checkpoint succeeds without them, and recovery after a power loss
   skips the WAL that could restore them. By default, PostgreSQL panics and replays the WAL. Commits
-  were lost in 9 of 9 runs with data_sync_retry=on, and in 0 of 8 with the default.
+  were lost in 10 of 10 runs with data_sync_retry=on, and in 0 of 10 with the default.
 labels: {class: durability, tier: server}
 time: {limit: 3s}
 load:
