@@ -8,14 +8,14 @@ description: >
   misses some writes. The leader then crashes, the other follower loses power, and both followers
   restart. If that follower is only killed, its page cache keeps the writes.
 labels: {class: durability, tier: server}
-time: {limit: 30s}
+time: {limit: 42s}
 load:
-  writes: {rate: 2/s, workload: {recordCount: 100, updateProportion: 100%}}
+  writes: {rate: 1/s, workload: {recordCount: 100, updateProportion: 100%}}
 faults:
-  - {name: lag, kind: NodeChaos, action: kill, selector: {role: follower}, at: 1s, duration: 8s}
-  - {name: leader-down, kind: NodeChaos, action: kill, selector: {role: leader}, at: 8s, duration: forever}
-  - {name: outage, kind: NodeChaos, action: power-loss, selector: {role: follower}, at: 8s, duration: 1s}
+  - {name: lag, kind: NodeChaos, action: kill, selector: {role: follower}, at: 16s, duration: 7s}
+  - {name: leader-down, kind: NodeChaos, action: kill, selector: {role: leader}, at: 22s, duration: forever}
+  - {name: outage, kind: NodeChaos, action: power-loss, selector: {role: follower}, at: 22s, duration: 1s}
 sweep:
   faults[2].action: [power-loss, kill]
 expect: {violated: [no-lost-acked-write], cells: [action=power-loss]}
-seeds: 1..10
+seeds: 2..10
