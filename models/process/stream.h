@@ -33,6 +33,8 @@ struct stream {
 
 /* The stream of a socket. */
 struct stream *stream_of(struct process *process, uint32_t socket);
+/* A counter that grows when a connection with a program starts, fails or receives a message. */
+uint64_t stream_activity(const struct process *process);
 /* Sends the connection request of a socket, for the first time or again. */
 void stream_send_request(struct process *process, uint32_t socket);
 /* Asks the peer whether it still has the connection. */

@@ -164,6 +164,55 @@ expect 1 'process.replies: .*a reply without a request: \+OK' -- server 100% '+O
 expect 1 'process.replies: .*WAIT must return' -- server 100% '+OK|+OK|' --set system.options.wait=1
 expect 1 'process.replies: .*EVAL must return' -- server 100% '*0|' --set load.app.workload.type=set
 
+# This primary becomes a replica without a log line, either 500 ms after its start or after a `tell`.
+# As a replica, it returns a value that nobody wrote. It sleeps for DELAY seconds after the first GET without ROLE.
+cat >demoted.py <<'END'
+import _socket as net, os, select, sys, time
+cause, delay = sys.argv[1], float(sys.argv[2])
+listener = net.socket()
+listener.bind(('', 6379))
+listener.listen()
+clients, is_primary, was_asked = [], True, False
+deadline = time.monotonic() + (0.5 if cause == 'timer' else 60)
+while True:
+    timeout = max(deadline - time.monotonic(), 0) if is_primary else None
+    ready = select.select([listener.fileno()] + clients, [], [], timeout)[0]
+    is_primary = is_primary and time.monotonic() < deadline
+    if listener.fileno() in ready:
+        clients.insert(0, listener._accept()[0])
+        continue
+    for word in os.read(ready[0], 65536).split() if ready else []:
+        if word == b'DEMOTE':
+            is_primary = False
+            os.write(ready[0], b'+OK\r\n')
+        elif word == b'ROLE':
+            was_asked = True
+            os.write(ready[0], b'*1\r\n$6\r\nmaster\r\n' if is_primary else b'*1\r\n$5\r\nslave\r\n')
+        elif word == b'GET':
+            if not was_asked and cause == 'omitted':
+                sys.exit(3)
+            os.write(ready[0], b'$-1\r\n' if is_primary else b'$2\r\n77\r\n')
+            if not was_asked and delay > 0:
+                time.sleep(delay)
+                delay = 0
+            was_asked = False
+END
+# demoted CAUSE DELAY [OPTION...]
+demoted()
+{
+    command="system.options.command=[python3, -S, ./demoted.py, $1, '$2']"
+    shift 2
+    squall run server.yaml --allow-processes --restart -j1 --recheck 0 --set "$command" --set system.options.reads=primary \
+        --set 'load.app={rate: 100/s, workload: {recordCount: 1, updateProportion: 0%}}' --set 'system.options.tell=[DEMOTE]' \
+        --set "checks=[{always: process.runs}, {always: $linearizable}]" "$@"
+}
+tell='faults=[{name: demote, kind: AppChaos, signal: tell, value: 1, at: 500ms}]'
+expect 1 'process.runs: ' -- demoted omitted 0
+expect 1 'linearizable: ' -- demoted timer 0 --set system.options.reads=any
+expect 0 'not-leader' -- demoted timer 0
+expect 0 'not-leader' -- demoted tell 0 --set "$tell"
+expect 0 'not-leader' -- demoted timer 0.6 --set client.timeout=2s # a GET without ROLE waits across the change
+
 if command -v redis-server >/dev/null; then
     cat >redis.yaml <<'END'
 squall: 2

@@ -6,15 +6,18 @@
  * acknowledge in time, the outcome is unknown: the write is applied, but may be lost.
  *
  * Redis has no read command that only replicas reject. With `reads: primary`, ROLE therefore
- * precedes each read in the same write to the socket, and a replica's response is discarded. */
+ * precedes a read in the same write to the socket, and a replica's response is discarded. A GET
+ * omits ROLE while the node is known to be a primary (struct role_cache). */
 #include "protocol.h"
 #include "../roles.h"
+#include "../stream.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #define TEXT_SIZE 4096
+#define WAIT_SIZE 64
 #define NS_PER_MS 1000000
 #define VALUE_MAX (1U << 20)
 #define ITEMS_MAX 65536
@@ -60,6 +63,20 @@ struct awaited {
     bool is_followed;    /* the next command, a WAIT or a read, completes the request */
     uint32_t steps;      /* EXPECT_STEPS */
     const char *command; /* EXPECT_WORDS: the command from the option `tell` */
+    uint64_t epoch;      /* in which a ROLE, or a GET without ROLE, was sent; otherwise 0 */
+    uint64_t key;        /* EXPECT_VALUE */
+};
+
+/* Data commands do not change the role of a node. Anything else that happens on the node may, and
+ * starts a new epoch: a timer, a disk response, a signal, data from a peer or a new connection.
+ * The response to ROLE is valid for the epoch in which ROLE was sent. If the epoch ends before a
+ * GET without ROLE has its response, that response is discarded and the read is repeated. */
+struct role_cache {
+    uint64_t epoch;
+    uint64_t primary_epoch; /* the latest in which the node was a primary; 0: none */
+    uint64_t activity;      /* stream_activity when the epoch began */
+    uint32_t turns;         /* process->turns after the latest request or the start of the epoch */
+    bool is_serving;        /* the program is running because of a request */
 };
 
 /* The state of a connection: what a command leaves for the next one of its request. */
@@ -104,6 +121,41 @@ static void answer(struct process *process, const struct awaited *awaited, enum 
                      result->size);
 }
 
+/* -------------------------------------------------------------------------------------- epochs */
+
+static struct role_cache *role_cache_of(const struct process *process)
+{
+    return process->protocol_state;
+}
+
+static void redis_start(struct process *process)
+{
+    process->protocol_state = process->env->mem->alloc(process->env, sizeof(struct role_cache));
+    *role_cache_of(process) = (struct role_cache){.epoch = 1};
+}
+
+/* Redis may notice an expired FAILOVER timeout while it serves a request. It then connects to its
+ * new primary, so connections count at any time. */
+static uint64_t current_epoch(const struct process *process)
+{
+    struct role_cache *cache = role_cache_of(process);
+    const uint64_t activity = stream_activity(process);
+    if ((cache->turns != process->turns && !cache->is_serving) || cache->activity != activity) {
+        cache->epoch++;
+        cache->activity = activity;
+        cache->turns = process->turns;
+    }
+    return cache->epoch;
+}
+
+/* Starts a new epoch if the program will also run for a deadline that has passed. */
+static void check_deadline(const struct process *process)
+{
+    if (process->timer != 0 && process->timer_at <= process->env->clock->monotonic(process->env)) {
+        role_cache_of(process)->epoch++;
+    }
+}
+
 /* ------------------------------------------------------------------------------------ requests */
 
 /* The destination of the commands of one request. */
@@ -131,17 +183,32 @@ static struct awaited *expect(const struct writing *writing, enum expected expec
     return awaited;
 }
 
-/* Formats a value: its number, then a space and the padding that the workload specifies. */
-static size_t write_value(const struct sq_kv_request *request, char *text, size_t room)
+/* Writes the digits without a NUL, and returns their end. snprintf is too slow for SET and GET. */
+static char *append_number(char *at, uint64_t number)
 {
-    size_t length = (size_t)snprintf(text, room, "%" PRIu64, request->value);
-    const uint32_t padding = request->padding < VALUE_MAX ? request->padding : VALUE_MAX;
-    if (padding > 0 && length + padding < room) {
-        text[length] = ' ';
-        memset(text + length + 1, 'x', padding - 1);
-        length += padding;
+    size_t count = 1;
+    for (uint64_t rest = number; rest >= 10; rest /= 10) {
+        count++;
     }
-    return length;
+    for (size_t i = count; i-- > 0; number /= 10) {
+        at[i] = (char)('0' + number % 10);
+    }
+    return at + count;
+}
+
+/* Writes a bulk string: the prefix, the number, and `padding` bytes that start with a space. */
+static char *append_bulk(char *at, const char *prefix, uint64_t number, uint32_t padding)
+{
+    char head[32];
+    const size_t length = (size_t)(append_number(stpcpy(head, prefix), number) - head);
+    *at++ = '$';
+    at = stpcpy(append_number(at, length + padding), "\r\n");
+    at = mempcpy(at, head, length);
+    if (padding > 0) {
+        *at = ' ';
+        memset(at + 1, 'x', padding - 1);
+    }
+    return stpcpy(at + padding, "\r\n");
 }
 
 static bool is_write(uint32_t kind)
@@ -224,7 +291,7 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
             return false;
         }
         put(writing, role, sizeof(role) - 1);
-        expect(writing, EXPECT_ROLE, true);
+        expect(writing, EXPECT_ROLE, true)->epoch = current_epoch(writing->process);
     }
     return put(writing, data, size);
 }
@@ -248,30 +315,36 @@ static bool send_steps(const struct writing *writing, const struct sq_request *r
     return true;
 }
 
+static bool send_get(const struct writing *writing, uint64_t key)
+{
+    char text[32];
+    const char *end = stpcpy(append_number(stpcpy(text, "GET k"), key), "\r\n");
+    const size_t length = (size_t)(end - text);
+    const uint64_t epoch = current_epoch(writing->process);
+    const bool is_primary = role_cache_of(writing->process)->primary_epoch == epoch;
+    if (is_primary ? !put(writing, text, length) : !put_read(writing, text, length)) {
+        return false;
+    }
+    struct awaited *awaited = expect(writing, EXPECT_VALUE, false);
+    awaited->epoch = is_primary ? epoch : 0;
+    awaited->key = key;
+    return true;
+}
+
 static bool send_plain(const struct writing *writing, const struct sq_kv_request *asked, bool waits)
 {
-    static char value[VALUE_MAX + 32];
-    char text[128];
+    static char text[VALUE_MAX + 128];
     if (asked->kind == SQ_KV_READ) {
-        const int length = snprintf(text, sizeof(text), "GET k%" PRIu64 "\r\n", asked->key);
-        if (put_read(writing, text, (size_t)length)) {
-            expect(writing, EXPECT_VALUE, false);
-            return true;
-        }
+        return send_get(writing, asked->key);
+    }
+    char *end = append_bulk(stpcpy(text, "*3\r\n$3\r\nSET\r\n"), "k", asked->key, 0);
+    end =
+        append_bulk(end, "", asked->value, asked->padding < VALUE_MAX ? asked->padding : VALUE_MAX);
+    const size_t size = (size_t)(end - text);
+    if (size + WAIT_SIZE > connection_room(writing->process, writing->connection)) {
         return false;
     }
-    const size_t size = write_value(asked, value, sizeof(value));
-    char key[32];
-    const int key_length = snprintf(key, sizeof(key), "k%" PRIu64, asked->key);
-    const int length = snprintf(text, sizeof(text), "*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%zu\r\n",
-                                key_length, key, size);
-    value[size] = '\r';
-    value[size + 1] = '\n';
-    if (size + sizeof(text) > connection_room(writing->process, writing->connection)) {
-        return false;
-    }
-    put(writing, text, (size_t)length);
-    put(writing, value, size + 2);
+    put(writing, text, size);
     expect(writing, EXPECT_DONE, waits);
     return true;
 }
@@ -279,7 +352,7 @@ static bool send_plain(const struct writing *writing, const struct sq_kv_request
 static void send_wait(const struct writing *writing)
 {
     const struct sq_value *values = writing->process->env->options;
-    char text[64];
+    char text[WAIT_SIZE];
     const int length =
         snprintf(text, sizeof(text), "WAIT %" PRId64 " %" PRId64 "\r\n", values[OPTION_WAIT].number,
                  values[OPTION_WAIT_TIMEOUT].number / NS_PER_MS);
@@ -287,7 +360,7 @@ static void send_wait(const struct writing *writing)
     expect(writing, EXPECT_COPIES, false);
 }
 
-static void redis_request(struct process *process, const struct sq_request *request)
+static void send_request(struct process *process, const struct sq_request *request)
 {
     struct sq_env *env = process->env;
     struct sq_kv_request asked = {.kind = 0};
@@ -312,6 +385,20 @@ static void redis_request(struct process *process, const struct sq_request *requ
     if (status != SQ_OK) {
         env->call->reply(env, request->reply_to, status, SQ_NODE_NONE, NULL, 0);
     }
+}
+
+/* Runs the program itself, to tell the effects of the request from all other activity. */
+static void redis_request(struct process *process, const struct sq_request *request)
+{
+    struct role_cache *cache = role_cache_of(process);
+    const bool was_serving = cache->is_serving;
+    current_epoch(process);
+    check_deadline(process);
+    cache->is_serving = true;
+    send_request(process, request);
+    run_until_idle(process);
+    cache->turns = process->turns;
+    cache->is_serving = was_serving;
 }
 
 static void redis_tell(struct process *process, int64_t which)
@@ -389,7 +476,7 @@ static struct answer read_answer(const char *data, size_t size)
     return memcmp(answer.text + answer.size, "\r\n", 2) == 0 ? answer : invalid;
 }
 
-/* True for a bulk string as write_value or INCRBY leave it. */
+/* True for a bulk string as SET or INCRBY leave it. */
 static bool is_number(const struct answer *answer)
 {
     if (answer->kind != '$' || answer->number <= 0) {
@@ -638,7 +725,9 @@ static enum sq_status check_answer(struct process *process, const struct awaited
     env->trace->always(env, true, "process.replies", NULL);
     if (awaited->expected == EXPECT_ROLE) {
         const struct answer role = first_of(answered);
-        return is_text(&role, "master") ? SQ_OK : SQ_E_NOT_LEADER;
+        const bool is_primary = is_text(&role, "master");
+        role_cache_of(process)->primary_epoch = is_primary ? awaited->epoch : 0;
+        return is_primary ? SQ_OK : SQ_E_NOT_LEADER;
     }
     if (answered->kind == '*' && answered->number > ITEMS_MAX) {
         env->trace->note(env, SQ_NOTE_SERVER_ERROR, "too-long",
@@ -699,6 +788,21 @@ static void on_answer(struct process *process, struct connection_state *last,
     }
 }
 
+/* True if the command is a GET without ROLE that a replica may have served. It is sent again. */
+static bool repeats_read(struct process *process, struct connection *connection,
+                         const struct awaited *awaited, const struct answer *answered)
+{
+    const struct writing writing = {process, connection, awaited->pending.reply_to};
+    if (awaited->expected != EXPECT_VALUE || awaited->epoch == 0 ||
+        awaited->epoch == current_epoch(process) || !fits(awaited, answered, NULL)) {
+        return false;
+    }
+    if (!send_get(&writing, awaited->key)) {
+        answer(process, awaited, SQ_E_OVERLOADED, &(struct sq_buffer){NULL, 0});
+    }
+    return true;
+}
+
 static size_t redis_receive(struct process *process, struct connection *connection,
                             const char *data, size_t size)
 {
@@ -714,7 +818,9 @@ static size_t redis_receive(struct process *process, struct connection *connecti
         used += answered.raw_size;
         if (connection->first != NULL) {
             struct awaited *awaited = (struct awaited *)connection_pop(connection);
-            on_answer(process, last, awaited, &answered, words);
+            if (!repeats_read(process, connection, awaited, &answered)) {
+                on_answer(process, last, awaited, &answered, words);
+            }
             env->mem->free(env, awaited);
         } else if (answered.kind == '-') { /* a server may send one before it disconnects */
             note_error(process, &answered, NULL);
@@ -732,6 +838,7 @@ static void redis_closed(struct process *process, struct connection *connection)
 const struct protocol_ops protocol_redis = {
     .name = "redis",
     .transport = TRANSPORT_TCP,
+    .start = redis_start,
     .request = redis_request,
     .receive = redis_receive,
     .closed = redis_closed,
