@@ -11,8 +11,10 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <xxhash.h>
 
-#define LIBRARIES_MAX 128
+#define LIBRARIES_MAX   128
+#define CACHED_SIZE_MIN 65536
 
 struct libraries {
     char paths[LIBRARIES_MAX][PATH_SIZE];
@@ -123,13 +125,29 @@ static void add_needed(struct libraries *libraries, const struct object *object,
     }
 }
 
-static uint64_t hash_bytes(const char *data, size_t size, uint64_t hash)
+static bool is_same_file(const struct stat *a, const struct stat *b)
 {
-    for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
-        uint64_t word = 0;
-        memcpy(&word, data + at, size - at < sizeof(word) ? size - at : sizeof(word));
-        hash = (hash ^ word) * 0x9e3779b97f4a7c15;
-        hash ^= hash >> 32;
+    return a->st_dev == b->st_dev && a->st_ino == b->st_ino && a->st_size == b->st_size &&
+           a->st_ctim.tv_sec == b->st_ctim.tv_sec && a->st_ctim.tv_nsec == b->st_ctim.tv_nsec;
+}
+
+/* Each configuration of a sweep needs the same libraries, so large files are read only once. */
+static uint64_t hash_contents(const struct object *object, const struct stat *status)
+{
+    static struct {
+        struct stat status;
+        uint64_t hash;
+    } known[LIBRARIES_MAX];
+    static uint32_t count;
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_same_file(&known[i].status, status)) {
+            return known[i].hash;
+        }
+    }
+    const uint64_t hash = XXH3_64bits(object->data, object->size);
+    if (count < LIBRARIES_MAX && object->size >= CACHED_SIZE_MIN) {
+        known[count].status = *status;
+        known[count++].hash = hash;
     }
     return hash;
 }
@@ -152,7 +170,8 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash)
         close(file);
         if (data != MAP_FAILED) {
             object.data = data;
-            hash = hash_bytes(object.data, object.size, hash);
+            const uint64_t contents = hash_contents(&object, &status);
+            hash = XXH3_64bits_withSeed(&contents, sizeof(contents), hash);
             if (object.size > SELFMAG && memcmp(object.data, ELFMAG, SELFMAG) == 0) {
                 add_needed(&libraries, &object, name);
             }
