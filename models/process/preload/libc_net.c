@@ -21,6 +21,7 @@ ssize_t own_recv(int file, void *data, size_t size, int flags) AS(recv);
 ssize_t own_send(int file, const void *data, size_t size, int flags) AS(send);
 int own_close(int file) AS(close);
 int own_accept4(int file, void *address, socklen_t *size, int flags) AS(accept4);
+int own_getpeername(int file, void *address, socklen_t *size) AS(getpeername);
 int own_setsockopt(int file, int level, int name, const void *value, socklen_t size) AS(setsockopt);
 int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout) AS(epoll_wait);
 int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event) AS(epoll_ctl);
@@ -75,6 +76,11 @@ int own_accept4(int file, void *address, socklen_t *size, int flags)
 int own_setsockopt(int file, int level, int name, const void *value, socklen_t size)
 {
     return (int)DISPATCH(SYS_setsockopt, file, level, name, ARG(value), size);
+}
+
+int own_getpeername(int file, void *address, socklen_t *size)
+{
+    return (int)DISPATCH(SYS_getpeername, file, ARG(address), ARG(size));
 }
 
 int own_close(int file)

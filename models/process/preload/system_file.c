@@ -92,7 +92,10 @@ static int32_t next_value(char wildcard, const struct entry *entry, int32_t firs
                                                     : shm->thread[i].state != THREAD_FREE &&
                                                           shm->thread[i].process == process;
         const int32_t id = wildcard == ANY_PROCESS ? shm->process[i].pid : shm->thread[i].tid;
-        next = exists && id >= first && (next < 0 || id < next) ? id : next;
+        if (exists && id == first) {
+            return id;
+        }
+        next = exists && id > first && (next < 0 || id < next) ? id : next;
     }
     return next;
 }
