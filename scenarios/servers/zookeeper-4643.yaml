@@ -6,7 +6,7 @@ description: >
   Can ZooKeeper lose committed writes although it syncs its log? Yes. zk-1 misses writes, rejoins,
   and stores the new epoch before its slow disk has logged them. It then crashes, and wins the
   next election by its epoch. zk-2 logs "Truncating log" and discards the committed writes.
-  Writes were lost in 2 of 2 runs, and in 0 of 2 control runs with a fast disk.
+  Writes were lost in 3 of 3 runs, and in 0 of 3 control runs with a fast disk.
 labels: {class: durability, tier: server}
 time: {limit: 8s}
 load:
