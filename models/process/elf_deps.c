@@ -4,6 +4,7 @@
  * ld.so(8), it searches the program's own run path and then the system directories. It does not
  * see libraries loaded with dlopen(3). */
 #include "process.h"
+#include "../../sim/base/hash.h"
 
 #include <elf.h>
 #include <fcntl.h>
@@ -11,7 +12,6 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #define LIBRARIES_MAX   128
 #define CACHED_SIZE_MIN 65536
@@ -144,7 +144,7 @@ static uint64_t hash_contents(const struct object *object, const struct stat *st
             return known[i].hash;
         }
     }
-    const uint64_t hash = XXH3_64bits(object->data, object->size);
+    const uint64_t hash = hash_bytes(object->data, object->size);
     if (count < LIBRARIES_MAX && object->size >= CACHED_SIZE_MIN) {
         known[count].status = *status;
         known[count++].hash = hash;
@@ -170,8 +170,7 @@ uint64_t elf_deps_hash(const char *path, uint64_t hash)
         close(file);
         if (data != MAP_FAILED) {
             object.data = data;
-            const uint64_t contents = hash_contents(&object, &status);
-            hash = XXH3_64bits_withSeed(&contents, sizeof(contents), hash);
+            hash = hash_mix(hash, hash_contents(&object, &status));
             if (object.size > SELFMAG && memcmp(object.data, ELFMAG, SELFMAG) == 0) {
                 add_needed(&libraries, &object, name);
             }

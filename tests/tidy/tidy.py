@@ -46,6 +46,7 @@ LAYERS = {
     'models/process/ready.c': ['./', '../../sim/host/startup.h'],
     'models/process/setup.c': ['./', '../../sim/host/startup.h', '../../sim/host/disk_image.h',
                                '../../sim/host/program_options.h'],
+    'models/process/elf_deps.c': ['./', '../../sim/base/hash.h'],
     'models/process/log.c': ['./', '../../sim/host/program.h'],
     'models/process/roles.c': ['./', '../../sim/host/program.h'],
     'models/process/shell.c': ['./', '../../sim/host/program.h'],
