@@ -448,7 +448,7 @@ static void print_effects(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "INJECTED FAULTS");
+            heading(page, "INJECTED FAULTS (action and name)");
             is_headed = true;
         }
         fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
