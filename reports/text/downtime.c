@@ -89,8 +89,9 @@ static void print_total(struct printer *printer, const struct outcome_downtime *
 static void print_gain(struct printer *printer, const struct outcome_downtime *row)
 {
     const char *interval = downtime_gain_interval(&printer->arena, row);
-    fprintf(printer->out, "    %u to %u replicas, %s%s%s: ", row->fewer->replicas, row->replicas,
-            row->variant, *row->variant == '\0' ? "" : " ", row->service);
+    fprintf(printer->out, "    going from %u to %u replicas (%s%sservice '%s'): ",
+            row->fewer->replicas, row->replicas, row->variant, *row->variant == '\0' ? "" : ", ",
+            row->service);
     if (isnan(row->gain.value)) {
         fputs("unknown, because no outage was observed\n", printer->out);
         return;

@@ -128,13 +128,14 @@ static void explain_gate(const struct asked *asked, FILE *out)
         return;
     }
     fprintf(out,
-            "    The gate is a sequential test (SPRT) of the probability of no recovery.\n    It "
-            "accepts at most %.4g%% and rejects at least %.4g%%, with a %.4g%% risk of a wrong "
-            "decision.\n    %s\n",
+            "    The column 'gate' shows the result of a sequential statistical test (SPRT).\n"
+            "    The test accepts a system whose probability of no recovery is %.4g%% or less,\n"
+            "    and rejects a system whose probability is %.4g%% or more.\n"
+            "    The risk of a wrong decision is %.4g%%.\n    %s\n",
             100 * test.p0, 100 * test.p1, 100 * test.alpha,
             spec->metastability.has_gate
-                ? "The gate decides the verdict of the configurations that must recover."
-                : "The gate affects the verdict only if the scenario sets metastability.gate.");
+                ? "This test decides the verdict of the configurations that must recover."
+                : "To make this test decide the verdict, set metastability.gate in the scenario.");
 }
 
 static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)

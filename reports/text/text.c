@@ -155,7 +155,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
 
 static void print_checks(const struct page *page)
 {
-    heading(page, "CHECKS");
+    heading(page, "CHECKS (type and name)");
     if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
         fputs(
             page->asked->cells[0].spec->metastability.is_asked

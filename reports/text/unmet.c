@@ -31,7 +31,7 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     }
     /* The text has the counts of one cell, so a sweep always names that cell. */
     if (outcome->cell_count > 1) {
-        text_printf(&text, "   in configuration %s", label);
+        text_printf(&text, "   seen in configuration %s", label);
     }
     if (cell_count > 1) {
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
@@ -79,6 +79,7 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
         }
     }
     print_section(outcome, &counts, false, is_quiet ? "" : "\n  REQUESTED BUT NOT DONE\n", out);
-    print_section(outcome, &counts, true, is_quiet ? "" : "\n  ERROR RESPONSES\n", out);
+    print_section(outcome, &counts, true, is_quiet ? "" : "\n  ERROR RESPONSES (by error code)\n",
+                  out);
     map_release(&counts);
 }

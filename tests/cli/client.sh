@@ -64,7 +64,7 @@ expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values
 # Outcomes. The operation has always taken effect.
 expect 0 'server-error: lost N$' 'reported info, first with .lost 10., 10 times' -- \
     client 'if op["id"] % 10 == 0: response.update(type="info", error="lost %d" % op["id"])'
-expect 0 '^  ERROR RESPONSES$' '!NOT DONE' 'server-error: no "café" in C:\\dir$' -- \
+expect 0 '^  ERROR RESPONSES ' '!NOT DONE' 'server-error: no "café" in C:\\dir$' -- \
     client 'if op["id"] == 10: response.update(type="info", error="no \"caf\xe9\" in C:\\dir")'
 expect 1 '✗ always +linearizable' -- client 'if op["id"] % 10 == 0: response.update(type="fail")'
 expect 0 ': [0-9]+ txn-conflict$' -- client 'if op["f"] == "read" and op["id"] < 20: response.update(type="fail", error="txn-conflict")'

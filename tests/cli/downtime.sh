@@ -35,7 +35,7 @@ narrow()
 expect 0 'squall run zones.yaml' -- squall new zones
 expect 0 'With 5 replicas, the downtime is 1.4 minutes per year. With 3 replicas, the downtime is 6.8 minutes per year. The largest cause' 'zone outages \(98%\)' \
     'nodes=3 majority +6.792 min +exact +99.99871% +0.06275$' 'nodes=3 majority +5.38 min \(79%\) +1.41 min \(21%\)$' \
-    '3 to 5 replicas, majority: 5.3 minutes less downtime per year' '!warning' -- squall run zones.yaml --format json=exact.json
+    'going from 3 to 5 replicas \(service .majority.\): 5.3 minutes less downtime per year' '!warning' -- squall run zones.yaml --format json=exact.json
 holds 'the template agrees with an enumeration' python3 known.py exact.json '
     all(near(value(r), total(r)) and near(causes(r)["node-failures"], seconds(r["replicas"], 0)) for r in rows) and
     rows[0]["gain"] is None and near(rows[1]["gain"]["seconds_per_year"]["value"], total(rows[0]) - total(rows[1]))'
@@ -46,7 +46,7 @@ expect 0 'with points' '!with lines' -- cat out/zones/report/plot/fleet-downtime
 
 # The zones fit any number of nodes, and an even number is worse than one less.
 sed 's/\[3, 5\]/[1, 2, 3, 4, 5]/' zones.yaml >all.yaml
-expect 0 '3 to 4 replicas, majority: [0-9.]+ hours more downtime' '! -[0-9]' -- squall run all.yaml --out all --format json=all.json
+expect 0 'going from 3 to 4 replicas \(service .majority.\): [0-9.]+ hours more downtime' '! -[0-9]' -- squall run all.yaml --out all --format json=all.json
 holds 'every count agrees with an enumeration' python3 known.py all.json 'len(rows) == 5 and all(near(value(r), total(r)) for r in rows)'
 expect 0 -- squall report all
 expect 0 'with lines' -- cat all/report/plot/fleet-downtime.gp

@@ -163,7 +163,7 @@ expect 3 'fails without the trigger' -- squall tip clock.yaml --trigger 0.5s..2s
 
 # A gate asks for seeds until the share of stuck runs is known to be small, or large.
 expect 0 'gate accepted: 0 of 49 runs did not recover' '151 runs were not needed: metastability.gate has decided' \
-    'accepts at most 1% and rejects at least 10%, with a 1% risk' 'The gate decides the verdict' -- \
+    'no recovery is 1% or less' 'probability is 10% or more' 'wrong decision is 1%' 'This test decides the verdict' -- \
     squall run clock.yaml --set metastability.gate={} --set load.web.rate=140/s --seed 1..200 --out gate1
 gate_digest=$(sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\) .*/\1/p' "$log")
 expect 3 'gate open, 29 more seeds: 0 of 20 runs did not recover' '!not needed' -- \
