@@ -61,8 +61,8 @@ static const struct row *row_named(const char *name)
 #include "analysis/check/check.def"
 #undef CHECK
         {"recovers", EVIDENCE_OF_RECOVERY,
-         "goodput returns to its level before the first fault soon after the last fault ends, and "
-         "stays there until the end of the run"},
+         "soon after the last fault ends, goodput returns to the level that it had before the "
+         "first fault. Goodput then stays there until the end of the run"},
         {"plugin", EVIDENCE_OF_PLUGIN,
          "your own checker plugin finds no violation. The header squall_check.h explains how to "
          "write a checker"},

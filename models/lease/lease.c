@@ -261,8 +261,9 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lapse",
-     .description = "revokes a fraction of the leases, given in parts per million by the signal's "
-                    "`value`. The affected lease holders request new leases immediately"},
+     .description = "revokes a fraction of the leases. The signal's `value` is that fraction in "
+                    "parts per million, so 10000 revokes 1%. The affected lease holders request "
+                    "new leases immediately"},
 };
 
 static const struct sq_name names[] = {

@@ -101,7 +101,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
     [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-                           "extra wait before a backup takes over, per earlier node in its group"},
+                           "wait that a backup adds to `leaseTimeout` for each node before it"},
     [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
                               "with `acks: async`, how long the primary batches writes"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},

@@ -99,7 +99,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                       "later (hinted handoff). With `sloppy`, the next nodes on the ring store the "
                       "writes and count towards the quorum"},
     [OPTION_HINT_INTERVAL] = {"hintInterval", SQ_OPTION_DURATION, "1s", NULL,
-                              "time between attempts to hand kept writes to their replica"},
+                              "time between attempts to deliver hints, which are the writes kept "
+                              "for an unresponsive replica"},
     [OPTION_REPLICA_TIMEOUT] = {"replicaTimeout", SQ_OPTION_DURATION, "100ms", NULL,
                                 "how long a request's coordinator waits for a replica"},
     [OPTION_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1s", NULL,

@@ -78,9 +78,9 @@ static const struct sq_option options[OPTION_COUNT] = {
      "whether the store recognizes a retried request and applies it only once. With false, a "
      "retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
-     "isolation level. With `snapshot`, a transaction sees the data as it was before the current "
-     "batch of transactions, unless it writes a key that an earlier transaction of that batch "
-     "wrote"},
+     "isolation level. With `snapshot`, the transactions of a batch (see `batch`) all read the "
+     "data as it was before that batch. If two of them write the same key, the later one reads the "
+     "current data instead"},
 };
 
 enum item_kind {

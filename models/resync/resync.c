@@ -231,12 +231,12 @@ const struct sq_model model_resync = {
     .name = "resync",
     .version = "1",
     .description =
-        "Redis-style replication in memory: a stream, a backlog, output buffer limits and full "
-        "resyncs. The first node is the primary, and an in-sync replica has all of the primary's "
-        "writes. The simulated resyncs match `squall predict --law resync`. There is no durability "
-        "or failover: a restarted primary is empty, and its replicas copy that state. The "
-        "simulated messages are smaller than the data that they represent, so leave the network "
-        "bandwidth unlimited.",
+        "Redis-style replication in memory, in which a replica that falls too far behind needs a "
+        "full resync. The first node is the primary, and an in-sync replica has all of the "
+        "primary's writes. The simulated resyncs match `squall predict --law resync`. There is no "
+        "durability or failover: a restarted primary is empty, and its replicas copy that state. "
+        "The simulated messages are smaller than the data that they represent, so leave the "
+        "network bandwidth unlimited.",
     .options = options,
     .option_count = RESYNC_OPTION_COUNT,
     .boot = boot,

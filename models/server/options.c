@@ -30,8 +30,9 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_HOLD_TIME] = {"holdTime", SQ_OPTION_DURATION, "0s", NULL,
                           "how long a request holds its worker after service, without using CPU"},
     [OPTION_LOAD_FACTOR] = {"loadFactor", SQ_OPTION_PERCENT, "0%", NULL,
-                            "percentage by which each other request in the server lengthens a "
-                            "request's service time, counted when its service begins"},
+                            "increase in a request's service time for each of the other requests "
+                            "in the server when service begins. With 10% and 5 other requests, "
+                            "service takes 50% longer"},
     [OPTION_SLOWDOWN] = {"slowdown", SQ_OPTION_COUNT, "1", "1..10000",
                          "factor by which the service time grows if all other workers are busy "
                          "when service begins"},
@@ -67,8 +68,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_CANCELLATION] =
         {"cancellation", SQ_OPTION_CHOICE, "none", "none|client|deadline",
          "what the server does with a queued request that its caller has abandoned: serve it "
-         "anyway (`none`), remove it when the cancellation arrives (`client`), or drop it when it "
-         "is dequeued (`deadline`)"},
+         "anyway (`none`), remove it from the queue when the caller's cancellation arrives "
+         "(`client`), or drop it when a worker dequeues it (`deadline`)"},
     [OPTION_CANCEL_DELAY] = {"cancelDelay", SQ_OPTION_DURATION, "0s", NULL,
                              "with `cancellation: client`, the delay until a cancellation takes "
                              "effect"},
@@ -99,8 +100,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
                       "With 0, the bucket holds as many tokens as `rate` adds in one second"},
     [OPTION_RATE_PER_CLIENT] =
         {"ratePerClient", SQ_OPTION_BOOLEAN, "false", NULL,
-         "use a separate token bucket for each caller, which is either a calling node or one of "
-         "the clients counted by `client.callers`"},
+         "use a separate token bucket for each caller. A caller is another node or a simulated "
+         "client. `client.callers` sets the number of such clients"},
     [OPTION_SHED_FROM] = {"shedFrom", SQ_OPTION_COUNT, "0", "..<shedUntil",
                           "number of requests in the server at which load shedding begins. "
                           "Requests with the lowest `client.priority` are rejected as `overloaded` "
@@ -121,9 +122,9 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "retry hint that the server adds to its `overloaded` responses. With `none`, the server "
          "adds no hint. With `wait`, the server asks clients to retry after `retryAfter`. With "
          "`never`, the server asks clients not to retry. With `drain`, the server asks clients to "
-         "retry once its current requests are done. Clients obey the server's retry hint if "
-         "`client.retry.pushback` is set. The `pushback` option does not apply to requests that "
-         "the rate limit or a full host queue (`host.queue`) rejects"},
+         "wait until it has finished the requests that it holds now. Clients obey the server's "
+         "retry hint if `client.retry.pushback` is set. The `pushback` option does not apply to "
+         "requests that the rate limit or a full host queue (`host.queue`) rejects"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
                             "with `pushback: wait`, how long clients are asked to wait before they "
                             "retry"},

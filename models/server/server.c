@@ -790,11 +790,12 @@ const struct sq_model model_server = {
     .name = "server",
     .version = "1",
     .description =
-        "A queue with workers, for overload and retry storm tests, alone or in front of another "
-        "group. The model offers queue disciplines, concurrency and rate limits, load shedding and "
-        "garbage collection pauses. Its results match the formulas for M/M/1, M/M/c, M/G/1 and "
-        "D/D/1 queues. If clients ignore late responses, the results also match the formulas for "
-        "retry storms. Values are kept in memory and are lost on restart.",
+        "A queue with workers, for testing overload and retry storms. It serves requests itself "
+        "and can forward them to another group of nodes. The model offers queue disciplines, "
+        "concurrency and rate limits, load shedding and garbage collection pauses. Its results "
+        "match the formulas for M/M/1, M/M/c, M/G/1 and D/D/1 queues. If clients ignore late "
+        "responses, the results also match the formulas for retry storms. Values are kept in "
+        "memory and are lost on restart.",
     .options = server_options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -42,8 +42,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                        "this group's `client.target`"},
     [OPTION_STREAMING] =
         {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
-         "whether every write waits for a single publisher, which sends one write at a time to all "
-         "subscribers. With false, writes do not wait for the publisher"},
+         "whether a write is acknowledged only after it has been published to all subscribers. "
+         "Writes are published one at a time. With false, writes do not wait to be published"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
                             "number of subscribers to which every write is published"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
@@ -214,11 +214,11 @@ const struct sq_model model_publisher = {
     .name = "publisher",
     .version = "1",
     .description =
-        "A serial publisher in front of a store, which acknowledges a write after publishing it. "
-        "The CPU time of a write is `publishCost`, plus `subscriberCost` per subscriber, plus "
-        "`contentionCost` per queued write. The model reproduces the resulting throughput ceiling "
-        "and the coherence term of the Universal Scalability Law. Only the cost is simulated: no "
-        "message is delivered to subscribers.",
+        "A service in front of a store that publishes writes to subscribers, one at a time, before "
+        "it acknowledges them. The CPU time of a write is `publishCost`, plus `subscriberCost` per "
+        "subscriber, plus `contentionCost` per queued write. The model reproduces the resulting "
+        "throughput ceiling and the coherence term of the Universal Scalability Law. Only the cost "
+        "is simulated: no message is delivered to subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

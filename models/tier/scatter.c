@@ -56,8 +56,9 @@ static const struct sq_option options[OPTION_COUNT] = {
                               "the error `overloaded`"},
     [OPTION_HARVEST_MIN] =
         {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-         "with `fanOut: all` and no `quorum`, a read waits for every shard and succeeds if at "
-         "least this fraction of the shards responded. The value 0% turns partial results off"},
+         "with `fanOut: all` and no `quorum`, a read waits until every shard has responded or "
+         "failed. The read succeeds if at least this fraction of the shards responded. The value "
+         "0% turns partial results off"},
 };
 
 enum { FAN_OUT_ALL, FAN_OUT_ONE };

@@ -50,10 +50,10 @@ enum branch_option {
                                "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which commits the `squash` signal may remove from the history. With `known`, the squash " \
-        "removes only commits that every node already had 10 pulls (synchronization rounds) ago. " \
-        "With `any`, the squash also removes commits that an unreachable node needs. That node "   \
-        "may then share no ancestor commit with the others, so merges count increments twice"}
+        "which commits the `squash` signal may remove from the history. With `known`, a commit "   \
+        "is removed only if all nodes have had it for at least 10 rounds of pulls. With `any`, "   \
+        "the squash also removes commits that an unreachable node needs. That node may then "      \
+        "share no ancestor commit with the others, so merges count increments twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
@@ -84,8 +84,8 @@ enum branch_option {
          "incomplete"},                                                                            \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
-            "a merge fell back to an older common ancestor, because the histories had been "       \
-            "merged into each other (criss-cross) too often"},                                     \
+            "a merge fell back to an older common ancestor, because the two histories had too "    \
+            "many nested criss-cross merges"},                                                     \
     {                                                                                              \
         SQ_NAME_PROBE, "branch.criss-cross",                                                       \
             "two histories had several merge bases (a criss-cross merge)"                          \

@@ -50,9 +50,9 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
                          "number of nodes that store each object in addition to the publisher (the "
                          "first node). With 0, every node stores every object"},
     [CONTENT_ASK_FIRST] = {"askFirst", SQ_OPTION_CHOICE, "listed", "listed|random|fastest",
-                           "which of the nodes that hold an object is queried first: the one "
-                           "derived from the object's hash (`listed`), a random one, or the one "
-                           "with the fastest last response"},
+                           "which of the nodes that hold an object is queried first: a fixed node "
+                           "that the object's hash selects (`listed`), a random node (`random`), "
+                           "or the node whose last response was fastest (`fastest`)"},
     [CONTENT_ASK_NEXT] = {"askNext", SQ_OPTION_DURATION, "50ms", NULL,
                           "time without a response after which the next node that holds the object "
                           "is also queried"},

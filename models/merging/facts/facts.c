@@ -558,11 +558,11 @@ static void ask(struct branch *branch, int64_t number)
 static const struct sq_signal signals[] = {
     {"say",
      "the node stores one Datalog statement from the option 'facts'. The signal's `value` is the "
-     "position of that statement",
+     "position of that statement, starting at 1",
      NULL, NULL},
     {"ask",
      "the node evaluates one Datalog query from the option 'questions'. The signal's `value` is "
-     "the position of that query",
+     "the position of that query, starting at 1",
      NULL, NULL},
     BRANCH_SIGNALS,
 };
@@ -617,8 +617,8 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "number of lost updates that were hidden by an outdated value, one that another update had "
-     "already replaced"},
+     "number of lost updates (see `facts.lost`) that were hidden by an outdated value. A value is "
+     "outdated if another update has already replaced it"},
     {SQ_NAME_COUNTER, "facts.beside",
      "number of updates that were kept alongside a concurrent update to the same key"},
     {SQ_NAME_INVARIANT, "facts.understood",

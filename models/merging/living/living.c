@@ -59,8 +59,9 @@ static const struct sq_option options[OPTION_COUNT] = {
                             "time without a message from a peer after which a node's responses "
                             "report that peer's data as missing"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "minimum fraction of the data that a response must cover. A read that "
-                            "would cover less is rejected"},
+                            "minimum fraction of the nodes whose data a response must include. A "
+                            "node rejects reads if the data of too many peers is missing (see "
+                            "`staleAfter`)"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "synced", "synced|written",
                         "where a change is stored before it is acknowledged: on disk (synced), or "
                         "in the page cache (written), which a power loss discards"},
@@ -69,8 +70,8 @@ static const struct sq_option options[OPTION_COUNT] = {
          "group that receives the query results. Each node publishes to the node with the same "
          "index in that group. If no group is given, results are not published"},
     [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
-                         "number of consecutive keys whose values are summed into one result. The "
-                         "result's key is the first of those keys divided by this number"},
+                         "number of consecutive keys whose values are summed into one result. With "
+                         "10, keys 0 to 9 form result 0, and keys 10 to 19 form result 1"},
     [OPTION_RESULT_RATE] =
         {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
          "maximum rate at which a consumer gets results. All changes since the previous result are "
@@ -493,7 +494,7 @@ static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "harvest",
      "fraction of the nodes whose latest changes a response covers, in thousandths"},
     {SQ_NAME_GAUGE, "living.view-age-us",
-     "maximum age of the oldest data in a response, in microseconds"},
+     "upper bound on the staleness of the data in a response, in microseconds"},
 };
 
 const struct sq_model model_living = {

@@ -52,13 +52,14 @@ void results_tick(struct results *results);
 #define RESULTS_NAMES                                                                              \
     {SQ_NAME_COUNTER, "living.results", "results accepted by a consumer"},                         \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "number of changes that were published only as part of a later change's result"},         \
+         "number of changes that got no result of their own, because they were combined with a "   \
+         "later change"},                                                                          \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
          "results that a consumer rejected or did not acknowledge in time"},                       \
         {SQ_NAME_COUNTER, "living.reminders", "results resent to a consumer"},                     \
         {SQ_NAME_GAUGE, "living.result-age-us",                                                    \
-         "time from the oldest change that a query result includes to the result's delivery to a " \
-         "consumer, in microseconds"},                                                             \
+         "age of the oldest change in a query result when a consumer receives that result, in "    \
+         "microseconds"},                                                                          \
         {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
          "number of query results whose latest version a consumer has not received"},              \
         {SQ_NAME_INVARIANT, "living.result-is-sum",                                                \

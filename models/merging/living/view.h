@@ -77,8 +77,8 @@ void views_log(struct views *views, const struct views_request *request, struct 
          "changes that arrived out of order and caused a view to be recomputed"},                  \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.view-is-fold",                                                  \
-            "each materialized view equals the result of applying, from the node's log, all "      \
-            "changes to the view's key"                                                            \
+            "replaying a key's changes from the node's log gives the same value as that key's "    \
+            "materialized view"                                                                    \
     }
 
 #endif

@@ -52,8 +52,9 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                            "store watches and their last delivered revision on disk. With false, a "
                            "restart loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                       "how often the store resends unacknowledged events and records deliveries, "
-                       "and how often watchers poll for missed events"},
+                       "how often the store resends unacknowledged watch events and records which "
+                       "events it has delivered. Watchers poll for missed events at the same "
+                       "interval"},
 };
 
 /* One of the two. */
