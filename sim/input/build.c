@@ -82,8 +82,8 @@ static const struct schema_key root_keys[] = {
      .description = "Path of a base scenario to inherit from, relative to this scenario file. The "
                     "base scenario supplies every setting that the extending scenario omits. A "
                     "list in the extending scenario replaces the corresponding list of the base "
-                    "scenario. Data files that the base scenario names (latency samples and access "
-                    "logs) are also read",
+                    "scenario. Paths of latency samples and access logs in the base scenario are "
+                    "relative to the base scenario's own file",
      .example = "base.yaml"},
     {.name = "name",
      .is_usual = true,
@@ -94,9 +94,10 @@ static const struct schema_key root_keys[] = {
      .example = "metastable-retry-storm"},
     {.name = "formerName",
      .type = SCHEMA_NAME,
-     .description = "Name of the scenario before it was renamed. If you run the scenario file "
-                    "through a symbolic link that has the former name, the scenario takes that "
-                    "name. The option --baseline finds results stored under the former name",
+     .description = "Name of the scenario before it was renamed. If retry-storm.yaml is a symbolic "
+                    "link to the renamed file, running the link uses the former name "
+                    "'retry-storm'. The option --baseline, which compares a run with earlier "
+                    "results, also finds results stored under the former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
@@ -133,18 +134,19 @@ static const struct schema_key root_keys[] = {
      .description =
          "Named locations of nodes and clients. Latency between two regions comes from "
          "'network.links', as in {between: [virginia, ireland], latency: 34ms}. If no latency is "
-         "configured between two regions, their latency is twice the travel time of light in fiber "
-         "along the great circle. A latency that you configure between two regions must not be "
-         "shorter than the travel time of light between them. If no region has coordinates or link "
-         "settings, all regions share one location, so you can use regions to represent racks: "
-         "{rack-1: {}, rack-2: {}}. squall reports the results of each region's clients separately",
+         "configured between two regions, squall computes it from their coordinates ('at'). The "
+         "one-way latency is then twice the time that light in fiber needs for the shortest route "
+         "on the globe. A latency that you configure between two regions must not be shorter than "
+         "the travel time of light between them. If no region has coordinates or link settings, "
+         "all regions share one location. Such regions can represent racks: {rack-1: {}, rack-2: "
+         "{}}. squall reports the results of each region's clients separately",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
      .object = &network_object,
      .initial = "{}",
-     .description = "Network links between nodes and to clients"},
+     .description = "Settings of the network, both between nodes and between clients and nodes"},
     {.name = "disk",
      .is_usual = true,
      .form = SCHEMA_OBJECT,
@@ -167,9 +169,10 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "1|2",
      .initial = "2",
-     .description = "Version of the retry presets. With 'presets: 1', the retry presets of the AWS "
-                    "SDKs have their values of 2020, and nearly all presets retry the same errors. "
-                    "See 'squall explain preset'",
+     .description = "Version of the retry presets. A preset copies the retry policy of a known "
+                    "client library. With 'presets: 1', the AWS presets use the SDK defaults of "
+                    "2020, and nearly all presets share one list of errors to retry. See 'squall "
+                    "explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -208,12 +211,11 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_TEXT,
      .has_pairs = true,
      .description =
-         "Problems to tolerate when squall cannot do what the scenario asks, for example when "
-         "squall must refuse a connection that a tested program opens. A problem listed under "
-         "'accept' does not make the result 'unknown', but the summary still shows the problem. "
-         "Each entry of 'accept' names a kind of problem. To tolerate only some cases, add a colon "
-         "and a subject, such as an address. The subject may contain the wildcard '*'. The "
-         "following sentences give each kind's subject in parentheses"
+         "Problems to tolerate. If squall cannot do something that the scenario or a tested "
+         "program asks for, the result is normally 'unknown' instead of pass or fail. A problem "
+         "listed under 'accept' is still reported, but does not change the result. Each entry of "
+         "'accept' names a kind of problem. To tolerate only some cases, add a colon and a filter, "
+         "as in 'refused-lookup: *.example.com'. In a filter, '*' matches any text"
 #define UNMET(kind, word, description) ".\n      The kind '" word "' means that " description
 #include "sim/spec/unmet.def"
      ,
@@ -221,10 +223,11 @@ static const struct schema_key root_keys[] = {
     {.name = "metastability",
      .form = SCHEMA_OBJECT,
      .object = &metastability_object,
-     .description = "Recovery test for metastable failures. The recovery test runs up to four "
-                    "variants of every seed to determine whether the system recovers by itself "
-                    "from a temporary fault or load spike. A system that does not recover fails "
-                    "one of the checks named 'metastable', 'permanent', 'degraded' and 'unstable'",
+     .description = "Recovery test for metastable failures. The test determines whether the system "
+                    "recovers by itself from a temporary fault or load spike. It runs each seed in "
+                    "up to four variants, such as with and without the fault. A system that does "
+                    "not recover fails one of the checks named 'metastable', 'permanent', "
+                    "'degraded' and 'unstable'",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
@@ -241,32 +244,35 @@ static const struct schema_key root_keys[] = {
          "percentage of failed operations, like k6's http_req_failed. To count only one error, "
          "write failures{status:timeout} (see 'squall list errors').\n      The metric "
          "'violations' is the percentage of seeds that violate a check.\n      A condition that "
-         "ends in '@ 95%' tests the bound of the 95% confidence interval instead of the measured "
-         "value.\n      The tag {cell:TEXT} limits a threshold to the configurations whose label "
-         "contains TEXT.\n      For availability, unavailability and downtime, the tags "
-         "{cell:TEXT,than:TEXT} test the difference between two configurations ('cell' minus "
-         "'than') on the same seeds, as in "
-         "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\".\n     "
-         " The tag {region:ireland} counts only the clients in that region.\n      The metrics "
-         "gauge{name:x} and counter{name:x} are values that a model reports, and accept the tags "
-         "'node', 'from' and 'until'.\n      The metrics unavailability{service:x} and "
-         "downtime{service:x} are availability estimates, and accept the tags 'machines', 'cell', "
-         "'method' and 'against:exact'.\n      The metric loss{service:x} is the probability that "
-         "the replica placement named x loses data",
+         "ends in '@ 95%' must hold for the whole 95% confidence interval, not only for the "
+         "measured value.\n      The tag {cell:TEXT} limits a threshold to the configurations of a "
+         "sweep whose label (such as failover=10s) contains TEXT.\n      The metrics availability, "
+         "unavailability and downtime can also compare two configurations on the same seeds. With "
+         "the tags {cell:A,than:B}, the condition tests the value in A minus the value in B. This "
+         "threshold requires less downtime with the faster failover: "
+         "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
+         "95%\".\n      The tag {region:ireland} counts only the clients in that region.\n      "
+         "The metrics gauge{name:x} and counter{name:x} are values that a model reports. Their "
+         "tags can select a node and a period, as in {node:n1,from:10s,until:20s}.\n      The "
+         "metrics unavailability{service:x} and downtime{service:x} are estimates for the service "
+         "named x. Their tags can select a node count ('machines'), a configuration ('cell') or an "
+         "estimator ('method'). The tag 'against:exact' divides the estimate by the exactly "
+         "calculated value.\n      The metric loss{service:x} is the probability of data loss when "
+         "many nodes fail together, for the replica placement named x",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
      .object = &baseline_object,
-     .description = "Allowed regressions from a baseline ('--baseline'). No check may fail more "
-                    "often than it did in the earlier results that serve as the baseline",
+     .description = "How much worse the results may be than the earlier results given with "
+                    "--baseline. No check may fail more often than it did in those earlier results",
      .example = "{latency: 5%, recovery: any}"},
     {.name = "seeds",
      .is_usual = true,
      .form = SCHEMA_EITHER,
      .type = SCHEMA_SEEDS,
      .object = &seeds_object,
-     .description = "Seeds to run. Write the seeds as '42', '1..1000', '1000@1' (count@first) or a "
-                    "comma-separated list. Default: 1..100",
+     .description = "Seeds to run. Write the seeds as '42', '1..1000', '1000@1' (1000 seeds, "
+                    "starting at 1) or a comma-separated list. Default: 1..100",
      .example = "1..1000"},
     {.name = "sweep",
      .form = SCHEMA_SWEEP,
@@ -275,7 +281,8 @@ static const struct schema_key root_keys[] = {
                     "the values to try. Every combination of the swept values is one configuration "
                     "to simulate. A configuration's label names each swept setting by the last "
                     "part of its path, so client.timeout appears as 'timeout'. To give a swept "
-                    "setting another name in configuration labels, write its key as 'NAME=PATH'",
+                    "setting another name in configuration labels, write NAME=PATH instead of the "
+                    "path, as in patience=client.timeout",
      .example = "{system.nodes: [1, 3, 5]}"},
     {.name = "zip",
      .form = SCHEMA_MAP_OF_LISTS,
@@ -283,8 +290,8 @@ static const struct schema_key root_keys[] = {
      .description =
          "Named groups of swept settings that vary together instead of in every combination. The "
          "first values of all settings in a group form one configuration, the second values form "
-         "the next, and so on. If a group also varies an entry of 'labels', the values of that "
-         "entry become the names of the group's configurations",
+         "the next, and so on. To name these configurations, sweep an entry of 'labels' over the "
+         "names and add that entry to the group",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

@@ -180,9 +180,9 @@ static const struct schema_key limits_keys[] = {
      .min = 1,
      .max = 100000000,
      .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
-                    "as in HTTP/1.1, and further attempts wait for a free one. The connection pool "
-                    "is separate from the connections configured under 'client.connection', which "
-                    "carry any number of concurrent requests",
+                    "as in HTTP/1.1, and further attempts wait for a free one. This pool is "
+                    "unrelated to 'client.connection'. The connections configured there carry any "
+                    "number of concurrent requests",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -224,10 +224,12 @@ static const struct schema_key pacing_keys[] = {
      .initial = "none",
      .description =
          "Client-side rate limiter for all attempts, including first attempts. With 'adaptive', "
-         "the first 'overloaded' response activates a token bucket whose rate follows the CUBIC "
-         "congestion control algorithm, as in the AWS SDKs.\n      With 'throttling', the client "
-         "rejects its own requests with the probability (requests - multiplier x accepted "
-         "requests) / (requests + 1), as in chapter 21 of Google's SRE book",
+         "the client starts to limit its send rate at the first 'overloaded' response, as in the "
+         "AWS SDKs. It uses a token bucket, and adjusts the rate with TCP's CUBIC "
+         "algorithm.\n      With 'throttling', the client rejects its own requests with the "
+         "probability (R - K x A) / (R + 1), as in chapter 21 of Google's SRE book. R is the "
+         "number of recent requests, A is how many of them the server accepted, and K is "
+         "'multiplier'",
      .example = "adaptive"},
     {.name = "multiplier",
      .type = SCHEMA_DECIMAL,
@@ -300,9 +302,10 @@ static const struct schema_key outlier_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "Time between ejection sweeps. Once per interval, the client resumes using the "
-                    "nodes whose ejection has expired, and lowers the count of recent ejections of "
-                    "every node that was not ejected. Envoy and gRPC default to 10s",
+     .description = "Time between reviews of the ejected nodes. At each review, the client resumes "
+                    "using the nodes whose ejection has expired. For each node that was already in "
+                    "use, it subtracts 1 from the count of recent ejections (see "
+                    "'baseEjectionTime'). Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
@@ -368,16 +371,17 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 static const struct schema_key client_keys[] = {
     {.name = "target",
      .type = SCHEMA_NAME,
-     .description = "Group of nodes to call, when the caller is another group. For a load "
-                    "(generated client traffic), set 'target' in the load itself, not in its "
-                    "client settings",
+     .description = "Group of nodes that receives the calls. Use this setting when one group calls "
+                    "another. For generated client traffic, set 'target' in the load itself, not "
+                    "in its client settings",
      .example = "store"},
     {.name = "count",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 1000000,
-     .description = "Initial number of client identities. squall creates another client identity "
+     .description = "Initial number of client identities. An identity runs one operation at a "
+                    "time, like a process in Jepsen. squall creates another client identity "
                     "whenever every existing identity has an operation in progress",
      .example = "200"},
     {.name = "callers",
@@ -387,10 +391,11 @@ static const struct schema_key client_keys[] = {
      .min = 1,
      .max = SPEC_CALLERS_MAX,
      .description =
-         "Number of independent client instances in a load. Each client instance has its own "
-         "connection, retry budget, circuit breaker, rate limiter and limits, like an SDK client, "
-         "channel or sidecar. Operations are assigned to the client instances round robin. With "
-         "'callers: count', the number of client instances equals the setting 'client.count'",
+         "Number of independent client instances that send the requests of a load. An instance "
+         "corresponds to one SDK client, gRPC channel or sidecar proxy. Each instance has its own "
+         "connection, retry budget, circuit breaker, rate limiter and limits. Operations are "
+         "assigned to the client instances round robin. With 'callers: count', the number of "
+         "client instances equals the setting 'client.count'",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,
@@ -419,8 +424,9 @@ static const struct schema_key client_keys[] = {
          "Request priority for load shedding. An overloaded server rejects low-priority requests "
          "first (see the option 'shedFrom' of the model 'server'), and passes each request's "
          "priority on to the calls that it makes. With 'inherited', a call has the priority of the "
-         "request that caused it, and a request from a load has the priority 'critical'. Chapter "
-         "21 of Google's SRE book calls request priority 'criticality'",
+         "request that caused it. Generated client traffic has nothing to inherit from, so its "
+         "priority is 'critical'. Chapter 21 of Google's SRE book calls request priority "
+         "'criticality'",
      .example = "sheddable"},
     {.name = "route",
      .type = SCHEMA_CHOICE,
@@ -492,10 +498,11 @@ static const struct schema_key client_keys[] = {
      .choices = "failed|unsent",
      .initial = "unsent",
      .description =
-         "How to count operations that a client drops because its queue is full, in a load with a "
-         "fixed arrival rate (open loop). A dropped operation sends no request. With 'failed', "
-         "dropped operations count as failed operations.\n      With 'unsent', dropped operations "
-         "are counted separately and excluded from the total, like dropped_iterations in k6",
+         "How to count operations that a client drops because its queue is full. This setting "
+         "applies to open-loop traffic, where operations arrive regardless of responses. A dropped "
+         "operation sends no request. With 'failed', dropped operations count as failed "
+         "operations.\n      With 'unsent', dropped operations are counted separately and excluded "
+         "from the total, like dropped_iterations in k6",
      .example = "failed"},
 };
 const struct schema_object client_object = OBJECT("client", client_keys);

@@ -28,9 +28,9 @@ static const struct schema_key connection_keys[] = {
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Timeout of a connection attempt. If the reconnect backoff is longer than the "
-                    "connect timeout, a connection attempt may last as long as the backoff (like "
-                    "gRPC's MIN_CONNECT_TIMEOUT, 20s)",
+     .description = "Timeout of a connection attempt. If the current reconnect backoff is longer "
+                    "than this timeout, the backoff serves as the timeout instead. gRPC calls this "
+                    "setting MIN_CONNECT_TIMEOUT and uses 20s",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,
@@ -65,9 +65,9 @@ static const struct schema_key connection_keys[] = {
      .initial = "false",
      .description =
          "Make requests wait until a connection is established instead of failing, like gRPC's "
-         "wait-for-ready. With 'waitForReady: false', requests fail with 'temporarily-unavailable' "
-         "from the moment that connecting fails until the client next tries to connect. To retry "
-         "requests that fail for lack of a connection, 'retryOn' may also list connection-refused",
+         "wait-for-ready. With false, a failed connection attempt makes requests fail with "
+         "'temporarily-unavailable' until the next connection attempt starts. To retry these "
+         "requests, list either that error or 'connection-refused' in 'retryOn'",
      .example = "true"},
 };
 const struct schema_object connection_object = OBJECT("connection", connection_keys);

@@ -23,9 +23,9 @@ static const struct schema_key watch_keys[] = {
     {.name = "pollProportion",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description = "Percentage of operations that open, poll or cancel a watch. 'readProportion' "
-                    "and 'updateProportion' divide the operations that are left after watches and "
-                    "compactions",
+     .description = "Percentage of operations that open, poll or cancel a watch. The percentages "
+                    "'readProportion' and 'updateProportion' apply only to the operations that are "
+                    "neither watch operations nor compactions",
      .example = "10%"},
     {.name = "compactProportion",
      .type = SCHEMA_PERCENT,
@@ -35,14 +35,15 @@ static const struct schema_key watch_keys[] = {
     {.name = "compactAtDelete",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "Percentage of compactions that are exactly at the revision of the latest "
-                    "delete, if that revision is not compacted yet",
+     .description = "Percentage of compactions that compact the history exactly up to the latest "
+                    "delete. This setting applies only while the revision of that delete is not "
+                    "yet compacted",
      .example = "100%"},
     {.name = "deleteProportion",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description = "Percentage of the changes in updates that delete a key. The other changes "
-                    "are puts",
+     .description = "Percentage of writes that delete a key. The other writes are puts. An update "
+                    "transaction can contain several writes",
      .example = "0%"},
     {.name = "pastReads",
      .type = SCHEMA_PERCENT,

@@ -75,8 +75,9 @@
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
          .description = "File system profile. The file system profile determines which data "      \
-                        "survives a power loss after a failed fsync, a rename or a file "          \
-                        "creation, or after 30s without fsync. See 'squall explain filesystem'",   \
+                        "survives a power loss. Profiles differ in four cases: after a failed "    \
+                        "fsync, after a rename, after a file is created, and when data has gone "  \
+                        "30s without an fsync. See 'squall explain filesystem'",                   \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \

@@ -45,8 +45,8 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "Median of the distribution if 'p99' is also set, and otherwise a constant "
-                    "duration"},
+     .description = "If 'p99' is also set, this value is the median. Without 'p99', the "
+                    "distribution always returns this value"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -56,8 +56,8 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "30s",
-     .description = "Mean of the distribution (exponential, weibull, gamma, or lognormal with "
-                    "'p99')"},
+     .description = "Mean of an exponential, Weibull or gamma distribution. Together with 'p99', "
+                    "the mean can also define a lognormal distribution"},
     {.name = "min",
      .type = SCHEMA_DURATION,
      .max = CENTURY,
@@ -86,8 +86,8 @@ static const struct schema_key law_keys[] = {
      .object = &point_object,
      .example = "[{at: 0%, value: 1ms}, {at: 100%, value: 9ms}]",
      .description =
-         "Quantiles from 0% to 100% (empirical). Values between the quantiles are interpolated "
-         "linearly"},
+         "Quantiles that define an empirical distribution, from 0% to 100%. Values between the "
+         "quantiles are interpolated linearly"},
     {.name = "samples",
      .type = SCHEMA_TEXT,
      .example = "ping.csv",

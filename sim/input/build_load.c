@@ -70,8 +70,8 @@ static const struct schema_key workload_keys[] = {
      .initial = "1000",
      .min = 1,
      .max = 16777216,
-     .description = "Number of keys. Workload types other than 'register' use fewer data keys by "
-                    "default than 'register' does",
+     .description = "Number of data keys. The default of 1000 applies to the workload type "
+                    "'register'. The other types default to 10 keys or fewer",
      .example = "10000"},
     {.name = "requestDistribution",
      .type = SCHEMA_CHOICE,
@@ -99,9 +99,8 @@ static const struct schema_key workload_keys[] = {
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of operations that are reads. By default, reads take the "
-                    "percentage that the other kinds of operation leave, or 50% if no proportion "
-                    "is set",
+     .description = "Percentage of operations that are reads. The default is 100% minus the other "
+                    "proportions. If no proportion is set, 50% of operations are reads",
      .example = "95%"},
     {.name = "updateProportion",
      .type = SCHEMA_PERCENT,
@@ -173,11 +172,13 @@ static const struct schema_key workload_keys[] = {
     {.name = "watch",
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
-     .description = "Settings of the workload type 'watch', whose loads share their keys"},
+     .description = "Settings of the workload type 'watch'. All loads of this type use the same "
+                    "data keys"},
     {.name = "lock",
      .form = SCHEMA_OBJECT,
      .object = &lock_object,
-     .description = "Settings of the workload type 'lock', whose loads share their locks"},
+     .description = "Settings of the workload type 'lock'. All loads of this type use the same "
+                    "locks"},
 };
 const struct schema_object workload_object = OBJECT("workload", workload_keys);
 
@@ -187,18 +188,19 @@ static const struct schema_key replay_keys[] = {
      .description =
          "Path of the access log, relative to the scenario file. The log is either a CSV file or a "
          "web server log in Common or Combined Log Format, in which each URL path becomes a data "
-         "key. A CSV header names the column 'time' and optionally 'key', 'kind' (read, update or "
-         "an HTTP method) and 'size'. The log may have at most 2000000 requests. Timestamps in the "
-         "access log are taken relative to the log's first request. If timestamps are whole "
-         "seconds, the requests with the same timestamp are spread over that second. Value sizes "
-         "in the log are capped at 1MiB",
+         "key. A CSV file needs a header line and a column 'time'. Optional columns are 'key' (the "
+         "data key), 'kind' (read, update or an HTTP method) and 'size' (the value size). The log "
+         "may have at most 2000000 requests. Timestamps in the access log are taken relative to "
+         "the log's first request. If timestamps are whole seconds, the requests with the same "
+         "timestamp are spread over that second. Value sizes in the log are capped at 1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
      .description = "The access log's requests as an inline list, which squall generates from the "
-                    "log named in 'file'. Each entry has the microseconds since the previous "
-                    "request, a letter for the operation (r for read, u for update, a for any), "
-                    "the number of the data key and the value size in bytes",
+                    "log named in 'file'. For example, the entry 1500u1+812 means: 1500 "
+                    "microseconds after the previous request, update data key 1 with a value of "
+                    "812 bytes. The letter is r for read, u for update or a for any operation. The "
+                    "size is optional",
      .example = "0r0 1500u1+812 20r0"},
     {.name = "speed",
      .type = SCHEMA_FACTOR,
@@ -216,8 +218,8 @@ static const struct schema_key load_keys[] = {
      .initial = "constant-arrival-rate",
      .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
      .description =
-         "Load generator. If 'executor' is omitted, squall chooses the load generator according to "
-         "which of the keys 'stages', 'vus', 'operations' and 'replay' the load sets. With "
+         "Load generator. If 'executor' is omitted, squall infers it from the settings 'stages', "
+         "'vus', 'operations' and 'replay'. For example, 'vus' selects 'constant-vus'. With "
          "'constant-arrival-rate', operations start at a constant rate, regardless of responses "
          "(open loop).\n      With 'ramping-arrival-rate', operations start at a changing rate, "
          "regardless of responses.\n      With 'constant-vus', a constant number of virtual users "
@@ -235,10 +237,10 @@ static const struct schema_key load_keys[] = {
      .type = SCHEMA_RATIO,
      .min = 1000,
      .max = 10000000,
-     .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall "
-                    "measures the capacity of each configuration for this load alone, without "
-                    "faults or retries. Setting or sweeping 'rate' discards 'utilization', and "
-                    "setting or sweeping 'utilization' discards 'rate'",
+     .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall first "
+                    "measures the capacity of each configuration by running only this load, "
+                    "without faults or retries. If you override or sweep one of 'rate' and "
+                    "'utilization', squall ignores the scenario's value for the other",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
@@ -335,8 +337,8 @@ static const struct schema_key load_keys[] = {
      .initial = "{}",
      .is_inherited = true,
      .description =
-         "Client policy of this load. Client settings omitted here are inherited from the "
-         "scenario's top-level 'client' section"},
+         "Timeouts, routing and retries of the clients that send this load's requests. Client "
+         "settings omitted here are inherited from the scenario's top-level 'client' section"},
 };
 const struct schema_object load_object = OBJECT("load", load_keys);
 

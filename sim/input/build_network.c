@@ -34,11 +34,12 @@ static const struct schema_object duplicate_object =
 #define TRANSPORT_TEXT                                                                             \
     "Transport protocol. With 'datagram', lost messages are not retransmitted.\n      With "       \
     "'tcp', messages are delivered once and in order. With TCP, lost data is retransmitted after " \
-    "a timeout that doubles from 200ms to 120s, as on Linux, or after three later messages (fast " \
-    "retransmit). With TCP, later messages are held back until the lost data is retransmitted. A " \
-    "TCP connection is dropped after 924s of failed retransmissions (tcp_retries2). A process "    \
-    "that dies closes its connections immediately, but a host that loses power sends nothing. "    \
-    "With TCP, a lost client request does not delay other client requests"
+    "a timeout. The timeout starts at 200ms and doubles up to 120s, as on Linux. Lost data is "    \
+    "retransmitted sooner if three later messages arrive (fast retransmit). With TCP, later "      \
+    "messages are held back until the lost data is retransmitted. A TCP connection is dropped "    \
+    "after 924s of failed retransmissions (tcp_retries2). When a process dies, its connections "   \
+    "close immediately. When a host loses power, its peers are not notified. Client requests are " \
+    "an exception to in-order delivery: a lost request does not delay other requests"
 
 #define RETRIES_TEXT                                                                               \
     "Number of retransmission timeouts before TCP drops a connection. A new connection is then "   \
@@ -75,8 +76,9 @@ static const struct schema_object duplicate_object =
              "latency varies by up to 'jitter' in either direction.\n      With 'exponential', "   \
              "an exponentially distributed delay with the mean 'jitter' is added to the "          \
              "latency.\n      With 'lognormal', the added delay has the median 'jitter' and a "    \
-             "99th percentile of 4 times 'jitter'.\n      With 'pareto', the added delay has the " \
-             "shape 1.5 and lies between half of 'jitter' and 100 times 'jitter'"},                \
+             "99th percentile of 4 times 'jitter'.\n      With 'pareto', the added delay is "      \
+             "heavy-tailed (Pareto shape 1.5) and lies between half of 'jitter' and 100 times "    \
+             "'jitter'"},                                                                          \
         {.name = "loss",                                                                           \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_PERCENT,                                                                   \

@@ -10,8 +10,8 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "never|on-failure",
      .initial = "on-failure",
-     .description = "Restart policy. Set the restart policy 'never' in a group of nodes to turn "
-                    "off the restarts configured in 'system.host'",
+     .description = "Restart policy. If 'system.host' turns restarts on for all nodes, a group of "
+                    "nodes can opt out with 'never'",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,
@@ -36,10 +36,9 @@ static const struct schema_key restart_keys[] = {
      .min = 1,
      .max = 1000000,
      .description =
-         "Maximum number of times that a process may start within the time window 'interval'. The "
-         "first start of a process and its restarts after injected faults also count toward the "
-         "limit. A process that exceeds the limit on starts is not restarted (systemd: "
-         "StartLimitBurst=)",
+         "Maximum number of times that a process may start within the time window 'interval'. "
+         "Every start counts, including the first start and restarts after injected faults. A "
+         "process that exceeds the limit on starts is not restarted (systemd: StartLimitBurst=)",
      .example = "unlimited"},
     {.name = "interval",
      .type = SCHEMA_DURATION,

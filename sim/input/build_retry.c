@@ -83,7 +83,8 @@ static const struct schema_key budget_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
      .description = "If a retry succeeds, return its token cost to the retry budget (budget type "
-                    "'token-bucket'). The refund replaces successCredit",
+                    "'token-bucket'). A successful retry then earns the refund instead of "
+                    "'successCredit'",
      .example = "true"},
     {.name = "maxTokens",
      .type = SCHEMA_COUNT,
@@ -104,8 +105,8 @@ static const struct schema_key budget_keys[] = {
     {.name = "percent",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "Allowed retries as a percentage. For the budget type 'concurrency', the "
-                    "percentage limits concurrent retries relative to in-flight attempts. For the "
+     .description = "Allowed retries as a percentage. For the budget type 'concurrency', retries "
+                    "in progress are limited to this percentage of the in-flight attempts. For the "
                     "budget type 'ratio', retries are limited to this percentage of the recent "
                     "calls (those within the period 'ttl')",
      .example = "20%"},
@@ -144,8 +145,8 @@ static const struct schema_key budget_keys[] = {
      .initial = "calls",
      .description =
          "Events that add to the retry budget (budget type 'ratio'). With 'calls', every call adds "
-         "to the budget when it starts, as in Finagle.\n      With 'answers', only an attempt that "
-         "gets a response and is not retried adds to the budget, as in Linkerd",
+         "to the budget when it starts, as in Finagle.\n      With 'answers', an attempt adds to "
+         "the budget only if it gets a response and is not retried, as in Linkerd",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -158,11 +159,11 @@ static const struct schema_key retry_keys[] = {
      .description =
          "Retry policy of a known client library or proxy. A preset supplies defaults for the "
          "other retry settings and for these client settings: hedging, circuitBreaker, limits, "
-         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. If a "
-         "sweep, an override or a load selects a preset, the preset replaces the retry-related "
-         "settings that you wrote elsewhere. The following settings of the 'client' section keep "
-         "your values even then: timeout, deadline, lateAnswers, maxConcurrency, queue and "
-         "dropped. See 'squall explain preset'",
+         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. You can "
+         "also select a preset in a sweep, on the command line or in the client settings of one "
+         "load. Such a preset replaces the retry settings that would otherwise be inherited. It "
+         "does not replace your values for these client settings: timeout, deadline, lateAnswers, "
+         "maxConcurrency, queue and dropped. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -207,9 +208,9 @@ static const struct schema_key retry_keys[] = {
          "the computed backoff.\n      With 'equal', the delay is random between half of the "
          "computed backoff and all of it.\n      With 'decorrelated', the delay is random between "
          "the initial backoff and 3 times the previous delay.\n      With 'decorrelated-v2', the "
-         "delay follows the smoother formula of .NET's retry library Polly.\n      With "
-         "'proportional(x)', the delay differs randomly from the computed backoff by up to the "
-         "percentage x",
+         "delay follows the formula of .NET's retry library Polly, which spreads retries more "
+         "evenly over time.\n      With 'proportional(x)', the delay differs randomly from the "
+         "computed backoff by up to the percentage x",
      .example = "full"},
     {.name = "pushback",
      .type = SCHEMA_CHOICE,
@@ -218,11 +219,11 @@ static const struct schema_key retry_keys[] = {
      .description =
          "Handling of a retry delay that the server requests (Retry-After). With 'ignore', the "
          "client uses its normal backoff.\n      With 'exact', the client waits exactly the "
-         "requested delay and resets its backoff, or stops if the server forbids a retry, as in "
-         "gRPC.\n      With 'bounded', the client waits the requested delay, but at least its "
-         "backoff and at most its backoff plus 'pushbackMax', as in the AWS SDKs.\n      With "
-         "'replace', the client waits the requested delay instead of its backoff, and the backoff "
-         "keeps growing, as in .NET",
+         "requested delay and resets its backoff, as in gRPC. In this mode, the server can also "
+         "forbid the retry.\n      With 'bounded', the client waits the requested delay, but at "
+         "least its backoff and at most its backoff plus 'pushbackMax', as in the AWS SDKs.\n      "
+         "With 'replace', the client waits the requested delay instead of its backoff, and the "
+         "backoff keeps growing, as in .NET",
      .example = "exact"},
     {.name = "pushbackMax",
      .type = SCHEMA_DURATION,
@@ -245,8 +246,9 @@ static const struct schema_key retry_keys[] = {
      .choices = FAILURES_AND_MORE,
      .synonyms = GRPC_STATUSES,
      .description = "Errors that are retried. gRPC status names such as UNAVAILABLE are also "
-                    "accepted. refused-stream matches any rejection by a full host (host.queue, "
-                    "onFull: reject), whatever its status",
+                    "accepted. The entry 'refused-stream' matches any request that a host rejects "
+                    "because its queue is full (host.queue.onFull: reject), regardless of the "
+                    "error code",
      .example = "[timeout, temporarily-unavailable]"},
     {.name = "elsewhere",
      .type = SCHEMA_BOOLEAN,

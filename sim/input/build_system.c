@@ -118,9 +118,9 @@ static const struct schema_key cpu_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "CPU time to accept a client connection. The cost of accepting a connection "
-                    "(see client.connection) represents work such as a TLS handshake, which waits "
-                    "in the same queue as messages and requests",
+     .description = "CPU time to accept a client connection. This time represents work such as a "
+                    "TLS handshake (see client.connection). The work waits for the CPU in the same "
+                    "queue as messages and requests",
      .example = "1ms"},
 };
 static const struct schema_object cpu_object = OBJECT("cpu", cpu_keys);
@@ -162,9 +162,10 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "Maximum number of client connections per node. A node refuses client connections (see "
-         "client.connection) above the limit after the handshake, as PostgreSQL does at "
-         "max_connections. Unlike squall, nginx closes excess connections before the handshake",
+         "Maximum number of client connections per node. At the limit, a node completes the "
+         "handshake of a new connection and then refuses the connection, as PostgreSQL does at "
+         "max_connections. Unlike squall, nginx closes excess connections before the handshake. "
+         "The section 'client.connection' configures handshakes",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
@@ -240,12 +241,12 @@ static const struct schema_key group_keys[] = {
      .max = NODE_SET_MAX,
      .description =
          "Number of data shards, each of which is a separate copy of this group of nodes. With "
-         "several copies, a group named 'store' becomes the groups store-1, store-2 and so on, and "
-         "the nodes of store-1 are store-1-1, store-1-2 and so on. The name 'store' then refers to "
-         "all copies, and 'store-2' to one copy. Each data key belongs to one copy (data shard): "
-         "with 10 copies, the first copy owns the data keys 0, 10, 20, ... A request to a sharded "
-         "group goes to the copy that owns the request's data key. The request rate of a load is "
-         "the total over all copies (data shards), not the rate per copy. A client has separate "
+         "several copies, a group named 'store' becomes the groups store-1, store-2 and so on. The "
+         "nodes of store-1 are store-1-1, store-1-2 and so on. The name 'store' then refers to all "
+         "copies, and 'store-2' to one copy. Each data key belongs to one copy (data shard): with "
+         "10 copies, the first copy owns the data keys 0, 10, 20, ... A request to a sharded group "
+         "goes to the copy that owns the request's data key. The request rate of a load is the "
+         "total over all copies (data shards), not the rate per copy. A client has separate "
          "connections, retry budget, circuit breaker and limits for each copy (data shard) of the "
          "group",
      .example = "333"},
@@ -303,8 +304,9 @@ static const struct schema_key zone_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = NODE_SET_MAX,
-     .description = "Number of nodes in the zone, assigned in node order. Zones that do not set "
-                    "'nodes' split the remaining nodes evenly",
+     .description = "Number of nodes in the zone. The first zone gets the first nodes, the second "
+                    "zone the next nodes, and so on. Zones that do not set 'nodes' split the "
+                    "remaining nodes evenly",
      .example = "2"},
 };
 static const struct schema_object zone_object = OBJECT("zone", zone_keys);
@@ -354,10 +356,10 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Named ranges of consecutive nodes, which faults can select. If the setting "
-                    "'copies' splits a group of nodes into data shards, all nodes of one data "
-                    "shard are in the same zone. To spread the nodes of each data shard over "
-                    "racks, define the racks under 'regions' instead of 'zones'",
+     .description = "Named ranges of consecutive nodes, which faults can select. If a group of "
+                    "nodes is split into data shards (see 'copies'), all nodes of a shard are in "
+                    "the same zone. To spread the nodes of each data shard over racks, define the "
+                    "racks under 'regions' instead of 'zones'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
