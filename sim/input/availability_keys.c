@@ -34,10 +34,12 @@ static const struct schema_key placement_keys[] = {
      .description =
          "How the replicas of each data chunk are assigned to nodes.\n      With 'random', the "
          "replicas are on any nodes.\n      With 'window', the nodes form a ring, and a chunk's "
-         "other replicas are among the 'scatter' nodes that follow its first replica. Every such "
-         "combination of nodes holds data.\n      With 'copysets', each chunk is on one of a few "
-         "fixed sets of nodes (Cidon et al., ATC 2013). The sets come from splitting scatter / "
-         "(replicas - 1) random permutations of the nodes",
+         "other replicas are among the 'scatter' nodes that follow its first replica. squall "
+         "assumes that every set of nodes allowed by this rule holds at least one chunk.\n      "
+         "With 'copysets', each chunk is on one of a few fixed sets of nodes (Cidon et al., ATC "
+         "2013). To form the sets, squall shuffles the nodes and splits them into sets of "
+         "'replicas' nodes each. It does so scatter / (replicas - 1) times: 5 times with the "
+         "defaults",
      .example = "copysets"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -91,8 +93,8 @@ static const struct schema_key group_shock_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .description = "Percentage of a machine's failures in which all other machines of its failure "
-                    "domain, such as its rack, fail at the same time. Correlating the failures "
-                    "does not change the availability of a single machine",
+                    "domain, such as its rack, fail at the same time. This percentage changes only "
+                    "how often machines fail together, not the availability of a single machine",
      .example = "1%"},
 };
 static const struct schema_object group_shock_object =
@@ -121,25 +123,27 @@ static const struct schema_key fleet_group_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of the time to failure of a failure domain, such as a rack. A "
-                    "plain duration in 'life' is a constant lifetime, so prefer 'mttf' for random "
-                    "lifetimes",
+     .description = "Distribution of the time to failure of a failure domain, such as a rack. With "
+                    "a plain duration, such as 'life: 99h', every failure comes after exactly that "
+                    "time. For random times with a given mean, use 'mttf'",
      .example = "{mean: 10000h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
      .description =
-         "Distribution of the repair time of a failure domain, such as a rack. A plain duration in "
-         "'repair' is a constant repair time, so prefer 'mttr' for random repair times",
+         "Distribution of the repair time of a failure domain, such as a rack. With a plain "
+         "duration, such as 'repair: 4h', every repair takes exactly that time. For random times "
+         "with a given mean, use 'mttr'",
      .example = "{mean: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &group_shock_object,
      .description = "Correlated failures within a group. A shock is one event that makes all "
-                    "machines of a failure domain, such as a rack, fail at once. Unlike an outage "
-                    "of the rack itself, a shock leaves each machine in need of its own repair",
+                    "machines of a failure domain, such as a rack, fail at once. After a shock, "
+                    "each machine must be repaired separately. After an outage of the rack itself, "
+                    "one repair brings all its machines back",
      .example = "1%"},
 };
 static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
@@ -165,15 +169,17 @@ static const struct schema_key machine_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of this machine's time to failure. A plain duration in 'life' is "
-                    "a constant lifetime, so prefer 'mttf' for random lifetimes",
+     .description = "Distribution of this machine's time to failure. With a plain duration, such "
+                    "as 'life: 99h', every failure comes after exactly that time. For random times "
+                    "with a given mean, use 'mttf'",
      .example = "{mean: 9999h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of this machine's repair time. A plain duration in 'repair' is a "
-                    "constant repair time, so prefer 'mttr' for random repair times",
+     .description = "Distribution of this machine's repair time. With a plain duration, such as "
+                    "'repair: 4h', every repair takes exactly that time. For random times with a "
+                    "given mean, use 'mttr'",
      .example = "{mean: 1h}"},
 };
 static const struct schema_object machine_object = OBJECT("each", machine_keys);
@@ -183,8 +189,9 @@ static const struct schema_key shock_keys[] = {
      .type = SCHEMA_PERCENT,
      .is_required = true,
      .description = "Percentage of a machine's failures in which all other machines fail at the "
-                    "same time (the beta factor of reliability engineering). Correlating the "
-                    "failures does not change the availability of a single machine",
+                    "same time (the beta factor of reliability engineering). This percentage "
+                    "changes only how often machines fail together, not the availability of a "
+                    "single machine",
      .example = "1%"},
 };
 static const struct schema_object shock_object = OBJECT_SHORT("shocks", shock_keys, "share");
@@ -195,9 +202,10 @@ static const struct schema_key maintenance_keys[] = {
      .is_required = true,
      .min = 1,
      .max = CENTURY,
-     .description = "Interval between two maintenance windows of one machine. Maintenance windows "
-                    "are spread evenly over time, and a window is skipped while any machine or "
-                    "failure domain is down",
+     .description = "Interval between two maintenance windows of one machine. The machines take "
+                    "turns at equal spacing: with 3 machines and 'every: 720h', a window starts "
+                    "every 240h. A window is skipped if any machine or failure domain is down when "
+                    "it is due",
      .example = "720h"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
@@ -261,15 +269,16 @@ static const struct schema_key episode_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Time that the system gets to settle before the measured failure or repair. "
-                    "The settling time starts at the end of the warm-up. At that moment, squall "
-                    "stops any machines that the episode needs to be down already",
+                    "The settling time starts at the end of the warm-up. Some measurements start "
+                    "with machines already down, such as that of a second failure. squall stops "
+                    "those machines when the settling time starts",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .max = DAY,
-     .description = "After the settling time, squall injects the measured failure or repair at a "
-                    "random moment within a period of this length",
+     .description = "Maximum random delay between the end of the settling time ('settle') and the "
+                    "measured failure or repair",
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -285,10 +294,10 @@ static const struct schema_key episode_keys[] = {
      .initial = "4",
      .min = 2,
      .max = 1000,
-     .description = "Number of short trial runs that measure how much the downtime varies for each "
-                    "class of machine failure or repair. The trial runs are the same for all "
-                    "seeds, and their results decide how many further runs each class of failure "
-                    "or repair gets",
+     .description = "Number of short trial runs for each class of failure or repair. An example of "
+                    "a class is the failure of the leader while 3 machines are up. The trial runs "
+                    "measure how much the downtime of each class varies, which decides how many "
+                    "further runs the class gets. All seeds share the same trial runs",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -296,8 +305,9 @@ static const struct schema_key episode_keys[] = {
      .min = 2,
      .max = 10000,
      .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
-                    "class of failure or repair gets two episodes, and the remaining episodes go "
-                    "to the classes that contribute the most uncertainty to the estimate",
+                    "class of failure or repair, such as the failure of the leader while 3 "
+                    "machines are up, gets 2 episodes. The remaining episodes go to the classes "
+                    "that contribute the most uncertainty to the estimate",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -307,17 +317,17 @@ static const struct schema_key validate_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "Mean time to failure of a machine in the long run with accelerated failures "
-                    "that validates the estimate (required). The validation run keeps the shape of "
-                    "each distribution, and speeds up the failures of racks and other failure "
-                    "domains by the same factor as those of machines",
+     .description = "Mean time to failure of a machine during the validation run (required). The "
+                    "validation run checks the estimate by making failures far more frequent. If "
+                    "machines fail 100 times as often, so do racks and other failure domains. Each "
+                    "distribution keeps its shape",
      .example = "10m"},
     {.name = "mttr",
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "Mean time to repair of a machine in the long run with accelerated failures "
-                    "that validates the estimate (required)",
+     .description = "Mean time to repair of a machine during the validation run, which checks the "
+                    "estimate by making failures far more frequent (required)",
      .example = "60s"},
     {.name = "life",
      .type = SCHEMA_DURATION,
@@ -358,8 +368,8 @@ static const struct schema_key detector_keys[] = {
     {.name = "gauge",
      .type = SCHEMA_TEXT,
      .description =
-         "Gauge in which a model reports how many nodes it considers up. Use 'gauge' instead of "
-         "'load'",
+         "Name of a gauge (a metric of the simulated system) that counts the nodes that the system "
+         "considers up. Use 'gauge' instead of 'load'",
      .example = "balancer.available"},
     {.name = "atLeast",
      .type = SCHEMA_COUNT,
@@ -391,8 +401,9 @@ static const struct schema_key availability_keys[] = {
      .min = 1,
      .max = CENTURY,
      .description =
-         "For the metric 'user-uptime', a user who sends no request for this long counts as "
-         "inactive. Default: the 99th percentile of the time between two operations of one user",
+         "Time without a request after which a user counts as inactive. The metric 'user-uptime' "
+         "measures availability only while users are active. Default: the 99th percentile of the "
+         "time between two operations of one user",
      .example = "30s"},
     {.name = "detector",
      .form = SCHEMA_OBJECT,
@@ -404,17 +415,19 @@ static const struct schema_key availability_keys[] = {
     {.name = "placement",
      .form = SCHEMA_OBJECT,
      .object = &placement_object,
-     .description = "Estimate the probability of data loss when many nodes fail simultaneously, "
-                    "instead of downtime. Pass/fail thresholds refer to the probability of data "
-                    "loss as loss{service:NAME}",
+     .description = "Estimate the probability that data is lost when many nodes fail "
+                    "simultaneously. This estimate replaces the estimate of downtime. To set a "
+                    "threshold on the probability, use the metric loss{service:NAME}, where NAME "
+                    "is 'placement.name'",
      .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
     {.name = "machines",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 64,
-     .description = "Number of machines. The number of machines in the availability estimate may "
-                    "exceed the number of simulated nodes, except with 'estimator: decompose'. "
-                    "Default: the number of nodes of the first group",
+     .description = "Number of machines. The availability estimate can cover more machines than "
+                    "the scenario has nodes. The exception is 'estimator: decompose', which runs "
+                    "the system's code on each machine. Default: the number of nodes of the first "
+                    "group",
      .example = "5"},
     MTTF_KEY("a machine. Setting 'mttf' makes squall estimate the downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
@@ -422,15 +435,17 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of a machine's time to failure. A plain duration in 'life' is a "
-                    "constant lifetime, so prefer 'mttf' for random lifetimes",
+     .description = "Distribution of a machine's time to failure. With a plain duration, such as "
+                    "'life: 99h', every failure comes after exactly that time. For random times "
+                    "with a given mean, use 'mttf'",
      .example = "{mean: 99h}"},
     {.name = "repair",
      .form = SCHEMA_EITHER,
      .type = SCHEMA_DURATION,
      .object = &law_object,
-     .description = "Distribution of a machine's repair time. A plain duration in 'repair' is a "
-                    "constant repair time, so prefer 'mttr' for random repair times",
+     .description = "Distribution of a machine's repair time. With a plain duration, such as "
+                    "'repair: 4h', every repair takes exactly that time. For random times with a "
+                    "given mean, use 'mttr'",
      .example = "{mean: 1h}"},
     {.name = "each",
      .form = SCHEMA_LIST,
@@ -438,9 +453,9 @@ static const struct schema_key availability_keys[] = {
      .description =
          "List of the mean time to failure and mean time to repair of each machine, for machines "
          "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
-         "'mttr', which give all machines the same failure and repair times. With a per-machine "
-         "list ('each'), machines can fail together only through an outage of a zone or another "
-         "failure domain, and the estimator must be 'exact' or 'decompose'",
+         "'mttr', which give all machines the same failure and repair times. The list requires the "
+         "estimator 'exact' or 'decompose'. It also allows only one cause of correlated failures: "
+         "the outage of a zone or another failure domain",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -461,9 +476,10 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_ONE_OR_MANY,
      .object = &fleet_group_object,
      .description = "Other failure domains, such as racks or power feeds. An outage of a failure "
-                    "domain takes down all machines in that domain. Use a list for several kinds "
-                    "of failure domain, at most four including 'zones'. Each machine belongs to "
-                    "one failure domain of each kind, such as one rack and one power feed",
+                    "domain takes down all machines in that domain. To define several kinds of "
+                    "failure domain, write a list. At most 4 kinds are allowed, and 'zones' counts "
+                    "as one. Each machine belongs to one failure domain of each kind, such as one "
+                    "rack and one power feed",
      .example = "{name: rack, count: 3, mttf: 10000h, mttr: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,
@@ -475,8 +491,8 @@ static const struct schema_key availability_keys[] = {
      .type = SCHEMA_PERCENT,
      .description = "Correlation between the states (up or down) of any two machines. With a "
                     "correlation, the number of machines that are down has a beta-binomial "
-                    "distribution. A correlation says how many machines are down at once but not "
-                    "when they fail, so it works only with 'estimator: exact'",
+                    "distribution. This setting requires 'estimator: exact'. The other estimators "
+                    "simulate the times of failures, which a correlation does not specify",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,
@@ -506,16 +522,17 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &precision_object,
-     .description = "Target precision of the availability estimate, at which squall stops running "
-                    "further seeds of a configuration. An estimate counts as precise only after at "
-                    "least 30 observed outages, and no single outage may contribute over 5% of the "
-                    "estimate. Default: run all seeds",
+     .description = "Target precision of the availability estimate. Once a configuration's "
+                    "estimate is this precise, squall runs no more seeds for it. The estimate must "
+                    "also be based on at least 30 outages, and no single outage may contribute "
+                    "over 5% of it. Default: run all seeds",
      .example = "{halfWidth: 10%, confidence: 95%}"},
     {.name = "episodes",
      .form = SCHEMA_OBJECT,
      .object = &episode_object,
-     .description = "Timing and number of the runs of the real code around each machine failure "
-                    "or repair (estimator 'decompose')",
+     .description = "Timing and number of episodes (estimator 'decompose'). An episode is a short "
+                    "simulation of the system's code that measures the downtime caused by one "
+                    "machine failure or repair",
      .example = "{settle: 5s, window: 20s, count: 40}"},
     {.name = "validate",
      .form = SCHEMA_OBJECT,

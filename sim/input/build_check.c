@@ -38,9 +38,9 @@ static const struct schema_key eventually_keys[] = {
     {.name = "predicate",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Recovery condition, which must keep holding until the end of the run. The "
-                    "condition compares the current success rate with the success rate before the "
-                    "first fault",
+     .description = "Recovery condition, which must keep holding until the end of the run. In the "
+                    "condition, 'goodput' is the current success rate, and 'baseline' is the "
+                    "success rate before the first fault",
      .example = "goodput >= 0.9 * baseline"},
     {.name = "after",
      .type = SCHEMA_CHOICE,
@@ -109,29 +109,32 @@ const struct schema_object check_object = OBJECT("check", check_keys);
 
 static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
-                  "Configurations that must recover without mitigation. Each list entry is a piece "
-                  "of text that selects the sweep configurations whose label contains it. The "
+                  "Configurations of a sweep that must recover on their own. An entry such as "
+                  "'maxAttempts=1' selects every configuration whose label contains that text. The "
                   "entry 'all' selects every configuration that no other entry selects",
                   "[maxAttempts=1]"),
-    VERDICT_CELLS("metastable", "Configurations that must recover only with mitigation",
+    VERDICT_CELLS("metastable", "Configurations that are expected to stay overloaded until squall "
+                                "intervenes, for example by turning retries off, and then to "
+                                "recover",
                   "[rate=280/s maxAttempts=2]"),
     VERDICT_CELLS("unstable",
                   "Configurations that are overloaded even without the "
                   "triggering fault or load",
                   "all"),
-    VERDICT_CELLS("permanent", "Configurations that do not recover even with mitigation",
+    VERDICT_CELLS("permanent", "Configurations that are expected not to recover even after squall "
+                               "intervenes, for example by turning retries off",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
-                  "Configurations that recover only in part. The goodput of a degraded "
-                  "configuration stays between 50% and 100% of the goodput of a control run "
-                  "without the triggering fault or load",
+                  "Configurations that recover only in part. Such a configuration does not "
+                  "recover, but keeps at least half of its normal goodput. Normal goodput is "
+                  "measured in a control run, which omits the triggering fault or load spike",
                   "[replicas=3]"),
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
-     .description = "Percentage of seeds that must have an expected verdict. The required "
-                    "percentage of seeds applies to each configuration of a sweep separately. A "
-                    "configuration that is listed under several verdicts may have any of them",
+     .description = "Minimum percentage of a configuration's runs that must end with the expected "
+                    "verdict. Each configuration of a sweep must reach this percentage separately. "
+                    "A configuration that is listed under several verdicts may have any of them",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -151,26 +154,28 @@ static const struct schema_key expect_keys[] = {
     {.name = "cells",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Configurations in which the failure is expected. Each list entry is a piece "
-                    "of text that selects the sweep configurations whose label contains it. The "
-                    "other configurations must pass",
+     .description = "Configurations of a sweep in which the checks in 'violated' are expected to "
+                    "fail. An entry such as 'maxAttempts=1' selects every configuration whose "
+                    "label contains that text. The other configurations must pass",
      .example = "[maxAttempts=unlimited]"},
     {.name = "verdicts",
      .form = SCHEMA_OBJECT,
      .object = &verdicts_object,
      .description =
-         "Expected verdicts of the recovery test ('metastability'). A run whose verdict differs "
-         "from the expected one fails the check named 'verdict'. Configurations that are not "
-         "listed under any verdict must recover on their own (the verdict 'stable')",
+         "Expected verdicts of the recovery test, which checks whether the system recovers from a "
+         "temporary overload (see 'metastability'). A run whose verdict differs from the expected "
+         "one fails the check named 'verdict'. Configurations that are not listed under any "
+         "verdict must recover on their own (the verdict 'stable')",
      .example = "{metastable: [preset=naive], stable: all}"},
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description = "Explanations that the report shows next to the verdicts of the recovery test. "
-                    "Each entry maps an explanation to the configurations that it applies to, "
-                    "which are given by parts of their labels. The longest match wins. For a "
-                    "configuration without such an explanation, the report shows the built-in "
-                    "explanation of the configuration's retry preset",
+                    "Each entry has the form 'EXPLANATION: [TEXT, ...]', and applies to the "
+                    "configurations whose label contains one of the texts. If several entries "
+                    "apply, the one with the longest matching text is shown. For a configuration "
+                    "without such an explanation, the report shows the built-in explanation of the "
+                    "configuration's retry preset",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
@@ -225,9 +230,10 @@ static const struct schema_key probe_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "Duration of the mitigation. If the result is inconclusive, squall repeats "
-                    "the run with a mitigation 4 and then 16 times as long. A restart has no "
-                    "duration",
+     .description = "Duration of the mitigation. The mitigation may be too short to give a "
+                    "verdict, for example if a backlog is still draining when it ends. In that "
+                    "case, squall tries again with 4 times this duration, and then with 16 times. "
+                    "A restart has no duration",
      .example = "30s"},
 };
 static const struct schema_object probe_object = OBJECT_SHORT("probe", probe_keys, "kind");
@@ -257,10 +263,10 @@ static const struct schema_key metastability_keys[] = {
     {.name = "trigger",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Faults and loads that form the trigger, the temporary disturbance to recover "
-                    "from. Recovery is measured against a control run without the triggering "
-                    "faults and loads. Default: all faults, and all loads that start and end "
-                    "within the run",
+     .description = "Names of the faults and loads (streams of client requests) that temporarily "
+                    "disturb the system. Together they are called the trigger. Recovery is "
+                    "measured against a control run without the triggering faults and loads. "
+                    "Default: all faults, and all loads that start and end within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",
      .form = SCHEMA_EITHER,
@@ -276,8 +282,8 @@ static const struct schema_key metastability_keys[] = {
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
      .description =
-         "Goodput condition for recovery. For the recovery test, goodput counts only the "
-         "operations that succeed within one timeout",
+         "Goodput condition for recovery. Here, goodput counts only the operations that succeed "
+         "within the client's timeout, measured from their scheduled start",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,
@@ -297,18 +303,19 @@ static const struct schema_key metastability_keys[] = {
      .initial = "30s",
      .min = 1,
      .max = 365 * DAY,
-     .description = "Time limit for recovery after the trigger or mitigation. To detect a late "
-                    "recovery, squall doubles the length of a run that misses the time limit "
-                    "before counting that run as not recovered",
+     .description = "Time limit for recovery, measured from the end of the disturbance ('trigger') "
+                    "or of squall's intervention ('probe'). If a run misses the time limit, squall "
+                    "repeats it for twice as long to detect a late recovery. Only then can the run "
+                    "count as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,
      .object = &gate_object,
-     .description = "Sequential statistical test (Wald's SPRT) of the percentage of runs that do "
-                    "not recover. With 'gate', a configuration that is expected to recover passes "
-                    "or fails by the percentage of its runs that do not recover, not by any single "
-                    "run. The test runs more seeds until it reaches a decision or has used all of "
-                    "the scenario's seeds",
+     .description = "Tolerate a small percentage of runs that do not recover. Without 'gate', one "
+                    "such run fails a configuration that is expected to recover. With 'gate', a "
+                    "sequential statistical test (Wald's SPRT) decides whether the percentage of "
+                    "such runs is acceptable. The test runs more seeds until it reaches a decision "
+                    "or has used all of the scenario's seeds",
      .example = "{accept: 1%, reject: 10%, error: 1%}"},
 };
 const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);

@@ -76,8 +76,8 @@ static const struct schema_key watch_keys[] = {
     {.name = "progress",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "Percentage of the operations that open or poll a watch that also request a "
-                    "progress notification",
+     .description = "Probability that a watcher also requests a progress notification when it "
+                    "opens or polls a watch",
      .example = "100%"},
     {.name = "maxDistance",
      .type = SCHEMA_COUNT,
@@ -112,8 +112,8 @@ static const struct schema_key lock_keys[] = {
      .min = 1,
      .max = 10000,
      .description = "Number of clients that compete for the locks. 'recordCount' is the number of "
-                    "locks. Each arrival of the load is the next operation of one contender, so "
-                    "the rate must let each contender send several operations per 'ttl'",
+                    "locks. All contenders share the configured request rate. Set the rate high "
+                    "enough for each contender to send several operations within one 'ttl'",
      .example = "20"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -142,8 +142,8 @@ static const struct schema_key lock_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
      .description = "Send the lock's fencing token with each write to the protected resource. "
-                    "Without fencing, a holder that has paused violates the check 'lock' on any "
-                    "store",
+                    "Without fencing, a holder that pauses can still write after it has lost the "
+                    "lock. The check 'lock' then fails, even if the store is correct",
      .example = "false"},
 };
 const struct schema_object lock_object = OBJECT("lock", lock_keys);

@@ -40,9 +40,11 @@ static const struct schema_key event_keys[] = {
      .choices = event_choices + 1,
      .description =
          "Event on a node that triggers the fault, provided that the simulated system reports such "
-         "events. A node can become follower, candidate or leader, store its own or a received "
-         "snapshot, truncate its log, learn of a new cluster membership or commit index, apply a "
-         "log entry, or finish recovery after a start",
+         "events. The events 'follower', 'candidate' and 'leader' occur when the node takes that "
+         "role. With 'snapshot', the node stores a snapshot that it took or received. With "
+         "'truncate', the node truncates its log. With 'config', the node learns of a new cluster "
+         "membership. With 'commit', the node learns of a new commit index. With 'apply', the node "
+         "applies a log entry. With 'recovered', the node finishes recovery after a start",
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
@@ -52,8 +54,8 @@ static const struct schema_key event_keys[] = {
     {.name = "fsync",
      .type = SCHEMA_TEXT,
      .description = "Inject the fault when an fsync starts on a file whose name matches this "
-                    "pattern. The pattern supports * and ?. A disk fault (IOChaos) without a delay "
-                    "('after') affects the fsync call that triggered it",
+                    "pattern. The pattern supports * and ?. A disk fault (IOChaos) starts in time "
+                    "to affect that same fsync call, unless 'after' delays the fault",
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,

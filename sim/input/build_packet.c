@@ -10,9 +10,10 @@
     {                                                                                              \
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
         .description =                                                                             \
-            "Correlation between the random choices for consecutive messages on a link. As in "    \
-            "Linux netem, correlation makes affected messages come in bursts, and makes a fault "  \
-            "with a low percentage affect fewer messages than configured"                          \
+            "Correlation between the random choices for consecutive messages on a link. With "     \
+            "correlation, the affected messages come in bursts. As in Linux netem, there is a "    \
+            "side effect: a fault with a low percentage affects fewer messages than that "         \
+            "percentage"                                                                           \
     }
 
 static const struct schema_key reorder_keys[] = {
@@ -43,7 +44,8 @@ static const struct schema_key delay_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "0s",
      .max = HOUR,
-     .description = "Size of the random part of the added latency",
+     .description = "Scale of the random variation in the added latency. With the default "
+                    "distribution, the latency varies by up to this much in either direction",
      .example = "20ms"},
     {.name = "distribution",
      .type = SCHEMA_CHOICE,

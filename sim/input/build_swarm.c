@@ -55,8 +55,9 @@ static const struct schema_key swarm_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "100%",
      .description = "Maximum intensity of the random faults that 'swarm.faults' adds. Each seed "
-                    "picks an intensity for each fault, and the intensity scales the fault's "
-                    "frequency and its size (a percentage or a duration)",
+                    "picks a random intensity for each fault, up to this maximum. A lower "
+                    "intensity makes the fault rarer and milder, with less added delay or fewer "
+                    "affected messages",
      .example = "50%"},
     {.name = "between",
      .form = SCHEMA_LIST,

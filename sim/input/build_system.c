@@ -378,9 +378,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Select the nodes in these regions. If a network fault selects its nodes only "
-                    "by region and affects all nodes of that region, the fault also affects the "
-                    "clients in that region",
+     .description = "Select the nodes in these regions. A network fault on a whole region also "
+                    "affects the clients in that region. For this, the selector must set only "
+                    "'region', and the fault must affect all nodes of the region",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,

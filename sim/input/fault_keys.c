@@ -62,13 +62,15 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_SHARE,
      .description =
          "Number of nodes that the fault affects with 'mode: fixed', or percentage of the nodes "
-         "for the percentage modes. For an AppChaos fault, which sends a signal to the simulated "
-         "application, 'value' is the argument of the signal (default: 0)",
+         "with the modes 'fixed-percent' and 'random-max-percent'. An AppChaos fault, which sends "
+         "a command to the simulated application, uses 'value' differently: as the argument of "
+         "that command (default: 0)",
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
-     .description = "Number or percentage of nodes that an AppChaos fault affects. The fault's "
-                    "'mode' determines whether 'count' is a number or a percentage",
+     .description = "Number of nodes that receive the command of an AppChaos fault with 'mode: "
+                    "fixed'. With the modes 'fixed-percent' and 'random-max-percent', 'count' is a "
+                    "percentage of the nodes",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
@@ -123,10 +125,10 @@ static const struct schema_key fault_keys[] = {
      .description =
          "Moment from which the interval between repeated injections of a fault ('every') is "
          "measured. With 'start', the interval begins when the previous injection starts, and an "
-         "injection is skipped if the previous one is still active. A fixed interval defaults to "
-         "'start', as in Chaos Mesh schedules.\n      With 'end', the interval begins when the "
-         "previous injection ends. A random interval defaults to 'end', so it gives the time for "
-         "which the node stays healthy",
+         "injection is skipped if the previous one is still active. If 'every' is a fixed "
+         "duration, the default is 'start', as in Chaos Mesh schedules.\n      With 'end', the "
+         "interval begins when the previous injection ends. If 'every' is a random distribution, "
+         "the default is 'end', so 'every' is the healthy time between two injections",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
@@ -138,16 +140,17 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "every-io|every-state",
      .description =
-         "Systematic crash testing (action power-loss). Each run cuts the power after one I/O "
-         "operation, and successive seeds cover all I/O operations in the fault's time range "
-         "('between'). The report shows how many of the tested crash points the system survived.\n "
-         "     With 'every-io', 4 seeds test each crash point: one run loses the unsynced data, "
-         "one keeps it, and two keep only some of its sectors. Runs with different seeds differ "
-         "even before the crash.\n      With 'every-state', all seeds repeat the execution of seed "
-         "1, and each seed tests a different disk state after the crash. The tested states keep "
-         "all, none, exactly one, or all but one of the unsynced writes and directory changes. "
-         "Once all disk states are covered, further seeds do not crash, which shows that the "
-         "enumeration is complete",
+         "Systematic crash testing (action power-loss). Each run cuts the power once, right after "
+         "a chosen I/O operation (the crash point). Successive seeds move the crash point through "
+         "all I/O operations in the fault's time range ('between'). The report shows how many of "
+         "the tested crash points the system survived.\n      With 'every-io', 4 seeds test each "
+         "crash point: one run loses the unsynced data, one keeps it, and two keep only some of "
+         "its sectors. In this mode, each seed also has its own random execution before the "
+         "crash.\n      With 'every-state', all seeds repeat the execution of seed 1, and each "
+         "seed tests a different disk state after the crash. The disk states differ in which "
+         "unsynced writes and directory changes survive: all, none, exactly one, or all but one. "
+         "Once every disk state has been tested, the remaining seeds run without a crash. Such a "
+         "run shows that you used enough seeds",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -220,10 +223,12 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of disk calls that an IOChaos fault affects, or of memory "
-                    "allocations or system calls (actions malloc and stall). For the action "
-                    "'reset', the value is the percentage of connections that are closed as by a "
-                    "TCP reset, like the toxicity of Toxiproxy's reset_peer. Default: 100%",
+     .description = "Percentage of operations that the fault affects. An IOChaos fault affects "
+                    "this percentage of disk calls. Two other faults (actions malloc and stall) "
+                    "affect this percentage of memory allocations and of system calls, "
+                    "respectively. The action 'reset' closes this percentage of connections with a "
+                    "TCP reset, like the setting 'toxicity' of Toxiproxy's reset_peer. Default: "
+                    "100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
@@ -253,8 +258,9 @@ static const struct schema_key fault_keys[] = {
          "How the wall clock catches up after the clocks were stopped (actions suspend and stop). "
          "No timer runs while the clocks are stopped, and the wall clock is behind afterwards. "
          "With 'jump' (the default), the wall clock jumps to the correct time.\n      With 'slew', "
-         "the wall clock and the monotonic clock run 1/12 faster until the wall clock has caught "
-         "up, as with the time daemon chrony.\n      With 'none', the wall clock stays behind",
+         "the wall clock and the monotonic clock run about 8% (1/12) faster until the wall clock "
+         "has caught up, as with the time daemon chrony.\n      With 'none', the wall clock stays "
+         "behind",
      .example = "slew"},
     {.name = "drift",
      .type = SCHEMA_PPM,
@@ -298,15 +304,16 @@ static const struct schema_key fault_keys[] = {
     {.name = "loads",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
-     .description = "Affected loads (LoadChaos, ClientChaos). By default the fault affects all "
-                    "loads (streams of client operations), unless it is a ClientChaos fault that "
-                    "names node groups in 'groups'",
+     .description = "Affected loads (LoadChaos, ClientChaos). A load is a named stream of client "
+                    "requests. By default, the fault affects all loads. The exception is a "
+                    "ClientChaos fault that sets 'groups', which by default affects no load",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
      .description =
-         "Groups of nodes whose outgoing calls use the fault's client settings (ClientChaos)",
+         "Groups of nodes that switch to the settings in the fault's 'client' section when they "
+         "call other nodes (ClientChaos)",
      .example = "[web]"},
     {.name = "client",
      .form = SCHEMA_OBJECT,
@@ -316,8 +323,8 @@ static const struct schema_key fault_keys[] = {
      .example = "{retry: {preset: aws-standard}}"},
     {.name = "signal",
      .type = SCHEMA_NAME,
-     .description = "Name of the signal (a command that the model defines) to send to the affected "
-                    "nodes (AppChaos)",
+     .description = "Name of the command to send to the affected nodes (AppChaos). The simulated "
+                    "application defines its commands, which are not Unix signals",
      .example = "flush"},
 #define FAULT_KEY(field, key, ...) {.name = (key), __VA_ARGS__},
 #include "sim/spec/fault.def"

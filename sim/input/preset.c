@@ -74,8 +74,9 @@
         "retryCost: 14, timeoutCost: 14") "}"
 #define AWS_NUMBERS_2026                                                                           \
     "the initial backoff is 50ms, or 1s after a throttling error. A retry costs 14 tokens of the " \
-    "retry budget, or 5 after a throttling error. The client obeys a retry delay that the server " \
-    "requests in the header x-amz-retry-after, up to 5s longer than its own backoff" AWS_WAITING
+    "retry budget, or 5 after a throttling error. The server can request a retry delay in the "    \
+    "header x-amz-retry-after. The client then waits at least its own backoff, and at most 5s "    \
+    "longer than that backoff" AWS_WAITING
 #define AWS_PACING                                                                                 \
     ", rateLimiter: {type: adaptive, beta: 0.7, scaleConstant: 0.4, smoothing: 0.8, "              \
     "minRate: 0.5/s}"
@@ -161,11 +162,12 @@
     X("grpc-hedging",                                                                              \
       "a request without a response after hedgingDelay is sent again, and slow requests cost no "  \
       "tokens (proposal A6, hedgingPolicy)",                                                       \
-      "A gRPC client that sends another copy of an unanswered request every 500ms, up to 4 "       \
-      "attempts, within a retry budget (the example values of gRPC's retry specification). The "   \
-      "gRPC statuses UNAVAILABLE, INTERNAL and ABORTED do not end a call, so its other attempts "  \
-      "continue. The client obeys retry delays that the server requests, and resends a request "   \
-      "that the server did not process" GRPC_WAITING,                                              \
+      "A gRPC client that sends another copy of an unanswered request every 500ms. A call makes "  \
+      "at most 4 attempts, and a retry budget limits the copies. The numbers come from the "       \
+      "example in gRPC's retry specification. If one attempt fails with the status UNAVAILABLE, "  \
+      "INTERNAL or ABORTED, the call's other attempts continue. The client obeys retry delays "    \
+      "that the server requests, and resends a request that the server did not "                   \
+      "process" GRPC_WAITING,                                                                      \
       "{" GRPC_TIMES GRPC_NO_RETRIES GRPC_HEDGES "[" UNAVAILABLE ", EIO, abort]}}",                \
       "{" GRPC_NO_RETRIES GRPC_HEDGES "[" FAILURES "]}}", 0)                                       \
     X("aws-standard", AWS_RULE("14"),                                                              \
@@ -201,17 +203,18 @@
       "Envoy configured to retry 5xx responses (retry_on: 5xx). Unless retry_on is set, Envoy "    \
       "retries nothing. The other settings are Envoy's defaults: 1 retry, and a backoff between "  \
       "25ms and 250ms with full jitter (num_retries, base_interval and max_interval). Envoy's "    \
-      "circuit breaker limits on connections and requests are 1024 each (circuit_breaker.proto), " \
-      "and at most 3 retries may be in progress at once. The route timeout of 15s covers all "     \
-      "attempts. A slow attempt is retried only if a per-attempt timeout is set (Envoy's "         \
-      "per_try_timeout, squall's 'client.timeout')",                                               \
+      "circuit breaker allows 1024 connections, 1024 requests and 3 retries at a time "            \
+      "(circuit_breaker.proto). The route timeout of 15s covers all attempts. A slow attempt is "  \
+      "retried only if a per-attempt timeout is set (Envoy's per_try_timeout, squall's "           \
+      "'client.timeout')",                                                                         \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, NO_BUDGET) "}",                                       \
       "{" ENVOY(RETRY_ON_MOST, NO_BUDGET) "}", 0)                                                  \
     X("envoy-retry-budget",                                                                        \
       ENVOY_RULE                                                                                   \
       "20% of its in-flight requests, with a minimum of 3 (circuit_breaker.proto, retry_budget)",  \
-      "the same as preset.envoy, but a retry_budget (circuit_breaker.proto) of 20%, and at least " \
-      "3 retries, replaces max_retries",                                                           \
+      "The same as preset.envoy, except that a retry budget replaces the fixed limit max_retries " \
+      "(retry_budget in circuit_breaker.proto). The budget is 20% of the in-flight requests, but " \
+      "always allows 3 concurrent retries",                                                        \
       "{" ENVOY_TIMES ENVOY(RETRY_ON_SERVER, ENVOY_BUDGET) "}",                                    \
       "{" ENVOY(RETRY_ON_MOST, ENVOY_BUDGET) "}", 0)                                               \
     X("istio",                                                                                     \
@@ -221,10 +224,10 @@
       "request is retried twice, each time on another host, after the errors connect-failure, "    \
       "refused-stream, unavailable and cancelled. Istio uses Envoy's backoff, starting at 25ms, "  \
       "and does not limit concurrent retries (cluster_traffic_policy.go). squall's error "         \
-      "temporarily-unavailable represents the gRPC status UNAVAILABLE. The same error also "       \
-      "represents a connection that breaks during a request, although the real Istio does not "    \
-      "retry in that case. Istio has no timeout unless the VirtualService sets one, so the "       \
-      "preset's 5s deadline represents a deadline set by the application",                         \
+      "temporarily-unavailable represents the gRPC status UNAVAILABLE. squall also reports that "  \
+      "error when a connection breaks during a request. The preset therefore retries such a "      \
+      "request, although the real Istio does not. Istio has no timeout unless the VirtualService " \
+      "sets one, so the preset's 5s deadline represents a deadline set by the application",        \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
       "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \
@@ -250,10 +253,11 @@
       "20% of calls plus 10 per second (RetryBudget.scala)",                                       \
       "The default retry policy of clients of the RPC library Finagle (source: Retries.scala, "    \
       "RequeueFilter.scala and RetryBudget.scala). A request that was never sent, or that the "    \
-      "server rejected (a nack), is retried immediately. One call makes at most 20 retries, "      \
-      "which is 20% of the retry budget's reserve. The retry budget allows retries for 20% of "    \
-      "the calls in the last 10s, plus 10 retries per second. Finagle has no default timeout, so " \
-      "the preset's 5s deadline represents a deadline set by the application",                     \
+      "server rejected (a nack), is retried immediately. One call makes at most 20 retries. That " \
+      "is 20% of the 100 retries that the retry budget always allows in 10s. The retry budget "    \
+      "allows retries for 20% of the calls in the last 10s, plus 10 retries per second. Finagle "  \
+      "has no default timeout, so the preset's 5s deadline represents a deadline set by the "      \
+      "application",                                                                               \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
                               "retryOn: [connection-refused, overloaded], redirects: 3, " RATIO(   \
                                   "calls") "}}",                                                   \
@@ -271,18 +275,20 @@
       "attempts fail (HttpCircuitBreakerStrategyOptions)",                                         \
       "The policy of .NET's AddStandardResilienceHandler, which "                                  \
       "Microsoft.Extensions.Http.Resilience builds on the retry library Polly. The .NET handler "  \
-      "allows 1000 concurrent calls, 30s per call and 10s per attempt. The .NET handler retries "  \
-      "timeouts, 5xx, 408, 429 and refused connections 3 times, about 2s, 4s and 8s after the "    \
-      "first failure, and honors Retry-After. The circuit breaker opens for 5s when 10% of at "    \
-      "least 100 attempts in 30s fail. A blocked call is not retried",                             \
+      "allows 1000 concurrent calls, 30s per call and 10s per attempt. The handler retries "       \
+      "timeouts, refused connections and the HTTP statuses 5xx, 408 and 429. Its 3 retries come "  \
+      "about 2s, 4s and 8s after the first failure, unless the server sends Retry-After. The "     \
+      "circuit breaker opens for 5s when 10% of at least 100 attempts in 30s fail. A blocked "     \
+      "call is not retried",                                                                       \
       DOTNET, NULL, 0)                                                                             \
     X("hystrix",                                                                                   \
       "nothing is retried, and the circuit breaker opens for 5s when 50% of 20 calls fail "        \
       "(HystrixCommandProperties.java)",                                                           \
       "The defaults of Netflix's Hystrix library are a 1s timeout, no retries, 10 threads and no " \
       "queue (source: HystrixCommandProperties.java and HystrixThreadPoolProperties.java). The "   \
-      "circuit breaker opens for 5s when 50% of at least 20 calls in 10s fail. A call that is "    \
-      "rejected because all threads are busy does not count toward squall's circuit breaker",      \
+      "circuit breaker opens for 5s when 50% of at least 20 calls in 10s fail. A call is "         \
+      "rejected if all threads are busy. In squall, the circuit breaker does not count such a "    \
+      "rejection as a failure",                                                                    \
       HYSTRIX, NULL, 0)
 
 static const struct preset presets[] = {
