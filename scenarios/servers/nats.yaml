@@ -22,12 +22,20 @@ system:
             debug: true  # logs the changes of role
             jetstream { store_dir: data }
             cluster { name: squall, port: 6222, routes: [${{others "nats://{name}:6222"}}] }
-        command: [nats-server, --config, nats.conf]
+        command:
+          - sh
+          - -ec
+          - |
+            # NATS refuses a cluster of one server.
+            [ ${{size}} = 1 ] || exec nats-server --config nats.conf
+            echo single server
+            grep -v ^cluster nats.conf >/tmp/nats.conf
+            exec nats-server --config /tmp/nats.conf
         ready: {log: Server is ready}
         roles:  # in the stream's Raft group, whose name starts with S-
-          leader: ' - S-.*Switching to leader'
+          leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'
-          follower: [' - S-.*Switching to follower', Server is ready]
+          follower: [' - S-.*Switching to follower', Listening for route connections]
 
     - name: app
       model: process
@@ -42,7 +50,7 @@ system:
         copies: 6
         environment:
           SERVERS: ${{nodes nats "nats://{name}:4222"}}
-          REPLICAS: ${{size nats}}  # at most 5
+          REPLICAS: ${{size nats}}  # NATS keeps at most 5 copies
 
 # Without jitter, two servers can keep closing each other's routes as duplicates.
 network: {default: {latency: 500us, jitter: 200us}}

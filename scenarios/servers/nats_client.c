@@ -61,7 +61,8 @@ static natsStatus create_stream(jsCtx *js)
     config.Subjects = (const char *[]){"key.*"};
     config.SubjectsLen = 1;
     config.Storage = js_FileStorage;
-    config.Replicas = strtol(setting("REPLICAS"), NULL, 10);
+    const long replicas = strtol(setting("REPLICAS"), NULL, 10);
+    config.Replicas = replicas < 5 ? replicas : 5; /* JetStream's limit */
     return js_AddStream(NULL, js, &config, NULL, NULL);
 }
 
