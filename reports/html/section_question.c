@@ -60,7 +60,19 @@ static bool is_swept(const struct page *page, const char *key)
     return false;
 }
 
-/* "raft-sqlite (3 nodes)". A program is named by its command. */
+/* True if the name of this program says nothing about the system that it runs. */
+static bool is_interpreter(const char *program)
+{
+    static const char *const names[] = {"sh", "bash", "env", "python3", "java", "node", "ruby"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(names); i++) {
+        if (strcmp(program, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "raft-sqlite (3 nodes)". A program is named by its command, and a script by its group. */
 static const char *group_text(const struct page *page, const struct canonical *group)
 {
     const char *model = canonical_text(group, "model");
@@ -70,6 +82,9 @@ static const char *group_text(const struct page *page, const struct canonical *g
         const char *path = command->first != NULL ? command->first->text : command->text;
         const char *slash = path == NULL ? NULL : strrchr(path, '/');
         model = slash != NULL ? slash + 1 : path;
+        if (model != NULL && is_interpreter(model) && *canonical_text(group, "name") != '\0') {
+            model = canonical_text(group, "name");
+        }
     }
     if (model == NULL || *model == '\0' || *nodes == '\0' || is_swept(page, "nodes")) {
         return model == NULL ? "" : model;
