@@ -12,13 +12,25 @@ out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 passed=0
 failed=0
+
+# run_seeds SCENARIO FIRST: another build of a server, or another CPU, gives a seed another run. Further seeds are
+# therefore added while the expected failure has not occurred. The control must pass in all of them.
+run_seeds()
+{
+    for last in $(seq "$2" $(($2 + 9))); do
+        COLUMNS=1000 "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% \
+            --out "$out/$(basename "$1" .yaml)" >"$out/log" 2>&1 && return
+        grep -q 'expected failure.*seen in 0 of' "$out/log" || break
+    done
+    return 1
+}
+
 for scenario in "$@"; do
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
     started=$(date +%s)
-    if "$squall" run "$scenario" --allow-processes --seed "${seed:-1}" --recheck 0% --quiet \
-        --out "$out/$(basename "$scenario" .yaml)" >"$out/log" 2>&1; then
+    if run_seeds "$scenario" "${seed:-1}"; then
         passed=$((passed + 1))
-        echo "ok $scenario ($(($(date +%s) - started)) s)"
+        echo "ok $scenario (seeds ${seed:-1}..$last, $(($(date +%s) - started)) s)"
     elif grep -q 'requires: .* is not installed' "$out/log"; then
         echo "not run: $scenario: $(grep -o '[^ ]* is not installed' "$out/log" | head -n 1)"
     else

@@ -7,7 +7,7 @@ description: >
   JetStream acknowledges writes without a sync (nats-server issue 7564). One follower is down and
   misses some writes. The leader then crashes, the other follower loses power, and both followers
   restart. If that follower is only killed, its page cache keeps the writes.
-  Writes were lost in 6 of 10 runs, and in 0 of 10 control runs.
+  Writes are lost in about half of the runs, and in no control run.
 labels: {class: durability, tier: server}
 time: {limit: 42s}
 load:

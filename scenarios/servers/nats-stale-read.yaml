@@ -5,7 +5,7 @@ summary: A deposed JetStream leader serves stale reads
 description: >
   Are reads from a stream's leader linearizable? No. A partitioned leader serves reads from its own
   copy for several seconds after the other nodes have elected a new leader. A killed leader cannot.
-  Reads were stale in 6 of 8 runs, and in 0 of 8 control runs.
+  Reads are stale in most runs, and in no control run.
 labels: {class: consistency, tier: server}
 time: {limit: 56s}
 load:

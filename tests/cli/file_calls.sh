@@ -4,7 +4,7 @@
 #   call        Linux    plugin   program  reason
 #   no-parent   ENOENT   succeeds ENOENT   a plugin's missing directories are created on demand
 #   host-file   succeeds ENOENT   succeeds a program loads its libraries and scripts from the host
-#   proc        succeeds ENOENT   ENOENT   /proc differs between runs
+#   proc        succeeds ENOENT   succeeds /proc is simulated only for programs
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -30,6 +30,6 @@ mkdir native
 expect 0 '^34 calls, differences:\.$' -- env -C native ../calls
 expect 1 '34 calls, differences: no-parent=0 host-file=-2 proc=-2\.' -- \
     run_calls '{model: ./calls.so, nodes: 1}'
-expect 1 '34 calls, differences: proc=-2\.' -- \
+expect 1 '34 calls, differences:\.' -- \
     run_calls '{model: process, nodes: 1, options: {protocol: none, command: [./calls]}}'
 finish
