@@ -116,6 +116,10 @@ def psutil():
 
 def interfaces():
     assert socket.if_nameindex() == [(1, 'lo'), (2, 'eth0')]
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW) as route:  # two RTM_GETLINK dumps in one datagram
+        route.send(b''.join(struct.pack('IHHII16x', 32, 18, 0x301, number, 0) for number in (1111, 2222)))
+        responses = route.recv(65536)
+        assert struct.pack('I', 1111) in responses and struct.pack('I', 2222) in responses
     assert socket.if_nametoindex('eth0') == 2 and socket.if_indextoname(1) == 'lo'
     with socket.socket() as probe:
         address = fcntl.ioctl(probe, 0x8915, struct.pack('40s', b'eth0'))[20:24]  # SIOCGIFADDR

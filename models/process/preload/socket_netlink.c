@@ -192,11 +192,16 @@ static long shutdown_netlink(struct shm_socket *socket, int how)
 static long send_netlink(struct shm_socket *socket, const struct socket_call *call)
 {
     struct nlmsghdr request;
-    uint8_t family = AF_UNSPEC;
-    if (fd_io_gather(&call->io, 0, &request, sizeof(request)) == sizeof(request)) {
+    for (size_t at = 0; at + sizeof(request) <= call->io.size;
+         at += NLMSG_ALIGN((size_t)request.nlmsg_len)) {
+        uint8_t family = AF_UNSPEC;
+        fd_io_gather(&call->io, at, &request, sizeof(request));
+        if (request.nlmsg_len < sizeof(request) || request.nlmsg_len > call->io.size - at) {
+            break; /* Linux ignores the rest too */
+        }
         struct response response = {
             .header = {.nlmsg_seq = request.nlmsg_seq, .nlmsg_pid = socket_index(socket)}};
-        fd_io_gather(&call->io, sizeof(request), &family, sizeof(family));
+        fd_io_gather(&call->io, at + sizeof(request), &family, sizeof(family));
         respond(&response, &request, family);
         shm_put(shm, socket_index(socket), response.data, (uint32_t)response.size);
     }
