@@ -131,9 +131,13 @@ static bool lacks_second_path(long number, const long *arg)
 static bool renames_onto_parent(long number, const long *arg)
 {
     const bool is_plain = number == SYS_rename;
-    return (is_plain || number == SYS_renameat || number == SYS_renameat2) &&
-           strchr((const char *)arg[is_plain ? 0 : 1], '/') != NULL &&
-           strcmp((const char *)arg[is_plain ? 1 : 3], "d/") == 0;
+    if (!is_plain && number != SYS_renameat && number != SYS_renameat2) {
+        return false;
+    }
+    const char *slash = strrchr((const char *)arg[is_plain ? 0 : 1], '/');
+    const bool is_in_subdirectory = !is_plain && arg[0] != AT_FDCWD;
+    return slash != NULL && (strcmp((const char *)arg[is_plain ? 1 : 3], "d/") == 0 ||
+                             (is_in_subdirectory && slash[1] == '\0'));
 }
 
 static const char *file_exclusion_of(long number, const long *arg)
