@@ -107,7 +107,6 @@ extra_first()
     counted 'planted bugs are found' tests/bugs/bugs.sh $squall
     counted 'no check passes a broken store' $make_quiet WERROR=1 matrix
     counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
-    counted 'real servers fail and pass as expected' tests/servers.sh $squall
     counted 'golden digests in the other builds' tests/golden/golden.sh check \
         build/clang/release/squall build/plain/squall build/debug/squall
 }
@@ -116,6 +115,7 @@ extra_second()
 {
     counted 'every cell of the shipped sweeps replays' tests/replays.py $squall
     counted 'every key takes effect or is reported' tests/keys/keys.py $squall
+    counted 'real servers fail and pass as expected' tests/servers.sh $squall
     counted 'installed, packed and removed' tests/package.sh $squall
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
     counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light

@@ -82,7 +82,7 @@ def has_sweep(scenario: Path) -> bool:
 
 
 def shipped_sweeps() -> list[Path]:
-    """tests/soak.sh covers the servers, the tier `soak` and downtime-by-replica-count, which is slow even when shortened."""
+    """tests/soak.sh covers the slow ones: the servers, the tier `soak` and downtime-by-replica-count."""
     scenarios = sorted(ROOT.glob("scenarios/*/*.yaml")) + sorted(ROOT.glob("tests/released/*.yaml"))
     scenarios = [path for path in scenarios if not path.is_symlink() and path.parent.name != "servers"]
     return [path for path in scenarios

@@ -717,7 +717,6 @@ exceptions:
   - keys: "baseline.*"
     reason: They apply only with --baseline, which is no key.
   - keys: "model.process.requires"
-    kinds: anywhere
     reason: It only refuses a scenario whose programs are missing, as tests/cli/requires.sh tests.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.

@@ -41,6 +41,7 @@ int main(int count, char **arguments)
     const int log = open("log", O_RDWR | O_CREAT | O_APPEND, 0644);
     const char *extra = count > 1 ? arguments[1] : getenv("EXTRA");
     size_t stored = extra == NULL ? 0 : strlen(extra);
+    stored += (size_t)sysconf(_SC_NPROCESSORS_ONLN) - 1;
     for (ssize_t got = 0; (got = read(log, line, sizeof(line))) > 0;) {
         stored += (size_t)got;
     }

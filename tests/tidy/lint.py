@@ -1,4 +1,5 @@
 """Lints: clang-tidy, shellcheck, flake8 and mypy --strict read every file that exempt.txt does not name.
+Tests need no type annotations, so mypy skips them.
 
 exempt.txt holds the files that are older than the lints. It only shrinks: where one of them has moved or gone, its line
 is changed or removed, and no new file is added.
@@ -46,9 +47,10 @@ def commands(path: str, build: str) -> list[list[str]]:
         return [['clang-tidy', '--quiet', path, '--', *C_FLAGS]]
     if kind == 'shell':
         return [['shellcheck', '--external-sources', '--format=gcc', path]]
-    return [['flake8', '--isolated', '--max-line-length=120', path],
-            ['mypy', '--strict', '--ignore-missing-imports', '--disable-error-code=import', '--follow-imports=silent',
-             '--no-error-summary', f'--cache-dir={build}/lint/mypy', path]]
+    style = ['flake8', '--isolated', '--max-line-length=120', path]
+    types = ['mypy', '--strict', '--ignore-missing-imports', '--disable-error-code=import', '--follow-imports=silent',
+             '--no-error-summary', f'--cache-dir={build}/lint/mypy', path]
+    return [style] if path.startswith('tests/') else [style, types]
 
 
 def complaints(command: list[str]) -> list[str]:

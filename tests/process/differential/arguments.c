@@ -263,7 +263,7 @@ static void show_message(const struct msghdr *header, size_t size)
     const struct cmsghdr *control = CMSG_FIRSTHDR(header);
     if (control != NULL && control->cmsg_type == SCM_CREDENTIALS) {
         printf(" credentials:%zu", control->cmsg_len);
-    } else if (header->msg_controllen >= CMSG_LEN(sizeof(int))) {
+    } else if (control != NULL && header->msg_controllen >= CMSG_LEN(sizeof(int))) {
         int file = -1;
         memcpy(&file, (const char *)header->msg_control + CMSG_LEN(0), sizeof(file));
         printf(" rights:%d", file);
