@@ -150,9 +150,10 @@ static const struct yaml_node *set_in_option(const struct setting *setting,
                 setting->path);
         return NULL;
     }
-    map = yaml_with(setting->arena, map, key_node(setting, entry),
-                    yaml_is_removal(setting->value) ? NULL : setting->value);
-    return yaml_with(setting->arena, options, key_node(setting, name), map);
+    const struct yaml_node *value =
+        yaml_with(setting->arena, map, key_node(setting, entry),
+                  yaml_is_removal(setting->value) ? NULL : setting->value);
+    return yaml_with(setting->arena, options, key_node(setting, name), value);
 }
 
 /* Below a map: the next part is one of its names. */

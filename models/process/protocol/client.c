@@ -285,6 +285,7 @@ static void read_line(struct process *process, struct copy *copy)
 /* Copies take turns, so that every driver has a share of the operations. */
 static struct copy *choose_copy(struct client *client, const struct client_request *request)
 {
+    SHM_ASSERT(client->copy_count > 0);
     const uint64_t pin = request->pin != 0        ? request->pin
                          : client->needs_sessions ? request->session
                                                   : 0;

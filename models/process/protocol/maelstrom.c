@@ -583,6 +583,7 @@ static void hear_answer(struct process *process, const char *body)
 static void hear_client(struct process *process, const char *line, size_t size)
 {
     struct sq_env *env = process->env;
+    SHM_ASSERT(env->group_size > 0);
     const uint64_t client = json_number(json_find(line, "dest") + 2);
     const uint32_t place = (uint32_t)((client - 1) % env->group_size);
     if (client == own_client(env)) {
