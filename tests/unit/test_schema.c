@@ -436,7 +436,7 @@ TEST(schema, explain_shows_keys_subtrees_and_models)
     check_explained("load.rate", "constant-arrival-rate");
     check_explained("faults", "faults[].kind: one of NodeChaos, NetworkChaos");
     check_explained("faults[0].at", "a single injection");
-    check_explained("faults.stall.delay.jitter", "random part");
+    check_explained("faults.stall.delay.jitter", "random variation");
     check_explained("client.retry.preset", "aws-standard, aws-standard-2026");
     check_explained("client.circuitBreaker", "client.circuitBreaker.slidingWindowSize");
     check_explained("system.nodes", "range: 1 to 16384");
