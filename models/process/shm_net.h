@@ -147,6 +147,7 @@ struct shm_socket {
     uint32_t backlog_last;
     uint32_t backlog_count;
     uint32_t backlog_max; /* the queue holds one more than this, as in Linux */
+    uint32_t messages;    /* calls of shm_put whose data is unread, for compute_requests */
     uint64_t inode;
     struct shm_queue queue;
     union {

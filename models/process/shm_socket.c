@@ -146,7 +146,7 @@ void shm_socket_free(struct shm *shm, uint32_t index)
     shm->net.socket_free = index;
 }
 
-void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
+void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t size)
 {
     SHM_ASSERT(index < SHM_SOCKETS);
     struct shm_socket *socket = &shm->net.socket[index];
@@ -160,6 +160,12 @@ void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
         done += count;
     }
     shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
+}
+
+void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)
+{
+    shm_put_part(shm, index, data, size);
+    shm->net.socket[index].messages++;
 }
 
 void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index)

@@ -52,8 +52,10 @@ static inline bool shm_is_loopback(uint32_t address)
 uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type);
 /* Frees a socket and its unread data. */
 void shm_socket_free(struct shm *shm, uint32_t index);
-/* Appends received data to a socket, and notifies its readers. */
+/* Appends a received message to a socket, and notifies its readers. */
 void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size);
+/* The same for a part of a message, which does not count as a request of its own. */
+void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t size);
 /* Appends a socket to the accept queue of a listener, and notifies that. */
 void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index);
 /* Removes the first socket of the accept queue; 0: it is empty. */

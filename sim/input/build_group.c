@@ -194,6 +194,40 @@ static void check_size(struct build *build, struct view view, const struct spec_
     }
 }
 
+/* A program with CPU costs of its own (models/process/compute.def) pays none per event of its node,
+ * so its input waits in its sockets and not in the node's inbox. */
+static void apply_program_costs(struct build *build, struct view view, struct spec_group *group)
+{
+    static const char *const replaced[] = {"perMessage", "perByte", "perTimer"};
+    const struct view cpu = view_at(view_at(view, "host"), "cpu");
+    struct spec_host *host = &group->host;
+    bool has_costs = false;
+    uint32_t cpus = 1;
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        const char *name = group->model->options[i].name;
+        const int64_t value = group->options[i].number;
+        has_costs = has_costs || (strncmp(name, "cpuPer", strlen("cpuPer")) == 0 && value > 0);
+        cpus = strcmp(name, "cpus") == 0 ? (uint32_t)value : cpus;
+    }
+    if (!has_costs) {
+        return;
+    }
+    for (uint32_t i = 0; i < ARRAY_COUNT(replaced); i++) {
+        const struct schema_key *key = schema_key_of(cpu.object, replaced[i]);
+        const int64_t value = view_number(cpu, replaced[i], 0);
+        int64_t initial = 0;
+        if (value != 0 && schema_read(key, key->initial, &initial, NULL) && value != initial) {
+            const struct yaml_node *node = view_node(cpu, replaced[i]);
+            diag_warn(build->diag, node->place, node->width,
+                      "'%s' has no effect on a program that has CPU costs of its own, such as "
+                      "'cpuPerRequest'; remove it",
+                      replaced[i]);
+        }
+    }
+    host->per_message_ns = host->per_byte_ps = host->per_timer_ns = 0;
+    host->cores = cpus > host->cores ? cpus : host->cores;
+}
+
 /* `view` is the system or one of its groups; both have these keys. */
 static void build_group(struct build *build, struct view view, const char *name,
                         struct spec_group *group)
@@ -225,6 +259,9 @@ static void build_group(struct build *build, struct view view, const char *name,
         check_size(build, view, group);
         check_calls(build, view, group->model);
         read_options(build, view, group);
+        if (build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
+            apply_program_costs(build, view, group);
+        }
     }
 }
 

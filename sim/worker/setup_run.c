@@ -51,8 +51,9 @@ static struct sq_value *options_for_setup(const struct spec_group *group, struct
     struct sq_value *values =
         arena_memdup(arena, group->options, model->option_count * sizeof(*values));
     for (uint32_t i = 0; i < model->option_count; i++) {
+        const bool is_cost = strncmp(model->options[i].name, "cpuPer", strlen("cpuPer")) == 0;
         for (uint32_t k = 0; k < ARRAY_COUNT(unused); k++) {
-            if (strcmp(model->options[i].name, unused[k]) == 0) {
+            if (is_cost || strcmp(model->options[i].name, unused[k]) == 0) {
                 values[i] = (struct sq_value){0, ""};
             }
         }

@@ -119,7 +119,9 @@ static long read_console(struct shm_description *description, const struct fd_io
             return error;
         }
     }
-    return (long)queue_read(queue, (struct queue_span){io, 0, io->size});
+    const size_t got = queue_read(queue, (struct queue_span){io, 0, io->size});
+    compute_requests(socket, got);
+    return (long)got;
 }
 
 static uint32_t poll_console(struct shm_description *description)

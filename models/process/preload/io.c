@@ -99,7 +99,7 @@ static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
     if (error != 0 || (is_vector && io.size == 0)) {
         return error;
     }
-    return is_write ? ops->write(description, &io) : ops->read(description, &io);
+    return compute_transfer(is_write ? ops->write(description, &io) : ops->read(description, &io));
 }
 
 static long transfer(struct fd_io io, bool is_write)

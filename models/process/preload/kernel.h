@@ -115,6 +115,19 @@ void scheduler_leave(bool to_squall);
 /* The same for one thread. `sibling` is another thread of its process. */
 _Noreturn void scheduler_leave_thread(uint32_t sibling);
 
+/* ----------------------------------------------------------------------------------- compute.c */
+
+/* Runtimes read the clock in tight loops, and on Linux that is no system call. */
+static inline bool is_clock_call(void)
+{
+    return shm->call == SYS_clock_gettime || shm->call == SYS_gettimeofday || shm->call == SYS_time;
+}
+
+/* Charges the call itself, and returns the thread's costs since its previous call. */
+int64_t compute_end_call(void);
+/* Waits until the simulated CPU has spent the thread's costs, unless they are still small. */
+void compute_pay(void);
+
 /* ------------------------------------------------------------------------ signal.c and frame.c */
 
 /* True if a handler must run, or the process must end, before the thread continues. */

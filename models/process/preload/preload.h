@@ -134,6 +134,15 @@ long outbox_refuse(enum shm_refusal reason, const char *argument, int error);
  * with a host error before it looks at anything else that the program did. */
 long host_checked(long result);
 
+/* ----------------------------------------------------------------------------------- CPU costs */
+
+/* These charge the calling thread (shm_compute.h), and do nothing if the program has no costs. */
+void compute_add(enum shm_cost cost, uint32_t count);
+/* For the bytes of a read or write. Returns `result`, which may be an error. */
+long compute_transfer(long result);
+/* For the requests in the `size` bytes that it has just removed from the socket's queue. */
+void compute_requests(struct shm_socket *socket, size_t size);
+
 /* ----------------------------------------------------------------- processes, signals and time */
 
 /* The index of the calling process, below SHM_PROCESSES. A later process may reuse it. */

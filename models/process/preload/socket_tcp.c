@@ -362,6 +362,7 @@ static long send_tcp(struct shm_socket *socket, const struct socket_call *call)
         }
         done += call->io.size > 0 ? send_part(socket, &call->io, done) : 0;
     } while (done < call->io.size);
+    compute_add(COST_SEND, done > 0 ? 1 : 0);
     return (long)done;
 }
 
@@ -375,6 +376,7 @@ static size_t take(struct shm_socket *socket, const struct socket_call *call, si
     }
     const size_t got =
         queue_read(&socket->queue, (struct queue_span){io, done, call->io.size - done});
+    compute_requests(socket, socket->tcp.is_accepted ? got : 0);
     socket->tcp.taken += (uint32_t)got;
     if (socket->tcp.taken >= TAKEN_MIN) {
         const struct shm_record record = {.kind = RECORD_TAKEN, .word = socket->tcp.taken};

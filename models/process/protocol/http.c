@@ -146,7 +146,7 @@ static struct http_link *take_link(struct process *process, struct http_client *
 static void put(const struct http_link *link, const char *data, size_t size)
 {
     if (is_open(link)) {
-        shm_put(link->process->shm, link->connection.socket, data, (uint32_t)size);
+        shm_put_part(link->process->shm, link->connection.socket, data, (uint32_t)size);
     }
 }
 
@@ -177,7 +177,7 @@ enum sq_status http_post(struct process *process, struct http_client *client,
     const int size = snprintf(head, sizeof(head),
                               "POST %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n", path, framing);
     SHM_ASSERT((size_t)size < sizeof(head));
-    put(link, head, (size_t)size);
+    shm_put(process->shm, link->connection.socket, head, (uint32_t)size);
     if (call->is_stream) {
         http_continue(call, body->data, body->size);
     } else {

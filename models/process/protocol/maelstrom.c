@@ -74,7 +74,7 @@ static void write_line(struct process *process, const char *line, size_t size)
                                  (int)(size < 100 ? size : 100), line);
         return;
     }
-    shm_put(process->shm, CONSOLE, line, (uint32_t)size);
+    shm_put_part(process->shm, CONSOLE, line, (uint32_t)size);
     shm_put(process->shm, CONSOLE, "\n", 1);
 }
 
