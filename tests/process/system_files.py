@@ -91,8 +91,10 @@ def proc():
 def psutil():
     import psutil
     file = open('data', 'w')
+    time.sleep(0.5)
     child = psutil.Process(start_child())
     own = psutil.Process()
+    assert 0.49 < child.create_time() - own.create_time() < 0.52 and abs(time.time() - child.create_time()) < 1
     assert psutil.pids() == [own.pid, child.pid] and own.children() == [child]
     assert (own.status(), child.status(), child.ppid()) == ('running', 'sleeping', own.pid)
     assert child.name().startswith('python3') and child.cmdline()[-1] == 'psutil'
