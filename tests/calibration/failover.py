@@ -1,0 +1,222 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the time without service of real and simulated etcd and Redis Sentinel clusters after a
+kill, a pause and a partition of the leader. The data and the programs are in failover/.
+
+    failover.py calibrate         measures network and disk latency without faults (host.yaml)
+    failover.py predict SQUALL    simulates each case (predicted.csv); commit it before measuring
+    failover.py measure           runs each case on real clusters (measured.csv)
+    failover.py check SQUALL      tests that each simulated median lies between the real 5th and
+                                  95th percentile. The last line is `N passed, N failed`.
+
+`calibrate` and `measure` need root.
+"""
+import collections
+import concurrent.futures
+import csv
+import itertools
+import math
+import os
+import random
+import re
+import shutil
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+
+sys.dont_write_bytecode = True
+from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa: E402
+
+DATA = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'failover')
+DISK = '/var/tmp'
+TRIALS = 20
+QUICK_SEEDS = 5
+PARALLEL_CLUSTERS = 4
+FAULT_BETWEEN_S = (2, 4)  # the range covers the longest periodic timer, Sentinel's 2 s hello
+OBSERVED_S = 16  # a Sentinel election without a winner is repeated after 10 s
+PROGRAMS = {'etcd': 'etcd', 'redis': 'redis-server'}
+FAULT_KINDS = {'kill': 'NodeChaos', 'pause': 'NodeChaos', 'partition': 'NetworkChaos'}
+CASES = list(itertools.product(PROGRAMS, FAULT_KINDS))
+READY = {'etcd': 'ready to serve client requests', 'redis': 'Ready to accept',
+         'sentinel': r'\+sentinel ', 'app': 'write ok'}
+
+
+def time_without_service(log):
+    """Returns the longest time between two successful writes in the output of writer.py, in
+    seconds. It is infinite if the last write failed."""
+    writes = re.findall(r'write (ok|failed) ([0-9.]+)\n', log)
+    successes = [float(at) for outcome, at in writes if outcome == 'ok']
+    if len(successes) < 2:
+        raise ValueError(f'the client wrote nothing:\n{log[-2000:]}')
+    if writes[-1][0] != 'ok':
+        return math.inf
+    return max(later - earlier for earlier, later in zip(successes, successes[1:]))
+
+
+def save(name, comment, rows):
+    with open(os.path.join(DATA, name), 'w', encoding='ascii') as file:
+        file.write(f'# {comment}\nsystem,fault,seconds_without_service\n')
+        file.writelines(f'{system},{fault},{seconds:.3f}\n' for system, fault, seconds in sorted(rows))
+
+
+def load(name):
+    times = collections.defaultdict(list)
+    with open(os.path.join(DATA, name), encoding='ascii') as file:
+        for row in csv.DictReader(line for line in file if not line.startswith('#')):
+            times[row['system'], row['fault']].append(float(row['seconds_without_service']))
+    return times
+
+
+def versions():
+    outputs = [subprocess.check_output([program, '--version'], text=True) for program in PROGRAMS.values()]
+    return 'etcd {}, Redis {}'.format(*(re.search(r'\d+\.\d+\.\d+', text)[0] for text in outputs))
+
+
+# ---------------------------------------------------------------------------------------- simulated
+
+def simulate(squall, system, fault, seed, observed_s):
+    seed += 1000 * CASES.index((system, fault))  # the cases are independent samples
+    at_ms = round(1000 * random.Random(seed).uniform(*FAULT_BETWEEN_S))
+    settings = [f'faults.fault.kind={FAULT_KINDS[fault]}', f'faults.fault.action={fault}',
+                f'faults.fault.at={at_ms}ms', f'time.limit={at_ms + round(1000 * observed_s)}ms']
+    with tempfile.TemporaryDirectory() as directory:
+        command = [squall, 'replay', os.path.join(DATA, f'{system}.yaml'), '--allow-processes',
+                   f'--seed={seed}', f'--out={directory}', '--program-log=app-1']
+        command += [f'--set={setting}' for setting in settings]
+        return time_without_service(subprocess.check_output(command, text=True))
+
+
+def predict(squall):
+    rows = [(*case, simulate(squall, *case, seed, OBSERVED_S))
+            for case in CASES for seed in range(1, TRIALS + 1)]
+    save('predicted.csv', f'Simulated by `failover.py predict`: {versions()}.', rows)
+    return 0
+
+
+def compare(squall, case, real):
+    """The median of a few seeds can miss by chance. All seeds then decide."""
+    bounds = statistics.quantiles(real, n=20, method='inclusive')
+    low, high = bounds[0], bounds[-1]
+    times = []
+    for count in (QUICK_SEEDS, TRIALS):
+        times += [simulate(squall, *case, seed, high + 0.2) for seed in range(len(times) + 1, count + 1)]
+        median = statistics.median(times)
+        if low <= median <= high:
+            break
+    verdict = 'ok  ' if low <= median <= high else 'FAIL'
+    return (f'{verdict} {", ".join(case)}: the median of {len(times)} simulated runs is {median:.2f} s; '
+            f'the real 5th to 95th percentile is {low:.2f} to {high:.2f} s')
+
+
+def check(squall):
+    real = load('measured.csv')
+    assert all(len(real[case]) == TRIALS for case in CASES)
+    for program in PROGRAMS.values():
+        if shutil.which(program) is None:
+            print(f'not run: {program} is not installed')
+    cases = [case for case in CASES if shutil.which(PROGRAMS[case[0]])]
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        lines = list(pool.map(lambda case: compare(squall, case, real[case]), cases))
+    passed = sum(line.startswith('ok') for line in lines)
+    print(*lines, f'{passed} passed, {len(lines) - passed} failed', sep='\n')
+    return 0 if lines and passed == len(lines) else 1
+
+
+# --------------------------------------------------------------------------------------------- real
+
+def quantiles_us(action):
+    """Times an action at the client's pace, and returns a distribution in scenario syntax."""
+    times = []
+    for _ in range(500):
+        time.sleep(0.02)
+        start = time.monotonic()
+        action()
+        times.append(round((time.monotonic() - start) * 1e6))
+    return f'median: {statistics.median_low(times)}us, p99: {statistics.quantiles(times, n=100)[-1]:.0f}us'
+
+
+def calibrate():
+    def echo(connection):
+        with connection:
+            while data := connection.recv(100):
+                connection.sendall(data)
+
+    with Cluster(['client', 'server'], DISK) as cluster:
+        with cluster.inside('server'):
+            listener = socket.create_server(('', 7))
+        with cluster.inside('client'):
+            client = socket.create_connection((cluster.address('server'), 7))
+        with listener, client:
+            threading.Thread(target=echo, args=(listener.accept()[0],)).start()
+            round_trip = quantiles_us(lambda: (client.sendall(bytes(100)), client.recv(100)))
+        with open(f'{cluster.directory("server")}/wal', 'wb', buffering=0) as file:
+            os.posix_fallocate(file.fileno(), 0, 1 << 20)  # as etcd does
+            fsync = quantiles_us(lambda: (file.write(bytes(100)), os.fdatasync(file.fileno())))
+    with open(os.path.join(DATA, 'host.yaml'), 'w', encoding='ascii') as file:
+        file.write('# Measured without faults by `failover.py calibrate`.\n'
+                   'squall: 2\nname: failover\ntime: {warmup: 0s, limit: 20s}\n'
+                   f'network: {{default: {{latency: {{{round_trip}, roundTrip: true}}}}}}\n'
+                   f'disk: {{default: {{fsync: {{{fsync}}}}}}}\n')
+    return 0
+
+
+def find_leader(cluster):
+    if 'redis-1' in cluster.nodes:
+        return 'redis-1'
+    return max((int(term), node) for node in cluster.nodes
+               for term in re.findall(r'became leader at term (\d+)', cluster.log(node)))[1]
+
+
+def run_trial(system, fault):
+    groups = ['etcd'] if system == 'etcd' else ['redis', 'sentinel']
+    servers = [f'{group}-{number}' for group in groups for number in (1, 2, 3)]
+    with Cluster([*servers, 'app-1'], DISK) as cluster:
+        for node in servers:
+            cluster.start(node, [f'{DATA}/node.sh', node])
+            if node == 'redis-1':  # a replica that finds no primary retries only after 1 s
+                cluster.wait_for_log(node, READY['redis'])
+        cluster.start('app-1', ['/usr/bin/python3', '-IS', f'{DATA}/writer.py', system])
+        for node in cluster.nodes:
+            cluster.wait_for_log(node, READY[node.partition('-')[0]])
+        time.sleep(random.uniform(*FAULT_BETWEEN_S))
+        leader = find_leader(cluster)
+        if fault == 'partition':
+            cluster.partition([leader])
+        else:
+            getattr(cluster, fault)(leader)
+        time.sleep(OBSERVED_S)
+        seconds = time_without_service(cluster.log('app-1'))
+    print(f'{system}, {fault}: {seconds:.3f} s', flush=True)
+    return system, fault, seconds
+
+
+def measure():
+    pool = concurrent.futures.ThreadPoolExecutor(PARALLEL_CLUSTERS)
+    try:
+        rows = list(pool.map(lambda case: run_trial(*case), CASES * TRIALS))
+    finally:
+        pool.shutdown(cancel_futures=True)
+    host = f'Linux {os.uname().release.split("-")[0]}, {os.cpu_count()} cores'
+    save('measured.csv', f'Measured by `failover.py measure`: {versions()}, {host}, '
+         f'load average {os.getloadavg()[1]:.0f}, real-time priority.', rows)
+    return 0
+
+
+def main():
+    match sys.argv[1:]:
+        case ['predict' | 'check' as command, squall]:
+            return {'predict': predict, 'check': check}[command](os.path.abspath(squall))
+        case ['calibrate' | 'measure' as command] if os.geteuid() == 0:
+            clean_up_on_sigterm()
+            use_real_time_priority()
+            return {'calibrate': calibrate, 'measure': measure}[command]()
+    print(__doc__, file=sys.stderr)
+    return 2
+
+
+if __name__ == '__main__':
+    sys.exit(main())
