@@ -655,7 +655,7 @@ static void explain(struct text *out, const struct run_spec *spec, const struct 
     }
     text_printf(out,
                 "for %s after the trigger, goodput was %.1f%% of the goodput without the trigger. "
-                "The load's clients made %.1f attempts per request",
+                "Clients sent each request %.1f times on average",
                 units_format_duration(arm->looked_ns, time, sizeof(time)),
                 100 * metastability_ratio(arm), metastability_amplification(arm));
     if (result->metastability != METASTABILITY_DEGRADED) {

@@ -367,9 +367,9 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     power->discarded += effect->power.discarded;
     if (power->counted > 0) {
         row->effect = arena_printf(
-            arena, "%s. %lld of %lld %s found unsynced data, and %lld discarded some of it",
+            arena, "%s. Unsynced data existed at %lld of %lld %s, and %lld discarded some of it",
             row->effect, (long long)power->unsynced, (long long)power->counted,
-            power->counted == 1 ? "injection" : "injections", (long long)power->discarded);
+            power->counted == 1 ? "power loss" : "power losses", (long long)power->discarded);
     }
 }
 

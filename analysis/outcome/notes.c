@@ -22,7 +22,7 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
             ? ""
             : arena_printf(arena, " in %lld of %lld runs", (long long)values[5].integer,
                            (long long)judging->outcome->cells[cell].runs);
-    const char *text = arena_printf(arena, "%s: %s, %lld %s%s", values[3].text, values[7].text,
+    const char *text = arena_printf(arena, "%s: %s (%lld %s%s)", values[3].text, values[7].text,
                                     count, count == 1 ? "time" : "times", runs);
     for (uint32_t kind = 0; kind < SPEC_UNMET_KIND_COUNT; kind++) {
         if (strcmp(word, spec_unmet_word((enum spec_unmet_kind)kind)) != 0) {

@@ -222,7 +222,7 @@ static const char *describe_unanswered(struct outcome *outcome)
         }
         if (sums[most] == 0) {
             return all == 0 ? ""
-                            : arena_printf(&outcome->arena, "%lld of %lld requests: %s",
+                            : arena_printf(&outcome->arena, "%lld of %lld (by error: %s)",
                                            (long long)all, (long long)offered, list);
         }
         list = arena_printf(&outcome->arena, "%s%s%lld %s", list, *list == '\0' ? "" : ", ",

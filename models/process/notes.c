@@ -23,7 +23,7 @@ static const struct {
     [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
     [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
-    [REFUSAL_UNSUPPORTED] = {"the call", "not simulated", false},
+    [REFUSAL_UNSUPPORTED] = {"the call", "squall does not simulate this call, so it failed", false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */

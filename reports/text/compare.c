@@ -50,8 +50,9 @@ static void print_loss(const struct compare_pair *pair, double half, FILE *out)
 static void print_clients(const struct compare_pair *pair, double half, FILE *out)
 {
     fprintf(out,
-            "    %-14s unavailability %.4g +- %.3g percentage points (95%% CI, %llu paired seeds",
-            "clients", 100 * pair->paired.difference.mean, 100 * half,
+            "    The clients' unavailability differs by %.4g +- %.3g percentage points (95%% CI, "
+            "%llu paired seeds",
+            100 * pair->paired.difference.mean, 100 * half,
             (unsigned long long)pair->paired.difference.count);
 }
 

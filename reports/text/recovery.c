@@ -129,13 +129,13 @@ static void explain_gate(const struct asked *asked, FILE *out)
     }
     fprintf(out,
             "    The column 'gate' shows the result of a sequential statistical test (SPRT).\n"
-            "    The test accepts a system whose probability of no recovery is %.4g%% or less,\n"
-            "    and rejects a system whose probability is %.4g%% or more.\n"
-            "    The risk of a wrong decision is %.4g%%.\n    %s\n",
+            "    The test accepts the system if its probability of no recovery is %.4g%% or less.\n"
+            "    The test rejects the system if that probability is %.4g%% or more.\n"
+            "    The test's risk of a wrong decision is %.4g%%.\n    %s\n",
             100 * test.p0, 100 * test.p1, 100 * test.alpha,
             spec->metastability.has_gate
                 ? "This test decides the verdict of the configurations that must recover."
-                : "To make this test decide the verdict, set metastability.gate in the scenario.");
+                : "To let a rejection fail this command, set metastability.gate in the scenario.");
 }
 
 static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)

@@ -106,10 +106,10 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
     const long long runs = check->is_asked ? check->runs : page->outcome->runs;
     if (check->violated > 0) {
         fprintf(page->out, "failed in %lld of %lld runs", (long long)check->violated, runs);
-        if (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0) {
-            fprintf(page->out, " (the recovery test's result was '%s')", check->name);
-        }
         fputs(is_expected(page->outcome, check) ? ", as expected" : "", page->out);
+        if (metastability_description(check->name) != NULL) {
+            fprintf(page->out, ": %s", metastability_description(check->name));
+        }
     } else {
         fprintf(page->out, "passed in %lld of %lld runs",
                 (long long)(runs - check->known - check->unknown), runs);
@@ -121,7 +121,7 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         fprintf(page->out, ", unknown in %lld", (long long)check->unknown);
     }
     if (check->is_asked && check->violated == 0 && strcmp(check->topic, "always") == 0) {
-        fprintf(page->out, ", %lld comparison%s", (long long)check->comparisons,
+        fprintf(page->out, " (%lld observation%s checked)", (long long)check->comparisons,
                 check->comparisons == 1 ? "" : "s");
     }
     if (check->idle > 0) {
@@ -139,7 +139,10 @@ static void print_check(const struct page *page, const struct outcome_check *che
         return;
     }
     fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
-    dotted(page, check->topic, check->name);
+    /* The checks of the recovery test are named after the result that must not occur. */
+    const bool is_never =
+        metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0;
+    dotted(page, is_never ? "never" : check->topic, check->name);
     if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",
                 (long long)check->unknown, (long long)check->runs, check->missing);
@@ -219,7 +222,7 @@ static void add_cell(struct layout *layout, const struct outcome_cell *cell, str
 static void print_cells(const struct page *page)
 {
     const struct outcome *outcome = page->outcome;
-    const char *const notes[][2] = {{"failed: ", outcome->unanswered},
+    const char *const notes[][2] = {{"Failed requests in all runs: ", outcome->unanswered},
                                     {"conflicts: ", outcome->conflicts},
                                     {"", outcome->gone},
                                     {"", outcome->dropped},
@@ -438,7 +441,7 @@ static void print_thresholds(const struct page *page)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* "injected 5 times for 2.00s each: 812 messages lost" */
+/* "injected 5 times for 2.00s each. Total effect: 812 messages lost" */
 static void print_effects(const struct page *page)
 {
     bool is_headed = false;
@@ -448,7 +451,7 @@ static void print_effects(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "INJECTED FAULTS (action and name)");
+            heading(page, "INJECTED FAULTS (action, name in the scenario, and totals of all runs)");
             is_headed = true;
         }
         fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
@@ -456,9 +459,9 @@ static void print_effects(const struct page *page)
         fprintf(page->out, "injected %lld %s", (long long)fault->strikes,
                 fault->strikes == 1 ? "time" : "times");
         if (fault->mean_s >= 0.005) {
-            fprintf(page->out, " for %.2fs%s", fault->mean_s, fault->strikes == 1 ? "" : " each");
+            fprintf(page->out, ", for %.2fs%s", fault->mean_s, fault->strikes == 1 ? "" : " each");
         }
-        fprintf(page->out, ": %s\n", fault->effect);
+        fprintf(page->out, ". Total effect: %s\n", fault->effect);
     }
 }
 

@@ -116,7 +116,7 @@ expect 0 -- squall report p1
 holds 'the report has the difference' grep -q 'writes,crews=1,crews=2' p1/report/data/differences.csv
 # Clients of the real code are compared as well, and sweeps over more than one thing along each of them.
 expect 0 'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=1s route=random' \
-    '  clients +unavailability -?[0-9.e-]+ \+- [0-9.e+-]+ percentage points \(95% CI, 3 paired seeds' \
+    '  The clients. unavailability differs by -?[0-9.e-]+ \+- [0-9.e+-]+ percentage points \(95% CI, 3 paired seeds' \
     'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=300ms route=leader' '!electionTimeout=300ms route=random minus electionTimeout=1s route=leader' -- \
     squall run pairs.yaml --out pairs
 # Placements lose data at once: their differences have no year in them.
@@ -170,7 +170,7 @@ for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
     expect 0 'digest matches the stored digest' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
         squall replay parts.yaml --out parts1 --seed 2 --episode $episode
 done
-expect 1 'always +metastable-candidate .* failed in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
+expect 1 'never +metastable-candidate .* failed in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \
     squall run parts.yaml --seed 1 --set availability.episodes.window=1ms --out parts-stuck
 line=$(sed -n 's/^ *\(squall replay .* --episode .*\)/\1/p' "$log" | head -n 1)

@@ -62,12 +62,12 @@ expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
 # Outcomes. The operation has always taken effect.
-expect 0 'server-error: lost N$' 'reported info, first with .lost 10., 10 times' -- \
+expect 0 'server-error: lost N$' 'reported info, first with .lost 10. \(10 times' -- \
     client 'if op["id"] % 10 == 0: response.update(type="info", error="lost %d" % op["id"])'
 expect 0 '^  ERROR RESPONSES ' '!NOT DONE' 'server-error: no "café" in C:\\dir$' -- \
     client 'if op["id"] == 10: response.update(type="info", error="no \"caf\xe9\" in C:\\dir")'
 expect 1 '✗ always +linearizable' -- client 'if op["id"] % 10 == 0: response.update(type="fail")'
-expect 0 ': [0-9]+ txn-conflict$' -- client 'if op["f"] == "read" and op["id"] < 20: response.update(type="fail", error="txn-conflict")'
+expect 0 ': [0-9]+ txn-conflict\)$' -- client 'if op["f"] == "read" and op["id"] < 20: response.update(type="fail", error="txn-conflict")'
 refuse='if op["f"] == "cas" and response["type"] == "ok" and op["id"] % 2:
     values[op["key"]] = op["value"][0]
     response.update(type="fail", error=ERROR)'
@@ -105,11 +105,11 @@ expect 0 'reported info' '!client exit' -- squall run proxy.yaml --allow-process
 # was rejected never reaches it.
 slow='if op["id"] == 10: time.sleep(1)
 assert not 10 < op["id"] < 45'
-expect 0 'failed: 38 of 10. requests: 37 overloaded, 1 timeout' 'no free copy' '!stuck|client exit' -- client "$slow"
+expect 0 'in all runs: 38 of 10. \(by error: 37 overloaded, 1 timeout' 'no free copy' '!stuck|client exit' -- client "$slow"
 no_checks='checks=[always: process.runs]'
 expect 0 'server-error: stuck client' '1 timeout' -- client 'if op["id"] == 10: time.sleep(100)' \
     --set system.options.stuckTimeout=600ms --set "$no_checks"
-expect 0 'exited with status 7 and was restarted; its stderr: bye, 1 time' '1 of 100 requests: 1 crash' -- \
+expect 0 'exited with status 7 and was restarted; its stderr: bye \(1 time' '1 of 100 \(by error: 1 crash' -- \
     client 'if op["id"] == 10: print("bye", file=sys.stderr); sys.exit(7)' --set "$no_checks"
 expect 0 ' 100.0+% ' -- client 'assert (op["id"] - 1) % 3 + 1 == int(os.environ["SQUALL_COPY"])' \
     --set system.options.copies=3 --set "$no_checks"

@@ -96,7 +96,7 @@ expect 3 'line=7.*bolt.compacts' -- squall run compaction.yaml --format github
 sed 's/bolt.compacts/model.always/' compaction.yaml >pooled.yaml
 expect 3 '\? always +model.always \.+ compared nothing' -- squall run pooled.yaml --out out/pooled
 echo 'faults: [{name: tidy, kind: AppChaos, action: signal, signal: compact, value: 1, at: 1s}]' >>compaction.yaml
-expect 0 '✓ always +bolt.compacts \.+ passed in 1 of 1 runs, 1 comparison\b' -- squall run compaction.yaml
+expect 0 '✓ always +bolt.compacts \.+ passed in 1 of 1 runs \(1 observation checked\)' -- squall run compaction.yaml
 
 # Earlier releases stored the invariants of a model as one row.
 python3 -c 'import sqlite3

@@ -30,7 +30,7 @@ sweep: {load.steady.rate: [60/s, 120/s], client.retry.maxAttempts: [1, 2]}
 EOF
 sed 's/verdicts: {metastable: rate=60/verdicts: {metastable: rate=6/' table.yaml >table-wrong.yaml
 expect 0 'maxAttempts=1 +stable +5 of 5 ' 'maxAttempts=1 +0.0% +0.0% to 43.4% +open, 44 more seeds' \
-    'maxAttempts=2 +metastable +5 of 5 .* none in 101s' 'maxAttempts=2 +100.0% +56.6% to 100.0% +rejected' 'always +metastable .* failed in 5' \
+    'maxAttempts=2 +metastable +5 of 5 .* none in 101s' 'maxAttempts=2 +100.0% +56.6% to 100.0% +rejected' 'never +metastable .* failed in 5' \
     'expected failure with maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
 storm_digest=$(digest_of "$log")
 expect 0 "$storm_digest" -- squall run storm.yaml --seed 1..5 -j3 --out storm3
@@ -40,8 +40,8 @@ for arm in trigger control doubled probe; do
     expect 0 "arm $arm: pass" 'digest matches the stored digest' -- \
         squall replay storm.yaml --out storm1 --cell maxAttempts=2 --seed 4 --arm $arm
 done
-expect 1 'always +metastable .* failed in 2' '^FAIL' -- squall run storm.yaml --seed 1..2 --set expect=pass --out storm-pass
-expect 1 'always +unstable .* failed in 2' 'overloads the system even without the trigger' -- \
+expect 1 'never +metastable .* failed in 2' '^FAIL' -- squall run storm.yaml --seed 1..2 --set expect=pass --out storm-pass
+expect 1 'never +unstable .* failed in 2' 'overloads the system even without the trigger' -- \
     squall run storm.yaml --seed 1..2 --set load.steady.rate=120/s --set client.retry.maxAttempts=2 --out storm-unstable
 expect 0 'expected failure with maxAttempts=2: seen in 2 of 2' -- squall run storm.yaml --seed 1..2 --set load.steady.rate=120/s \
     --set client.retry.maxAttempts=2 --set 'expect={violated: [unstable]}' --out storm-meant

@@ -13,7 +13,7 @@ while read -r question code answer; do
     expect "$code" "$answer" '!warning' -- squall run "$question.yaml"
 done <<'EOF'
 lost-writes 1 ✗ always +no-lost-acked-write
-comes-back 1 ✗ always +metastable \.+ failed in 3
+comes-back 1 ✗ never +metastable \.+ failed in 3
 replicas 99 ✓ downtime.*nodes=3$
 gate 0 ✓ eventually recovers
 EOF

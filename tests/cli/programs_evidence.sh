@@ -65,7 +65,7 @@ expect 1 'process.replies: .*its type is not write_ok. Request: \{"type":"write"
     store type
 for code in 20 22 -1; do
     store "write$code" >refused.txt 2>&1
-    holds "a write that gets error $code is not ok" grep -Eq 'failed: [0-9]+ of' refused.txt
+    holds "a write that gets error $code is not ok" grep -Eq 'Failed requests in all runs: [0-9]+ of' refused.txt
 done
 expect 0 '100\.0000%' -- transactions none
 for part in key function value; do
@@ -114,7 +114,7 @@ node()
 }
 
 lookup="net.getaddrinfo(b'primary', 1)"
-expect 3 'refused-lookup: primary' 'n1: host .primary. is unknown, 1 time$' -- node "$lookup"
+expect 3 'refused-lookup: primary' 'n1: host .primary. is unknown \(1 time\)$' -- node "$lookup"
 expect 3 'refused-lookup: primary' -- squall gate out/node
 expect 3 'refused-lookup: primary' -- node "$lookup" --set 'accept=[refused-lookup: other]'
 expect 0 'host .primary. is unknown.*accepted' -- node "$lookup" --set 'accept=[refused-lookup: primary]'
@@ -122,10 +122,10 @@ expect 0 '!refused-lookup' -- node "net.getaddrinfo(b'primary', 1, flags=net.AI_
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 1/2 --out lookups >/dev/null 2>&1
 node "$lookup" --seeds 1..2 --set system.nodes=2 --shard 2/2 --out lookups >/dev/null 2>&1
 expect 0 -- squall merge lookups
-expect 3 'n1, n2: host .primary. is unknown, 4 times in 2 of 2 runs' -- squall gate lookups
+expect 3 'n1, n2: host .primary. is unknown \(4 times in 2 of 2 runs' -- squall gate lookups
 # 10.0.0.2 is the simulated address of a second node, which this scenario lacks.
 expect 3 'refused-connection: "10.0.0.2:80"' -- node "net.socket().connect(('10.0.0.2', 80))"
-expect 0 'refused-call: socket \(IPv6\)' 'n1: not simulated, 1 time' -- node 'net.socket(net.AF_INET6)'
+expect 0 'refused-call: socket \(IPv6\)' 'n1: squall does not simulate this call, so it failed \(1 time' -- node 'net.socket(net.AF_INET6)'
 expect 0 'refused-call: setxattr' -- node "os.setxattr('.', 'user.a', b'b')"
 expect 0 "refused-call: mkdir \(outside the node's directory\)" "first call was for .$work/new" -- node "os.mkdir('$work/new')"
 
@@ -144,7 +144,7 @@ const struct sq_model *squall_plugin_v1(void)
 }
 END
 plugin -o opening.so opening.c
-expect 0 'refused-call: dlopen' 'n1: not simulated, 1 time' -- squall run node.yaml --out opening \
+expect 0 'refused-call: dlopen' 'n1: squall does not simulate this call, so it failed \(1 time' -- squall run node.yaml --out opening \
     --set 'system={model: ./opening.so, nodes: 1}' --set 'checks=[{always: model.always}]'
 
 # tell REPLY [OPTION...]: with `protocol: none`, the command is all that the program receives.

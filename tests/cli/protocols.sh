@@ -77,7 +77,7 @@ expect 1 'process.replies: .*a value that is not a list' -- node txn list-append
 expect 1 'process.replies: .*its type is not init_ok' -- node lin-kv register process.runs "$(changed init "{'type': 'ok'}")"
 
 # Error 20 is a definite failure of a transaction. Codes that Maelstrom does not define are indefinite.
-expect 0 'failed: [0-9]+ of' -- node txn rw-register '{consistency: strict-serializable}' \
+expect 0 'Failed requests in all runs: [0-9]+ of' -- node txn rw-register '{consistency: strict-serializable}' \
     'refuse = lambda body: count % 3 == 0 and 20'
 applied()
 {

@@ -103,7 +103,7 @@ faults: [{name: down, kind: NodeChaos, action: kill, mode: all, at: 3s, duration
 thresholds: {failures: ["rate < 1%"]}
 seeds: 1..2
 END
-expect 0 '✓ violations +rate < 1% ' 'failed: [0-9]+ of [0-9]+ requests: [0-9]+ connection-refused' -- squall run dead.yaml
+expect 0 '✓ violations +rate < 1% ' 'Failed requests in all runs: [0-9]+ of [0-9]+ \(by error: [0-9]+ connection-refused' -- squall run dead.yaml
 sed 's/squall: 1/squall: 2/; s/name: dead/name: dead2/' dead.yaml >dead2.yaml
 expect 99 '✗ failures +rate < 1% .* 7[0-9]' -- squall run dead2.yaml
 expect 0 '✓ failures\{status:EIO\} rate < 1%' -- squall run dead2.yaml --out io --set 'thresholds={"failures{status:EIO}": ["rate < 1%"]}'
@@ -131,7 +131,7 @@ client: {deadline: none, timeout: 10s, retry: {preset: none}}
 thresholds: {success: ["rate == 100%"], user-uptime: ["rate == 100%"], yield: ["rate == 100%"], availability: ["rate == 100%"]}
 seeds: 1
 END
-expect 0 ' 100\.0000%  +1\.00 ' '!failed: ' -- squall run slow.yaml
+expect 0 ' 100\.0000%  +1\.00 ' '!Failed requests' -- squall run slow.yaml
 expect 3 '\? success .* 100% +most requests were in flight when their runs ended: raise time.limit' -- \
     squall run slow.yaml --out short --set time.limit=3s
 expect 3 ' all runs +1 +0 +- +- ' '^ +([0-9]+) of \1 requests were in flight when their runs ended .*: raise time.limit$' -- \

@@ -373,8 +373,8 @@ TEST(metastability, a_store_at_seventy_percent_is_degraded)
     REQUIRE(result.violations.count == 1);
     const struct result_violation *violation = vec_at(&result.violations, 0);
     CHECK_TEXT(violation->message, "for 100s after the trigger, goodput was 70.0% of the goodput "
-                                   "without the trigger. The load's clients made 3.0 attempts per "
-                                   "request");
+                                   "without the trigger. Clients sent each request 3.0 times "
+                                   "on average");
     spec.verdicts_expected = 1 << SPEC_VERDICT_DEGRADED;
     judge((const struct step *const[]){weak, always_well, weak, NULL}, &result);
     CHECK_EQUAL(result.verdict, VERDICT_PASS);

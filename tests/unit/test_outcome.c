@@ -252,7 +252,7 @@ TEST(outcome, operations_are_limited_by_how_they_failed)
         if (judge(&judged) != cases[i].status) {
             CHECK_TEXT(cases[i].threshold, judged.outcome.claims[1].observed);
         }
-        CHECK_TEXT(judged.outcome.unanswered, "12 of 40 requests: 8 overloaded, 4 timeout");
+        CHECK_TEXT(judged.outcome.unanswered, "12 of 40 (by error: 8 overloaded, 4 timeout)");
         CHECK_TEXT(judged.outcome.cut_off, "");
         outcome_release(&judged.outcome);
         close_judged(&judged);
