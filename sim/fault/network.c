@@ -20,6 +20,7 @@
 #include "sim/host/node.h"
 
 #define FEW_NODES 64
+#define MILLION   1000000
 
 /* Draws that hang together. */
 struct chain {
@@ -100,10 +101,16 @@ static int64_t delay_of(struct net_filter *filter)
 {
     struct fault_link *link = (struct fault_link *)filter;
     const struct spec_fault *fault = fault_of(filter);
-    return fault->correlation == 0
-               ? dist_sample(&fault->delay, chance_of(filter))
-               : dist_quantile(&fault->delay,
-                               draw(chance_of(filter), &link->effects, fault->correlation));
+    const int64_t delay_ns =
+        fault->correlation == 0
+            ? dist_sample(&fault->delay, chance_of(filter))
+            : dist_quantile(&fault->delay,
+                            draw(chance_of(filter), &link->effects, fault->correlation));
+    if (fault->delay_growth == 0) {
+        return delay_ns;
+    }
+    const int64_t age_ns = world_now(link->process->set->world) - link->process->began_ns;
+    return time_add(delay_ns, time_scale((uint64_t)age_ns, fault->delay_growth, MILLION));
 }
 
 /* A message passes by; of one that is lost already nothing can be changed. */

@@ -152,6 +152,8 @@ struct fault_count {
     enum fault_reach reach;
 };
 
+struct spec_mixed; /* mix.h */
+
 struct spec_fault {
     const char *name;
     enum spec_fault_kind kind;
@@ -225,6 +227,7 @@ struct spec_fault {
     /* out of 2^32: maximum of a random per-seed factor that scales its frequency, delay and
      * probability; 0: no scaling */
     uint64_t strength;
+    const struct spec_mixed *mixed; /* NULL: the fault is not part of the fault mix */
     bool is_trigger; /* four arms: the control arm omits it */
     struct spec_place place;
 };

@@ -14,6 +14,7 @@
 #define SPEC_MODEL_STEPS     9
 #define SPEC_MODEL_DESCRIBES 9
 #define SPEC_MODEL_ENDS      14
+#define SPEC_MODEL_TOLERATES 18
 #define SPEC_CALL_SAYS       5 /* the same for the priority in struct sq_call_options */
 
 /* The size of the model table in a plugin of this version. */
@@ -22,6 +23,7 @@ static inline size_t spec_size(uint32_t version)
     return version < SPEC_MODEL_SAYS        ? offsetof(struct sq_model, signals)
            : version < SPEC_MODEL_DESCRIBES ? offsetof(struct sq_model, describe)
            : version < SPEC_MODEL_ENDS      ? offsetof(struct sq_model, end)
+           : version < SPEC_MODEL_TOLERATES ? offsetof(struct sq_model, fault_model)
                                             : sizeof(struct sq_model);
 }
 
@@ -120,6 +122,12 @@ static inline const char *spec_refusal(const struct sq_model *model, const struc
 static inline uint64_t spec_code(const struct sq_model *model, const struct sq_value *options)
 {
     return model->abi_version >= SPEC_MODEL_ENDS && model->code != NULL ? model->code(options) : 0;
+}
+
+/* NULL: the model declares none. */
+static inline const char *spec_fault_model(const struct sq_model *model)
+{
+    return model->abi_version >= SPEC_MODEL_TOLERATES ? model->fault_model : NULL;
 }
 
 #endif

@@ -25,6 +25,7 @@ struct spec_check;
 struct spec_checker;
 struct spec_known;
 struct spec_threshold;
+struct spec_mix; /* mix.h */
 
 /* ----------------------------------------------------------------------------- groups and hosts */
 
@@ -303,6 +304,7 @@ struct run_spec {
     uint32_t load_count; /* at most SPEC_LOADS_MAX */
     struct spec_fault *faults;
     uint32_t fault_count;
+    const struct spec_mix *mix; /* NULL: the scenario has no fault mix */
     bool is_quorum_spared; /* by faults with a coin: a majority of each group */
     bool has_one_history;  /* that of seed 1, up to where a fault with is_every_state strikes */
     struct spec_check *checks;

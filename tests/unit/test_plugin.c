@@ -23,6 +23,7 @@ static struct sq_model model_of_version(uint32_t version)
     const size_t size = version < 4    ? 96
                         : version < 9  ? 128
                         : version < 14 ? 136
+                        : version < 18 ? 168
                                        : sizeof(struct sq_model);
     return (struct sq_model){
         .abi_version = version, .size = (uint32_t)size, .name = "m", .boot = boot};
@@ -110,7 +111,7 @@ TEST(plugin, with_a_name_that_is_no_name_is_refused)
 TEST(plugin, version_16_has_tables_of_these_sizes)
 {
     static const size_t pointer = sizeof(void *);
-    CHECK_EQUAL(SQ_ABI_VERSION, 17);
+    CHECK_EQUAL(SQ_ABI_VERSION, 18);
     CHECK_EQUAL(SQ_SEE_COUNT, 24);
     CHECK_EQUAL(sizeof(struct sq_clock_ops), 6 * pointer);
     CHECK_EQUAL(sizeof(struct sq_net_ops), pointer);
@@ -126,6 +127,6 @@ TEST(plugin, version_16_has_tables_of_these_sizes)
     CHECK_EQUAL(sizeof(struct sq_reply_options), 64);
     CHECK_EQUAL(sizeof(struct sq_env), 120);
     CHECK_EQUAL(sizeof(struct sq_signal), 4 * pointer);
-    CHECK_EQUAL(sizeof(struct sq_model), 168);
+    CHECK_EQUAL(sizeof(struct sq_model), 176);
     CHECK_EQUAL(offsetof(struct sq_model, signals), 96); /* all that versions 2 and 3 have */
 }
