@@ -201,9 +201,9 @@ def measure():
 
 
 def chart():
-    script = f'''set terminal svg size 860,420 font "sans-serif,13" background "white"
+    script = f'''set terminal svg size 860,440 font "sans-serif,13" background "white"
 set output "{CHART}"
-set multiplot layout 2,2 margins 0.09,0.98,0.13,0.83 spacing 0.06,0.18 \\
+set multiplot layout 2,2 margins 0.09,0.98,0.16,0.84 spacing 0.08,0.18 \\
     title "Reads on a Redis replica after a 4 s partition (gray)" font ",15"
 set object rectangle from {PARTITION_AT_S},graph 0 to {PARTITION_AT_S + CHARTED[0].partition_s},graph 1 \\
     behind fillcolor "#dddddd" fillstyle solid noborder
