@@ -388,7 +388,7 @@ struct run_result {
 #define RESULT_VIOLATIONS_MAX    256
 #define RESULT_FAULTS_MAX        4096
 #define RESULT_EFFECTS_MAX       65536
-#define RESULT_PROBES_MAX        1024
+#define RESULT_PROBES_MAX        16384
 #define RESULT_CHECKS_MAX        256
 #define RESULT_WINDOWS_MAX       (1u << 20)
 #define RESULT_ARM_WINDOWS_MAX   (1u << 22)

@@ -167,6 +167,9 @@ struct sq_observer {
     void (*on_held)(void *context, sq_node node, sq_time time, const char *name);
     /* A node reported a new role (sq_trace_ops.role). Since version 16. */
     void (*on_role)(void *context, sq_node node, sq_time time, enum sq_role role);
+    /* The code under test has a probe of this name, which it may never hit. squall does not call
+     * this for a checker plugin. Since version 18. */
+    void (*on_declared)(void *context, const char *name);
 };
 
 /* ------------------------------------------------------------------------------------ plug-ins

@@ -69,9 +69,17 @@ struct spec_check {
 /* A violation that is a known bug of the shipped code under test. It is counted separately and does
  * not fail the run. */
 struct spec_known {
-    const char *check;   /* the oracle that sees it */
+    const char *check;   /* the oracle that sees it; NULL: the entry has a signature instead */
     const char *library; /* applies only when the model's version contains this text */
     const char *reason;
+    const char *signature;     /* a pattern (analysis/check/signature.h), or NULL */
+    const char **consequences; /* patterns that are accepted later in a run that shows this bug */
+    uint32_t consequence_count;
 };
+
+/* The check that evaluates the assertions of the Antithesis SDKs. As a probe, it requires all of
+ * their sites. The probe of one site is the prefix and its message. */
+#define SPEC_ANTITHESIS        "antithesis"
+#define SPEC_ANTITHESIS_PREFIX "antithesis:"
 
 #endif
