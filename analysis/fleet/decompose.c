@@ -398,11 +398,12 @@ struct spec_fleet decompose_accelerated(const struct spec_fleet *fleet)
 
 void decompose_add(struct decompose_sums *sums, const struct decompose_episode *episode)
 {
-    if (!episode->is_settled || !episode->is_recovered) {
-        sums->unsettled += episode->is_settled ? 0 : 1;
-        sums->stuck += episode->is_settled ? 1 : 0;
+    sums->endless += episode->is_recovered ? 0 : 1;
+    if (!episode->is_settled) {
+        sums->unsettled++;
         return;
     }
+    sums->stuck += episode->is_recovered ? 0 : 1;
     sums->count++;
     sums->outage_h += episode->outage_h;
     sums->outage2_h2 += episode->outage_h * episode->outage_h;
@@ -411,6 +412,11 @@ void decompose_add(struct decompose_sums *sums, const struct decompose_episode *
     sums->recovery2_h2 += episode->recovery_h * episode->recovery_h;
     sums->hits += episode->outage_h > 0 ? 1 : 0;
     sums->nothing += episode->outage_h == 0 ? 1 : 0;
+}
+
+bool decompose_is_missed(const struct decompose_sums *sums)
+{
+    return sums->idle > 0 && sums->count + sums->unsettled == 0;
 }
 
 void decompose_add_steady(struct decompose_steady *steady, double hours, double down_h)
@@ -512,6 +518,7 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
     double of_fleet = fleet->down_error * fleet->down_error;
     double weight = 1 - fleet->down; /* of what is missed all the time */
     struct variance variance = {0};
+    bool is_unbounded = false;
     out->steady = missed * (1 - fleet->down);
     out->unavailability = fleet->down + out->steady;
     out->outages_per_h = fleet->outages_per_h;
@@ -520,7 +527,7 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
         const struct decompose_class *one = &fleet->classes[i];
         const double n = (double)sums[i].count;
         struct decompose_term *term = &out->terms[i];
-        out->episodes += sums[i].count + sums[i].stuck + sums[i].unsettled;
+        out->episodes += sums[i].count + sums[i].unsettled;
         out->stuck += sums[i].stuck;
         out->unsettled += sums[i].unsettled;
         out->hits += sums[i].hits;
@@ -528,6 +535,7 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
             out->unknown += one->rate * window_h;
             term->error = NAN;
         }
+        is_unbounded = is_unbounded || sums[i].endless > 0 || decompose_is_missed(&sums[i]);
         if (sums[i].count == 0) {
             continue;
         }
@@ -547,6 +555,7 @@ void decompose_combine(const struct decompose_fleet *fleet, const struct decompo
     }
     add_variance(&variance, weight * weight * steady_variance(steady), 2.0 * (double)steady->hits);
     add_variance(&variance, of_fleet, fleet->down_freedom > 0 ? fleet->down_freedom : INFINITY);
+    out->unknown = is_unbounded ? 1 : out->unknown;
     out->fleet_error = sqrt(of_fleet);
     out->error = sqrt(variance.sum);
     out->quartic = variance.quartic;
@@ -634,7 +643,8 @@ void decompose_allocate(const struct decompose_fleet *fleet, const struct decomp
     bool has_alike = false;
     uint32_t given = 0;
     for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const double variance = variance_of(&pilot[i]);
+        const double variance =
+            pilot != NULL ? variance_of(&pilot[i]) : 1 / fleet->classes[i].rate;
         const bool is_known = decompose_matters(fleet, i) && !isnan(variance);
         varied[i] = is_known ? fleet->classes[i].rate * sqrt(variance) : 0;
         alike[i] = is_known && variance <= 0 ? fleet->classes[i].rate : 0;
@@ -668,4 +678,9 @@ void decompose_deliver(const struct decompose_estimate *estimate, struct estimat
     sums->hits = estimate->episodes;
     sums->weights = estimate->unseen;
     sums->weight_max = estimate->unknown;
+}
+
+bool decompose_is_lower_bound(const struct estimate_sums *sums)
+{
+    return sums->method == ESTIMATE_DECOMPOSE && sums->weight_max >= 1;
 }

@@ -102,8 +102,9 @@ struct decompose_episode {
     bool is_recovered;
 };
 
-/* What episodes of one class added up. Those that did not recover count in `stuck` alone, those
- * that had not settled in `unsettled`. */
+/* What episodes of one class added up. An episode that did not recover is counted with the outage
+ * that was observed, which is a lower bound. One that had not settled counts only in `unsettled`,
+ * and in `endless` if it did not recover either. */
 struct decompose_sums {
     uint64_t count;
     double outage_h;
@@ -113,10 +114,14 @@ struct decompose_sums {
     double recovery2_h2;
     uint64_t hits;    /* the clients saw something */
     uint64_t nothing; /* episodes in which exactly nothing was seen */
-    uint64_t stuck;   /* not recovered within the window: a finding, never averaged */
+    uint64_t stuck;   /* not recovered within the window */
     uint64_t unsettled;
+    uint64_t endless; /* the end of the outage was not observed */
+    uint64_t idle;    /* the transition could not be injected */
 };
 void decompose_add(struct decompose_sums *sums, const struct decompose_episode *episode);
+/* True if the class had episodes, and none of them could inject its transition. */
+bool decompose_is_missed(const struct decompose_sums *sums);
 
 /* Time before transitions in which nothing was wrong, over all episodes. */
 struct decompose_steady {
@@ -143,7 +148,8 @@ struct decompose_estimate {
     double quartic;     /* sum of (variance of a term)^2 / degrees of freedom of it */
     double steady;      /* the share of time that clients miss while nothing happens */
     double unknown;     /* at most so much more, for classes without a finished episode, when each
-                           outage lasted for the window */
+                           outage lasted for the window; 1 if an outage was not observed to its end,
+                           or a class was missed */
     double unseen;      /* what identical episodes may hide; see decompose_combine */
     uint32_t alike;     /* the class that may hide it */
     double outages_per_h;
@@ -196,7 +202,8 @@ double decompose_coincidence(const struct spec_fleet *spec, const struct decompo
  * one half in proportion to rate times standard deviation of the pilot, which makes the variance
  * small, and one half to classes of which all episodes of the pilot were alike, in proportion to
  * their rates, which makes `unseen` small; all of it to one of the two when there is no other. The
- * sum is `count`, or more when that is less than two for each. */
+ * sum is `count`, or more when that is less than two for each. If `pilot` is NULL, the rest is
+ * shared in proportion to the square roots of the rates, a compromise between both aims. */
 void decompose_allocate(const struct decompose_fleet *fleet, const struct decompose_sums *pilot,
                         uint32_t count, uint32_t *allocation);
 /* Is it at least one in a million transitions? */
@@ -206,5 +213,7 @@ bool decompose_matters(const struct decompose_fleet *fleet, uint32_t index);
  * allocation, so the mean of theirs is that of all episodes. `weights` is `unseen`, `weight_max`
  * is `unknown`, `cross` the quartic. */
 void decompose_deliver(const struct decompose_estimate *estimate, struct estimate_sums *sums);
+/* True if these are the sums of a decomposition that has no upper bound (see `unknown`). */
+bool decompose_is_lower_bound(const struct estimate_sums *sums);
 
 #endif

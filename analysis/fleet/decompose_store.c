@@ -66,9 +66,13 @@ static bool on_row(void *context, const struct results_row *row)
     struct decompose_sums *sums = sums_of(report, values[0].text);
     const bool has_struck = values[2].integer != 0;
     const bool is_settled = values[3].type != RESULTS_NULL;
-    const bool is_recovered = is_settled && values[3].integer != 0;
+    const bool is_recovered = !is_settled || values[3].integer != 0; /* unsettled: not stored */
     report->idle += has_struck ? 0 : 1;
-    if (sums == NULL || !has_struck) {
+    if (sums == NULL) {
+        return true;
+    }
+    if (!has_struck) {
+        sums->idle++;
         return true;
     }
     const struct decompose_episode episode = {
@@ -107,8 +111,7 @@ static void sum_up(struct decompose_report *report)
                 continue;
             }
             part.rate_per_h += fleet->classes[i].rate;
-            part.episodes +=
-                report->sums[i].count + report->sums[i].stuck + report->sums[i].unsettled;
+            part.episodes += report->sums[i].count + report->sums[i].unsettled;
             part.share += term->share;
             variance += isnan(term->error) ? 0 : term->error * term->error;
         }
@@ -241,7 +244,8 @@ static bool all_agree(const struct fast *fast, const struct estimate_sums *crude
 {
     const struct estimate controlled = estimate_of(other, confidence);
     const struct estimate said = estimate_of(summed, confidence);
-    const struct allowance allowance = {summed->weight_max, validation->coincidence};
+    const struct allowance allowance = {decompose_is_lower_bound(summed) ? 0 : summed->weight_max,
+                                        validation->coincidence};
     const double half = half_of_plain(fast, crude, other, confidence);
     return fast->is_right && agree(&controlled, half_of(&controlled), &said, &allowance) &&
            (!validation->is_plain || agree(&validation->seen, half, &said, &allowance));

@@ -212,8 +212,9 @@ static struct estimate decomposed_of(const struct estimate_sums *sums, double co
                               .events = sums->events,
                               .simulated_h = sums->simulated_h};
     result.interval.low = fmax(0, result.unavailability - quantile * error);
-    result.interval.high = result.unavailability + quantile * error + sums->weight_max +
-                           estimate_hidden(sums, confidence);
+    const double high = result.unavailability + quantile * error + sums->weight_max +
+                        estimate_hidden(sums, confidence);
+    result.interval.high = high > 1 ? 1 : high;
     result.half_width = quantile * error / result.unavailability;
     result.outage_h = result.unavailability / result.outages_per_h;
     return result;

@@ -4,6 +4,7 @@
  * about the one with the most downtime at the largest replica count, and then names the best. */
 #include "analysis/outcome/answer.h"
 
+#include "analysis/fleet/decompose.h"
 #include "analysis/outcome/downtime.h"
 
 #include <math.h>
@@ -75,6 +76,12 @@ static const char *clause_of(struct arena *arena, const struct outcome_downtime 
     if (isnan(row->seconds.value)) {
         return "no outage was observed";
     }
+    if (decompose_is_lower_bound(row->sums)) {
+        return arena_printf(arena,
+                            "the downtime is at least %s per year, because not every outage was "
+                            "observed to its end",
+                            downtime_words(arena, row->seconds.value));
+    }
     return arena_printf(arena, "%s %s per year",
                         row->seconds.is_bound ? "no outage was observed, so the downtime is at most"
                                               : "the downtime is",
@@ -110,7 +117,8 @@ static void say_downtime(struct answering *answering, const struct extremes *ext
         answer_say(answering, "The largest cause is %s (%.0f%%)", cause->title, 100 * cause->share);
     }
     /* A loose upper bound does not show that its row is better. */
-    if (extremes->best != row && extremes->best->seconds.value < row->seconds.value) {
+    if (extremes->best != row && extremes->best->seconds.value < row->seconds.value &&
+        !decompose_is_lower_bound(extremes->best->sums)) {
         answer_say(answering, "The best case is %s, where %s",
                    subject_of(arena, extremes->best, extremes->has_services),
                    clause_of(arena, extremes->best));

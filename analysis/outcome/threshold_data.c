@@ -10,6 +10,7 @@
  * could be counted there is no interval. */
 #include "analysis/outcome/threshold_data.h"
 
+#include "analysis/fleet/decompose.h"
 #include "analysis/fleet/estimate_store.h"
 #include "analysis/fleet/fleet_store.h"
 #include "analysis/outcome/compare.h"
@@ -562,7 +563,7 @@ static struct threshold_outcome estimated(const struct threshold *threshold,
                                           const struct threshold_data *data)
 {
     struct threshold_outcome outcome = nothing();
-    if (!data->has_estimate) {
+    if (!data->has_estimate || decompose_is_lower_bound(&data->estimate)) {
         return outcome;
     }
     const struct estimate estimate = estimate_of(&data->estimate, two_sided(threshold));

@@ -80,10 +80,13 @@ static void print_findings(const struct printer *printer, const struct asked_cel
     units_format_duration(cell->spec->fleet.episodes.window_ns, window, sizeof(window));
     if (report->estimate.stuck > 0) {
         fprintf(printer->out,
-                "      ! %llu of %llu episodes did not recover within %s and are not counted. %s\n",
+                "      ! %llu of %llu episodes did not recover within %s, so the downtime has no "
+                "upper bound. %s\n",
                 (unsigned long long)report->estimate.stuck,
                 (unsigned long long)report->estimate.episodes, window,
-                report->estimate.steady < 0.5 ? "This may be a metastable failure."
+                report->estimate.steady < 0.5 ? "This may be a metastable failure. If recovery is "
+                                                "only slow, increase "
+                                                "'availability.episodes.window'."
                                               : "Requests also fail while all nodes are up.");
     }
     for (uint32_t i = 0; i < report->stuck_count; i++) {

@@ -310,6 +310,11 @@ static void read_episodes(struct build *build, struct view view, struct spec_fle
         .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
         .validate_repair_ns = view_number(validate, spelling(validate, "mttr", "repair"), 1),
     };
+    if (fleet->episodes.pilot == 1) {
+        build_complain(build, episodes, "pilot",
+                       "one trial run cannot show how much the downtime varies: set 'pilot' to 0, "
+                       "or to at least 2");
+    }
     if (episodes.node != NULL) {
         fleet->episodes.place = episodes.node->place;
     }

@@ -16,8 +16,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SERVICE      0 /* there is one: the clients see no more (sim/input/build_availability.c) */
-#define LEADER_TRIES 2
+#define SERVICE       0 /* there is one: the clients see no more (sim/input/build_availability.c) */
+#define LEADER_TRIES  2
+#define VALIDATED_MIN 2 /* episodes of each class, if there is a validation but no pilot */
 
 struct session {
     struct episodes *episodes;
@@ -103,6 +104,8 @@ static void add(struct decompose_sums *sums, const struct result_episode *row)
             .is_recovered = row->is_recovered,
         };
         decompose_add(sums, &episode);
+    } else {
+        sums->idle++;
     }
 }
 
@@ -143,9 +146,10 @@ static void run_pilot(struct session *session)
     struct episodes *episodes = session->episodes;
     const struct run_spec *spec = &session->cell->spec;
     const struct decompose_fleet *fleet = &episodes->fleet;
+    const uint32_t pilot = spec->fleet.episodes.pilot;
     memset(episodes->sums, 0, sizeof(episodes->sums));
     for (uint32_t i = 0; i < fleet->class_count; i++) {
-        const uint32_t count = decompose_matters(fleet, i) ? spec->fleet.episodes.pilot : 0;
+        const uint32_t count = decompose_matters(fleet, i) ? pilot : 0;
         for (uint32_t number = 0; number < count; number++) {
             struct episode episode;
             struct result_episode row;
@@ -154,10 +158,11 @@ static void run_pilot(struct session *session)
             add(&episodes->sums[i], &row);
         }
     }
-    decompose_allocate(fleet, episodes->sums, spec->fleet.episodes.count, episodes->allocation);
+    decompose_allocate(fleet, pilot > 0 ? episodes->sums : NULL, spec->fleet.episodes.count,
+                       episodes->allocation);
     /* What is rare in the fleet may be common in the one that checks it. */
     for (uint32_t i = 0; i < fleet->class_count && spec->fleet.episodes.validate_ns > 0; i++) {
-        const uint32_t least = spec->fleet.episodes.pilot;
+        const uint32_t least = pilot > 0 ? pilot : VALIDATED_MIN;
         episodes->allocation[i] = episodes->allocation[i] < least ? least : episodes->allocation[i];
     }
 }
@@ -231,12 +236,21 @@ static bool is_sound(const struct spec_fleet *fleet, const struct run_result *re
     return 2 * ill <= whole;
 }
 
+static void set_unknown(struct run_result *result, struct result_check *row)
+{
+    row->is_unknown = true;
+    if (result->verdict == VERDICT_PASS) {
+        result->verdict = VERDICT_UNKNOWN;
+        result_copy_text(result->reason, sizeof(result->reason), EPISODE_CHECK);
+    }
+}
+
 /* `unsettled` episodes were served neither before the transition nor after it; 0: nothing was. */
 static void doubt(const struct spec_fleet *fleet, uint32_t unsettled, struct run_result *result,
                   struct result_check *row)
 {
     char settle[32];
-    row->is_unknown = true;
+    set_unknown(result, row);
     if (unsettled == 0) {
         result_copy_text(row->why, sizeof(row->why),
                          "requests fail even while all machines are up. Reduce the load or "
@@ -248,13 +262,27 @@ static void doubt(const struct spec_fleet *fleet, uint32_t unsettled, struct run
                  (unsigned)unsettled, (unsigned)result->episodes.count,
                  units_format_duration(fleet->episodes.settle_ns, settle, sizeof(settle)));
     }
-    if (result->verdict == VERDICT_PASS) {
-        result->verdict = VERDICT_UNKNOWN;
-        result_copy_text(result->reason, sizeof(result->reason), EPISODE_CHECK);
+}
+
+/* A class of transitions that was never injected could cost any amount of downtime. */
+static void doubt_missed(const struct episodes *episodes, struct run_result *result,
+                         struct result_check *row)
+{
+    for (uint32_t i = 0; i < episodes->fleet.class_count && !row->is_unknown; i++) {
+        if (decompose_is_missed(&episodes->sums[i])) {
+            char label[EPISODE_LABEL_SIZE];
+            episodes_label(&episodes->fleet.classes[i], 0, label);
+            set_unknown(result, row);
+            snprintf(row->why, sizeof(row->why),
+                     "a failure or repair could not be injected, because the run ended early or no "
+                     "node had the role. Replay it with --episode %s",
+                     label);
+        }
     }
 }
 
-static void judge_all(const struct spec_fleet *fleet, struct run_result *result)
+static void judge_all(const struct episodes *episodes, const struct spec_fleet *fleet,
+                      struct run_result *result)
 {
     const bool can_tell = is_sound(fleet, result);
     uint32_t stuck = 0;
@@ -275,6 +303,8 @@ static void judge_all(const struct spec_fleet *fleet, struct run_result *result)
         row->is_violated = stuck > 0;
         if (!can_tell || (unsettled > 0 && stuck == 0)) {
             doubt(fleet, can_tell ? unsettled : 0, result, row);
+        } else if (stuck == 0) {
+            doubt_missed(episodes, result, row);
         }
     }
 }
@@ -348,6 +378,50 @@ static bool validate(struct session *session, uint64_t seed, const struct decomp
     return true;
 }
 
+/* A node that cannot restart costs no downtime in its episode while the quorum remains. The first
+ * violation of each check therefore fails the seed. */
+static void adopt_violations(const struct run_result *from, const struct result_episode *row,
+                             struct run_result *result)
+{
+    for (uint32_t i = 0; i < from->violations.count; i++) {
+        const struct result_violation *own = vec_at(&from->violations, i);
+        if (own->is_known || result_find_violation(result, own->check) != NULL ||
+            result->violations.count == RESULT_VIOLATIONS_MAX) {
+            continue;
+        }
+        struct result_violation *violation = vec_push(&result->violations);
+        *violation = *own;
+        violation->event = RESULT_EVENT_NONE;
+        violation->operation_count = 0;
+        snprintf(violation->message, sizeof(violation->message),
+                 "%.400s; replay it with --episode %s#%u", own->message, row->class_,
+                 (unsigned)row->number);
+        result_mark_violated(result);
+        if (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN) {
+            result->verdict = VERDICT_FAIL;
+            result_copy_text(result->reason, sizeof(result->reason), own->check);
+        }
+    }
+}
+
+/* A call that squall refused in an episode affects the estimate. Error responses are expected. */
+static void adopt_notes(const struct run_result *from, struct run_result *result)
+{
+    for (uint32_t i = 0; i < from->notes.count; i++) {
+        const struct result_note *own = vec_at(&from->notes, i);
+        bool is_new = own->kind != SQ_NOTE_SERVER_ERROR && result->notes.count < RESULT_NOTES_MAX;
+        for (uint32_t k = 0; k < result->notes.count && is_new; k++) {
+            struct result_note *note = vec_at(&result->notes, k);
+            is_new = note->kind != own->kind || strcmp(note->node, own->node) != 0 ||
+                     strcmp(note->subject, own->subject) != 0;
+            note->count += is_new ? 0 : own->count;
+        }
+        if (is_new) {
+            vec_append(&result->notes, own);
+        }
+    }
+}
+
 /* All episodes of a seed. */
 static void run_main(struct session *session, uint64_t seed, struct decompose_steady *steady,
                      struct run_result *result)
@@ -361,6 +435,8 @@ static void run_main(struct session *session, uint64_t seed, struct decompose_st
             struct result_episode row;
             episode_plan(spec, EPISODE_MAIN, seed, &episodes->fleet.classes[i], number, &episode);
             run_one(session, &episode, seed, &row);
+            adopt_violations(&episodes->result, &row, result);
+            adopt_notes(&episodes->result, result);
             add(&episodes->sums[i], &row);
             decompose_add_steady(steady, (double)row.steady_ns / 3.6e12,
                                  (double)row.steady_down_ns / 3.6e12);
@@ -402,7 +478,7 @@ void episodes_run(struct episodes *episodes, const struct cell *cell, uint64_t s
         result_set_error(result, seed, err.text);
         return;
     }
-    judge_all(&spec->fleet, result);
+    judge_all(episodes, &spec->fleet, result);
     result->cpu_ns += real_cpu_ns() - started_ns;
 }
 

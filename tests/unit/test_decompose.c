@@ -353,16 +353,51 @@ TEST(decompose, names_of_classes_are_read_back)
     }
 }
 
-TEST(decompose, what_did_not_recover_is_counted_and_not_averaged)
+TEST(decompose, an_outage_without_an_end_makes_the_estimate_a_lower_bound)
 {
     struct fleet_fixture *fixture = fixture_of(3);
     REQUIRE(solve(fixture));
     act_out(fixture, .01);
     const double before = fixture->estimate.unavailability;
-    add_episode(&fixture->sums[0], 1000, 1, false);
+    struct estimate_sums sums;
+    estimate_begin(&sums, "majority", ESTIMATE_DECOMPOSE);
+    decompose_deliver(&fixture->estimate, &sums);
+    CHECK(!decompose_is_lower_bound(&sums));
+    add_episode(&fixture->sums[0], 1, 1, false); /* after two with a mean of .01 */
     decompose_combine(&fixture->fleet, fixture->sums, &fixture->steady, 1, &fixture->estimate);
-    CHECK(is_near(fixture->estimate.unavailability, before, 1e-15));
+    CHECK(is_near(fixture->estimate.unavailability,
+                  before + fixture->fleet.classes[0].rate * (1.02 / 3 - .01), 1e-12));
     CHECK_EQUAL(fixture->estimate.stuck, 1);
+    decompose_deliver(&fixture->estimate, &sums);
+    CHECK(decompose_is_lower_bound(&sums));
+    CHECK(estimate_of(&sums, .95).interval.high == 1);
+    free(fixture);
+}
+
+TEST(decompose, a_class_that_was_never_injected_leaves_no_upper_bound)
+{
+    struct fleet_fixture *fixture = fixture_of(3);
+    REQUIRE(solve(fixture));
+    act_out(fixture, .01);
+    fixture->sums[0].idle = 1;
+    decompose_combine(&fixture->fleet, fixture->sums, &fixture->steady, 1, &fixture->estimate);
+    CHECK(fixture->estimate.unknown == 0);
+    fixture->sums[0] = (struct decompose_sums){.idle = 2};
+    decompose_combine(&fixture->fleet, fixture->sums, &fixture->steady, 1, &fixture->estimate);
+    CHECK(fixture->estimate.unknown == 1);
+    free(fixture);
+}
+
+TEST(decompose, without_a_pilot_episodes_follow_the_roots_of_the_rates)
+{
+    struct fleet_fixture *fixture = fixture_of(3);
+    uint32_t allocation[DECOMPOSE_CLASSES_MAX];
+    fixture->fleet = (struct decompose_fleet){
+        .class_count = 3, .classes = {{.rate = 1}, {.rate = 16}, {.rate = 1e-9}}};
+    decompose_allocate(&fixture->fleet, NULL, 24, allocation);
+    CHECK_EQUAL(allocation[0], 2 + 4);
+    CHECK_EQUAL(allocation[1], 2 + 16);
+    CHECK_EQUAL(allocation[2], 0);
     free(fixture);
 }
 

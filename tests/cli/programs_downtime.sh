@@ -1,0 +1,77 @@
+#!/bin/sh
+# `estimator: decompose` on programs, with a service whose downtime is known by arithmetic.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+${CC:-cc} -std=c17 -O1 -o takeover "$root/tests/process/takeover.c" || exit 2
+cat >takeover.yaml <<'END'
+squall: 2
+name: takeover
+time: {warmup: 0s, limit: 500ms}
+system:
+  groups:
+    - name: db
+      model: process
+      nodes: 2
+      options:
+        protocol: none
+        setup: [sh, -c, 'echo > prepared']
+        files:
+          start.sh: |
+            test -f prepared || exit 1
+            if [ ${{index}} = 1 ]; then echo primary; else echo standby; fi
+        command: [sh, -c, '. ./start.sh; exec "$0"', WORK/takeover]
+        ready: {port: 7}
+        roles: {leader: primary, follower: standby}
+    - name: app
+      model: process
+      nodes: 1
+      options:
+        protocol: client
+        copies: 1
+        command: [sh, -c, 'exec "$0" 950 ${{nodes db "{name}" " "}}', WORK/takeover]
+load:
+  writes: {executor: constant-arrival-rate, rate: 10/s, target: app, workload: {updateProportion: 100%}}
+availability:
+  mttf: 999s
+  mttr: 1s
+  services: [{name: writes, needed: any}]
+  estimator: decompose
+  episodes: {settle: 2s, window: 2s, pilot: 0, count: 10}
+seeds: 1
+END
+sed -i "s|WORK|$work|" takeover.yaml
+
+run()
+{
+    rm -rf out
+    squall run takeover.yaml --allow-processes --recheck 0% "$@"
+}
+
+# A node is down for 0.1% of the time, so both are down for 31.56 s per year. The primary fails 31,558 times per year,
+# in 99.9% of these while the standby is up. The client then fails for 1 s, which adds up to 8.757 hours.
+expect 0 'the downtime is 8.8 hours per year' 'no quorum +31.56 s' 'leader fails +8.757 h +3.153e\+04 +1.000 s' \
+    'follower fails +0 s' 'node rejoins +0 s' -- run --recheck 100%
+expect 0 'digest matches the stored digest' 'outage 1.000000 s, recovered' -- \
+    squall replay takeover.yaml --allow-processes --episode leader-lost:2-1#1
+
+# Without roles, the episodes pick any node.
+sed '/roles:/d' takeover.yaml >plain.yaml
+expect 0 'node fails +[0-9.]+ h +6.305e\+04' '!leader fails' -- \
+    squall run plain.yaml --allow-processes --recheck 0% --out plain --set availability.episodes.count=24
+
+# An outage that outlasts the window is a lower bound, which satisfies no threshold.
+expect 1 'the downtime is at least [0-9.]+ hours per year' '\.\. 8766 h' '\? downtime' \
+    'episodes did not recover within 500ms, so the downtime has no upper bound' -- \
+    run --set availability.episodes.window=500ms --set 'thresholds={"downtime{service:writes}": ["value < 100h"]}'
+
+# A node that cannot restart fails the run, although the other node serves all requests.
+expect 1 'process.runs.*db-[12].*--episode (quorum|machine)-back' -- \
+    run --set 'system.groups.db.options.files={start.sh: "test -f started && exit 7; echo > started; sync"}'
+
+# A lookup that only a restarted node makes is reported.
+expect 3 'refused-lookup.*elsewhere' -- run --set \
+    'system.groups.db.options.files={start.sh: "test -f started && getent ahostsv4 elsewhere; echo > started; sync"}'
+
+expect 2 "set 'pilot' to 0, or to at least 2" -- run --set availability.episodes.pilot=1
+finish
