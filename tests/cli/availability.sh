@@ -170,7 +170,7 @@ for episode in quorum-lost:1-0 quorum-lost:1-0#1 quorum-back:0-1#0; do
     expect 0 'digest matches the stored digest' "episode ${episode%#*}#[01]: transition at [0-9.]+s, outage -?[0-9.]+ s, recovered" -- \
         squall replay parts.yaml --out parts1 --seed 2 --episode $episode
 done
-expect 1 'never +metastable-candidate .* failed in 1' '! [0-9]+ of 40 episodes did not recover within 1ms' \
+expect 1 'never +metastable-candidate .* failed in 1' ' ! [0-9]+ of 40 episodes did not recover within 1ms' \
     'squall replay parts.yaml .* --episode quorum-back:0-1#0' -- \
     squall run parts.yaml --seed 1 --set availability.episodes.window=1ms --out parts-stuck
 line=$(sed -n 's/^ *\(squall replay .* --episode .*\)/\1/p' "$log" | head -n 1)
