@@ -13,6 +13,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
+#include "sim/spec/mix.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -88,14 +89,15 @@ static void on_fault(struct check *check)
     }
 }
 
-static int64_t timeout_of(const struct spec_group *group)
+static int64_t timeout_of(const struct run_spec *spec, uint32_t index)
 {
+    const struct spec_group *group = &spec->groups[index];
     static const char *const names[] = {"electionTimeout", "leaseTimeout"};
     for (uint32_t name = 0; name < ARRAY_COUNT(names); name++) {
         for (uint32_t i = 0; i < group->model->option_count; i++) {
             const struct sq_option *option = &group->model->options[i];
             if (option->type == SQ_OPTION_DURATION && strcmp(option->name, names[name]) == 0) {
-                return group->options[i].number;
+                return spec_mix_largest(spec, index, i);
             }
         }
     }
@@ -139,7 +141,7 @@ static void finish(struct check *check)
     const struct run_spec *spec = check->run->spec;
     for (uint32_t i = 0; i < spec->group_count && check->run->end >= 0; i++) {
         if (state->groups[i].was_led || state->groups[i].had_candidate) {
-            judge_group(check, &state->groups[i], timeout_of(&spec->groups[i]));
+            judge_group(check, &state->groups[i], timeout_of(spec, i));
         }
     }
 }

@@ -7,11 +7,15 @@
  *
  * The scenario is not blamed for random omissions: a fault disabled by the seed, random times, or a
  * percentage that would miss so few items in at least one campaign in a hundred. The same applies
- * to a fault that specifies no change, like the first point of a sweep (loss: 0%). */
+ * to a fault that specifies no change, like the first point of a sweep (loss: 0%).
+ *
+ * The fault mix is generic, so some of its faults may not apply to a system. These are listed, and
+ * the campaign is unknown only if the whole mix had no effect. */
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
 #include "sim/spec/fault_power.h"
+#include "sim/spec/mix.h"
 
 #include <math.h>
 
@@ -295,7 +299,7 @@ static double share_asked(const struct spec_fault *fault)
 {
     const bool is_share = fault->probability > 0 || fault->bursts.loss_bad > 0;
     const double share = is_share ? share_meant(fault) : 1;
-    return share > 0 && share < 1 ? share : NAN;
+    return share > 0 && share < 1 && fault->mixed == NULL ? share : NAN;
 }
 
 /* The least and the most of it: of a swarm, each seed draws its own. */
@@ -308,10 +312,11 @@ static void share_range(const struct spec_fault *fault, double *least, double *m
 
 static bool is_row(const struct outcome_fault *row, const char *name, const char *action)
 {
-    return strcmp(row->name, name) == 0 && strcmp(row->action, action) == 0;
+    return text_glob(row->name, name) && strcmp(row->action, action) == 0;
 }
 
-/* The row of a fault, which is in several cells of a sweep, and may be another action in each. */
+/* The row of a fault, which is in several cells of a sweep, and may be another action in each. The
+ * faults of the mix share one row for each action. */
 static struct outcome_fault *find_row(struct outcome *outcome, const struct spec_fault *fault)
 {
     uint32_t i = 0;
@@ -321,7 +326,7 @@ static struct outcome_fault *find_row(struct outcome *outcome, const struct spec
     }
     if (i == outcome->fault_count) {
         outcome->faults[outcome->fault_count++] = (struct outcome_fault){
-            .name = fault->name,
+            .name = fault->mixed != NULL ? SPEC_MIX_PREFIX "*" : fault->name,
             .action = actions[fault->action],
             .line = fault->place.line,
             .asked = NAN,
@@ -420,6 +425,13 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
             arena, "was measured in only %lld of %lld runs, and changed nothing in them",
             (long long)effect->counted, (long long)runs);
         claim.is_open = true;
+    } else if (effect->fault->mixed != NULL) {
+        if (effect->reach == FAULT_WAITED) {
+            return; /* take_mix counts it */
+        }
+        claim.observed = excuse(judging, effect);
+        claim.observed = claim.observed != NULL ? claim.observed : reason(judging, effect);
+        claim.is_open = true;
     } else {
         claim.observed = excuse(judging, effect);
         claim.is_open = claim.observed == NULL || asks_for_change(effect->fault);
@@ -453,6 +465,30 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
     add_effect(judging, &effect, values[7].integer);
 }
 
+/* cell, faults of the mix, those never injected, those with an effect */
+static void take_mix(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const bool has_effect = row->values[3].integer > 0;
+    if (judging->asked->cells[cell].spec->mix == NULL ||
+        (has_effect && row->values[2].integer == 0)) {
+        return;
+    }
+    const char *observed =
+        has_effect ? arena_printf(&judging->outcome->arena,
+                                  "%lld of its %lld faults were not injected in any run; more "
+                                  "seeds may inject them",
+                                  (long long)row->values[2].integer,
+                                  (long long)row->values[1].integer)
+                   : "none of its faults had an effect in any run; run more seeds";
+    judging_claim(judging, (struct outcome_claim){.kind = OUTCOME_FAULT,
+                                                  .cell = cell,
+                                                  .topic = "fault",
+                                                  .name = "mix",
+                                                  .observed = observed,
+                                                  .status = has_effect ? EXIT_HELD : EXIT_UNKNOWN,
+                                                  .is_open = true});
+}
+
 /* Of all cells together. */
 static uint32_t count_faults(const struct asked *asked)
 {
@@ -479,6 +515,18 @@ void judge_faults(struct judging *judging)
                 "d.run_id=e.run_id AND d.name='" POWER_METRIC_DISCARDED "'||e.ord "
                 "GROUP BY r.cell_id, e.ord ORDER BY r.cell_id, e.ord",
                 take_effect);
+    bool has_mix = false;
+    for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
+        has_mix |= judging->asked->cells[i].spec->mix != NULL;
+    }
+    if (has_mix) {
+        judging_ask(judging,
+                    "SELECT cell_id, count(*), sum(reach=0), sum(changed>0) FROM (SELECT "
+                    "r.cell_id, max(e.reach) AS reach, sum(e.changed) AS changed FROM fault_effect "
+                    "e CROSS JOIN run r USING(run_id) WHERE e.name GLOB '" SPEC_MIX_PREFIX "*' "
+                    "GROUP BY r.cell_id, e.ord) GROUP BY cell_id ORDER BY cell_id",
+                    take_mix);
+    }
     judging_ask(judging,
                 "SELECT r.cell_id, f.name, sum(f.end_ns - f.start_ns) / 1e9, f.action FROM "
                 "fault f CROSS JOIN run r USING(run_id) WHERE f.end_ns IS NOT NULL GROUP BY "

@@ -6,6 +6,7 @@
 
 #include "analysis/fleet/decompose_store.h"
 #include "sim/base/base.h"
+#include "sim/spec/mix.h"
 #include "sim/base/hash.h"
 
 #include <math.h>
@@ -485,6 +486,21 @@ static bool has_swarm(const struct run_spec *spec)
     return i < spec->fault_count;
 }
 
+/* What the seed drew, or else the faults that were `injected` if the seed chose them. */
+static const char *drawn_text(struct judging *judging, const struct run_spec *spec, uint64_t seed,
+                              const char *injected)
+{
+    if (spec->mix == NULL) {
+        return has_swarm(spec) ? judging_text(judging, injected) : "";
+    }
+    struct text text;
+    text_init(&text);
+    spec_mix_describe(spec, spec->has_one_history ? 1 : seed, &text);
+    const char *drawn = judging_text(judging, text_of(&text));
+    text_release(&text);
+    return drawn;
+}
+
 static void take_failure(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     struct outcome *outcome = judging->outcome;
@@ -497,7 +513,8 @@ static void take_failure(struct judging *judging, uint32_t cell, const struct re
         .reason = judging_text(judging, values[3].text),
         .message = judging_text(judging, values[4].text),
         .replay = judging_replay(judging, cell, values[1].text),
-        .struck = has_swarm(asked->spec) ? judging_text(judging, values[8].text) : "",
+        .struck =
+            drawn_text(judging, asked->spec, strtoull(values[1].text, NULL, 16), values[8].text),
         .at_s = values[5].real,
         .events = values[6].integer,
         .is_expected = expects_violations(asked) && expects_violation(asked->spec, values[7].text),

@@ -590,5 +590,6 @@ const struct sq_model model_raft_dqlite = {
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
     .describe = wire_describe,
+    .fault_model = REPLICA_FAULT_MODEL,
     .steps = REQUEST_STEPS,
 };

@@ -276,4 +276,5 @@ const struct sq_model model_raft = {
     .names = names,
     .name_count = sizeof(names) / sizeof(names[0]),
     .describe = wire_describe,
+    .fault_model = REPLICA_FAULT_MODEL,
 };

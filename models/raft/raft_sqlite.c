@@ -707,4 +707,5 @@ const struct sq_model model_raft_sqlite = {
     .name_count = sizeof(names) / sizeof(names[0]),
     .steps = REQUEST_STEPS,
     .describe = wire_describe,
+    .fault_model = REPLICA_FAULT_MODEL,
 };

@@ -127,6 +127,31 @@ enum {
             "time without a response after which the leader resends a snapshot"                    \
     }
 
+/* Leases need clocks that keep running. The target of a leadership transfer ignores them, and the
+ * quorum that grants them must not change. */
+#define REPLICA_FAULT_MODEL                                                                        \
+    "tolerates: [kill, power-loss, pause, partition, delay, loss, duplicate, slow-disk,\n"         \
+    "  slow-cpu, load, clock, disk-error, full-disk, malloc]\n"                                    \
+    "timeout: electionTimeout\n"                                                                   \
+    "options:\n"                                                                                   \
+    "  electionTimeout: [150ms, 200ms]\n"                                                          \
+    "  heartbeatTimeout: 50ms\n"                                                                   \
+    "  installSnapshotTimeout: 1s\n"                                                               \
+    "  catchUpRoundDuration: [100ms, 1s]\n"                                                        \
+    "  snapshotThreshold: 4..64\n"                                                                 \
+    "  snapshotTrailing: 2..32\n"                                                                  \
+    "  preVote: [false, true]\n"                                                                   \
+    "  reads: [log, log, lease]\n"                                                                 \
+    "actions:\n"                                                                                   \
+    "- {signal: stop}\n"                                                                           \
+    "- {signal: compact}\n"                                                                        \
+    "- {signal: transfer, role: leader, every: 2, unless: reads=lease}\n" REPLICA_MEMBERSHIP(      \
+        "remove", "10") REPLICA_MEMBERSHIP("add", "2") REPLICA_MEMBERSHIP("assign", "2")           \
+        REPLICA_MEMBERSHIP("assign-standby", "20") REPLICA_MEMBERSHIP("assign-spare", "20")
+#define REPLICA_MEMBERSHIP(signal, every)                                                          \
+    "- {name: membership, signal: " signal ", value: node, role: leader, every: " every            \
+    ", unless: reads=lease}\n"
+
 struct replica;
 struct replica_operation;
 

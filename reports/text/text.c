@@ -555,7 +555,9 @@ static void print_failures(const struct page *page)
         fprintf(page->out, "    %s%s%s\n      %s\n", failure->reason,
                 failure->message[0] != '\0' ? ": " : "", failure->message, failure->replay);
         if (failure->struck[0] != '\0') {
-            fprintf(page->out, "      injected: %s\n", failure->struck);
+            fprintf(page->out, "      %s: %s\n",
+                    page->asked->cells[failure->cell].spec->mix != NULL ? "drawn" : "injected",
+                    failure->struck);
         }
     }
 }

@@ -13,7 +13,7 @@ system:
   nodes: 3  # any number
   options:
     protocol: etcd
-    requires: {etcd: etcd-server}
+    requires: {etcd: etcd-server, etcdctl: etcd-client}
     command: [etcd]
     environment:  # each flag of etcd has a variable, such as ETCD_ELECTION_TIMEOUT
       ETCD_NAME: ${{name}}
@@ -25,6 +25,19 @@ system:
       ETCD_INITIAL_CLUSTER: ${{nodes "{name}=http://{name}:2380"}}
     ready: {log: ready to serve client requests}
     reads: primary  # `any` makes reads serializable
+    commands:
+      defragment: etcdctl defrag
+  faultModel:  # what `faultMix: true` may do
+    timeout: 400ms
+    options:
+      environment.ETCD_HEARTBEAT_INTERVAL: 40
+      environment.ETCD_ELECTION_TIMEOUT: [200, 400]
+      environment.ETCD_PRE_VOTE: ["true", "false"]
+      environment.ETCD_SNAPSHOT_COUNT: 3..100
+      environment.ETCD_BACKEND_BATCH_INTERVAL: [10ms, 100ms, 10s]
+      environment.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: [1, 10, 1000]
+      environment.ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: [100ms, 10m]
+    actions: [{signal: defragment, every: 4}]
 
 network:
   default: {latency: 500us, jitter: 200us}

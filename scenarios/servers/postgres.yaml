@@ -67,8 +67,18 @@ system:
         commands:
           promote: pg_ctl promote
           checkpoint: psql -c CHECKPOINT
+          vacuum: psql -c 'VACUUM kv'
           stop-waiting: psql -c "ALTER SYSTEM SET synchronous_standby_names = ''" && pg_ctl reload
         stopSignal: SIGINT  # fast shutdown
+      faultModel:  # what `faultMix: true` may do; a promotion needs fencing, so it is not listed
+        timeout: 300ms
+        options:
+          environment.max_wal_size: [2MB, 1GB]
+          environment.wal_compression: ["off", pglz]
+          environment.wal_sync_method: [fdatasync, fsync, open_datasync]
+          environment.commit_delay: [0, 2000]
+          environment.commit_siblings: 0
+        actions: [{signal: checkpoint, every: 3}, {signal: vacuum, role: leader, every: 4}]
 
     - name: app
       model: process

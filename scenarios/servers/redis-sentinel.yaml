@@ -30,6 +30,7 @@ system:
             exec redis-server redis.conf "$@"
         ready: {port: 6379}
         roles: {leader: [':M .* Ready to accept', MASTER MODE enabled], follower: '^[0-9]+:S '}
+      faultModel: {timeout: 1s}  # for `faultMix: true`; down-after-milliseconds
 
     - name: sentinel
       model: process
@@ -47,6 +48,10 @@ system:
         # A Sentinel that starts before the replicas learns of them only 10 s later.
         command: [sh, -c, sleep 0.5; exec redis-server sentinel.conf --sentinel]
         ready: {log: '\+sentinel '}
+        commands:
+          failover: redis-cli -p 26379 sentinel failover main
+      faultModel:
+        actions: [{signal: failover}]
 
     - name: app
       model: process

@@ -51,6 +51,13 @@ system:
           leader: 'state changed: leading - broadcast'
           follower: 'state changed: following - broadcast'
           candidate: 'state changed: looking'
+      faultModel:  # what `faultMix: true` may do
+        timeout: 1s  # syncLimit ticks
+        options:  # snapshots every few writes, and followers that catch up from snapshots
+          environment.JAVA_TOOL_OPTIONS:
+            - -Dzookeeper.snapCount=100000
+            - -Dzookeeper.snapCount=20
+            - -Dzookeeper.snapCount=20 -Dzookeeper.forceSnapshotSync=true
 
     - name: app
       model: process

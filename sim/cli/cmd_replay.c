@@ -24,6 +24,7 @@
 #include "sim/debug/replay_path.h"
 #include "sim/debug/trace_text.h"
 #include "sim/fault/fault.h"
+#include "sim/spec/mix.h"
 #include "sim/worker/arms.h"
 #include "sim/worker/crash.h"
 #include "sim/worker/episodes.h"
@@ -495,13 +496,26 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
 {
     bool has_swarm = false;
     for (uint32_t i = 0; i < spec->fault_count; i++) {
-        has_swarm |= spec->faults[i].is_swarm;
+        has_swarm |= spec->faults[i].is_swarm && spec->faults[i].mixed == NULL;
     }
     text_init(out);
     if (has_swarm) {
         text_add(out, "  swarm: ");
         fault_tell_swarm(world->faults, out);
         text_add(out, "\n");
+    }
+    if (spec->mix == NULL) {
+        return;
+    }
+    text_add(out, "  drawn by the fault mix: ");
+    spec_mix_describe(spec, world->seed, out);
+    text_add(out, "\n");
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, world->seed) : -1;
+        if (variant >= 0) {
+            text_printf(out, "    - %s\n", fault->mixed->texts[variant]);
+        }
     }
 }
 

@@ -13,6 +13,8 @@ struct node;
 struct power_count;
 struct text;
 
+/* The group with the options that the fault mix draws for this run. */
+const struct spec_group *fault_draw_group(struct world *world, uint32_t index);
 /* Allocates in the world's arena. */
 struct fault_set *fault_new(struct world *world);
 /* Schedules the first strike of every fault that the swarm coin left on. */

@@ -2,13 +2,15 @@
  *
  * Swarm testing: the choices that the seed makes before any injection. It chooses which faults are
  * enabled, the intensity of those that the swarm added, and the nodes that they must spare. Each
- * fault has its own random stream, so removing one does not change the others. */
+ * fault has its own random stream, so removing one does not change the others. The fault mix
+ * also draws options of the groups. */
 #include "sim/fault/process.h"
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/time.h"
 #include "sim/host/node.h"
+#include "sim/spec/mix.h"
 
 struct node_set fault_spared(const struct world *world)
 {
@@ -61,6 +63,57 @@ static const struct spec_fault *draw_crash(struct world *world, const struct spe
     return drawn;
 }
 
+/* NULL: the seed disables the fault. */
+static const struct spec_fault *enabled_variant(const struct world *world,
+                                                const struct spec_fault *fault)
+{
+    if (fault->mixed != NULL) {
+        const int variant = spec_mix_variant(fault, world->seed);
+        return variant < 0 ? NULL : &fault->mixed->variants[variant];
+    }
+    struct rng coin = fault_stream(world, fault, 0, "swarm");
+    return rng_chance(&coin, RNG_ALWAYS / 2) ? fault : NULL;
+}
+
+/* A map is a sequence of strings: each name is followed by its value. */
+static struct sq_value with_entry(struct arena *arena, struct sq_value map, const char *name,
+                                  const char *value)
+{
+    size_t size = 0;
+    for (int64_t i = 0; i < map.number; i++) {
+        size += strlen(map.text + size) + 1;
+    }
+    char *text = arena_alloc(arena, size + strlen(name) + strlen(value) + 3);
+    memcpy(text, map.text, size);
+    memcpy(text + size, name, strlen(name) + 1);
+    memcpy(text + size + strlen(name) + 1, value, strlen(value) + 1);
+    return (struct sq_value){.number = map.number + 2, .text = text};
+}
+
+const struct spec_group *fault_draw_group(struct world *world, uint32_t index)
+{
+    const struct spec_mix *mix = world->spec->mix;
+    const struct spec_group *group = &world->spec->groups[index];
+    if (mix == NULL || mix->varied_count == 0) {
+        return group;
+    }
+    struct spec_group *drawn = arena_memdup(&world->arena, group, sizeof(*group));
+    struct sq_value *options =
+        arena_memdup(&world->arena, group->options, group->model->option_count * sizeof(*options));
+    for (uint32_t i = 0; i < mix->varied_count; i++) {
+        const struct spec_varied *varied = &mix->varied[i];
+        if (index - varied->first_group < varied->group_count) {
+            const struct sq_value *value = spec_mix_value(varied, world->seed);
+            struct sq_value *option = &options[varied->option];
+            *option = varied->entry == NULL
+                          ? *value
+                          : with_entry(&world->arena, *option, varied->entry, value->text);
+        }
+    }
+    drawn->options = options;
+    return drawn;
+}
+
 const struct spec_fault *fault_draw(const struct fault_set *set, const struct spec_fault *fault)
 {
     struct world *world = set->world;
@@ -70,8 +123,8 @@ const struct spec_fault *fault_draw(const struct fault_set *set, const struct sp
     if (!fault->is_swarm) {
         return fault;
     }
-    struct rng coin = fault_stream(world, fault, 0, "swarm");
-    if (!rng_chance(&coin, RNG_ALWAYS / 2)) {
+    fault = enabled_variant(world, fault);
+    if (fault == NULL) {
         return NULL;
     }
     if (node_set_is_empty(&set->spared) && fault->strength == 0) {
@@ -93,7 +146,8 @@ void fault_tell_swarm(const struct fault_set *set, struct text *out)
     for (uint32_t i = 0; i < set->count; i++) {
         const struct fault_process *process = &set->processes[i];
         const struct spec_fault *fault = process->fault;
-        if (!fault->is_swarm || (i > 0 && process[-1].index == process->index)) {
+        if (!fault->is_swarm || fault->mixed != NULL ||
+            (i > 0 && process[-1].index == process->index)) {
             continue; /* or one more of mode each */
         }
         text_printf(out, "%s%s", comma, fault->name);

@@ -4,6 +4,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"
+#include "sim/input/mix.h"
 #include "sim/input/no_effect.h"
 #include "sim/input/unmet.h"
 #include "sim/input/version.h"
@@ -187,6 +188,17 @@ static const struct schema_key root_keys[] = {
      .description = "Swarm testing: each seed enables a random subset of the faults. 'squall "
                     "replay' shows the faults that a seed enabled",
      .example = "{faults: [kill, partition, loss], quorum: true}"},
+    {.name = "faultMix",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_BOOLEAN,
+     .object = &mix_object,
+     .description =
+         "Dense mix of random faults, for finding unknown bugs. Each seed draws which faults and "
+         "operator actions occur, how often and how severely, and the values of some options. The "
+         "mix injects only the faults that the system claims to tolerate (see "
+         "'system.faultModel'). It starts after the warm-up, and each run ends with a period "
+         "without faults. 'squall replay' prints what a seed drew",
+     .example = "{skip: [clock]}"},
     {.name = "checks",
      .is_usual = true,
      .form = SCHEMA_LIST,
@@ -343,6 +355,7 @@ bool build_spec(const struct yaml_node *tree, const struct catalog *catalog, con
     build_loads(&build);
     no_effect_check_groups(&build);
     build_faults(&build);
+    build_mix(&build);
     no_effect_check_hosts(&build);
     no_effect_check_lost_fsync(&build);
     build_checks(&build);

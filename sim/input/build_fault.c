@@ -9,6 +9,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"
+#include "sim/input/mix.h"
 #include "sim/spec/model.h"
 #include "sim/spec/program.h"
 
@@ -587,7 +588,7 @@ static int64_t has_coin(const struct build *build)
     return view_number(view_at(build->root, "swarm"), "coin", 0);
 }
 
-static void build_fault(struct build *build, struct view view, struct spec_fault *fault)
+void build_fault(struct build *build, struct view view, struct spec_fault *fault)
 {
     const struct action_row *row = find_action(build, view);
     *fault = (struct spec_fault){

@@ -12,6 +12,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/input/mix.h"
 #include "sim/input/option.h"
 #include "sim/spec/model.h"
 
@@ -74,18 +75,27 @@ static const struct sq_model *find_model(const struct yaml_node *name,
     return NULL;
 }
 
+/* What build_options works with. */
+struct completion {
+    const struct yaml_node *tree;
+    const struct catalog *catalog;
+    const char *folder;
+};
+
 /* `node`, the system or a group, with its options completed. */
-static const struct yaml_node *complete_options(const struct yaml_node *node, const char *path,
-                                                const struct catalog *catalog, const char *folder,
+static const struct yaml_node *complete_options(const struct completion *completion,
+                                                const struct yaml_node *node, const char *path,
                                                 struct arena *arena, struct diag *diag)
 {
     const struct yaml_node *name = yaml_find(node, "model");
-    const struct sq_model *model = name == NULL ? NULL : find_model(name, catalog, folder, diag);
+    const struct sq_model *model =
+        name == NULL ? NULL : find_model(name, completion->catalog, completion->folder, diag);
     /* What stands for a model that is not there, where nothing is to be run, is of no version of
      * the interface, and takes any options. */
     if (model == NULL || model->abi_version == 0) {
         return node;
     }
+    node = mix_declare_options(completion->tree, node, model, arena);
     struct schema_object object = option_object(model, arena);
     const struct yaml_node *options =
         schema_complete(&object, yaml_find(node, "options"), path, SCHEMA_FILL_ALL, arena, diag);
@@ -104,15 +114,16 @@ const struct yaml_node *build_options(const struct yaml_node *tree, const struct
     if (system == NULL) {
         return tree;
     }
+    const struct completion completion = {tree, catalog, folder};
     const struct yaml_node *groups = yaml_find(system, "groups");
     if (groups == NULL) {
-        system = complete_options(system, "system.options", catalog, folder, arena, diag);
+        system = complete_options(&completion, system, "system.options", arena, diag);
     }
     for (uint32_t index = 0; groups != NULL && index < groups->count; index++) {
         const char *path = arena_printf(arena, "system.groups[%" PRIu32 "].options", index);
         groups = yaml_with_item(
             arena, groups, index,
-            complete_options(groups->items[index], path, catalog, folder, arena, diag));
+            complete_options(&completion, groups->items[index], path, arena, diag));
     }
     if (groups != NULL) {
         system = yaml_with(arena, system, yaml_find_key(system, "groups"), groups);

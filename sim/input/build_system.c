@@ -5,6 +5,7 @@
 #include "sim/input/build.h"
 
 #include "sim/input/language.h"
+#include "sim/input/mix.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -291,6 +292,7 @@ static const struct schema_key group_keys[] = {
      .description = "Client policies for a group that calls several groups. List one client policy "
                     "for each group that is called, instead of a single 'client' section",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
+    MIX_FAULT_MODEL_KEY,
 };
 static const struct schema_object group_object = OBJECT("group", group_keys);
 
@@ -361,6 +363,7 @@ static const struct schema_key system_keys[] = {
                     "the same zone. To spread the nodes of each data shard over racks, define the "
                     "racks under 'regions' instead of 'zones'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
+    MIX_FAULT_MODEL_KEY,
 };
 const struct schema_object system_object = OBJECT("system", system_keys);
 

@@ -459,6 +459,14 @@ static void check_placeholders(const struct subject *subject)
     check_placeholders_in(subject, &scope, node);
 }
 
+void option_check_range(struct build *build, struct view view, const struct spec_group *group,
+                        uint32_t option)
+{
+    const struct schema_object object = option_object(group->model, build->arena);
+    check_ranges(
+        &(struct subject){build, view_of(&object, view_node(view, "options")), group, option});
+}
+
 void option_check(struct build *build, struct view view, const struct spec_group *group)
 {
     const struct sq_model *model = group->model;

@@ -17,5 +17,8 @@ struct schema_object option_object(const struct sq_model *model, struct arena *a
 /* Demands that the options of a group, whose view is given, are in the ranges of its model
  * (sq_option.choices). All groups must be there. */
 void option_check(struct build *build, struct view view, const struct spec_group *group);
+/* The same for the ranges of one option. */
+void option_check_range(struct build *build, struct view view, const struct spec_group *group,
+                        uint32_t option);
 
 #endif

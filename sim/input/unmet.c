@@ -262,7 +262,8 @@ static void check_estimate(struct search *search, bool runs_code)
         const char *text;
     } rows[] = {
         {"faults", written > 0, has_use ? NULL : outages},
-        {"swarm", spec->fault_count > written, has_use ? NULL : outages},
+        {"swarm", build_swarm_size(build) > 0, has_use ? NULL : outages},
+        {"faultMix", spec->mix != NULL, has_use ? NULL : outages},
         {"checks", spec->check_count > 0, runs_code ? NULL : unchecked},
         {"metastability", spec->metastability.is_asked, runs_code ? NULL : unchecked},
     };
@@ -273,7 +274,9 @@ static void check_estimate(struct search *search, bool runs_code)
         }
     }
     if (has_use && !episodes_keep_faults(spec)) {
-        const struct yaml_node *node = view_node(build->root, written > 0 ? "faults" : "swarm");
+        const struct yaml_node *node = view_node(build->root, written > 0         ? "faults"
+                                                              : spec->mix != NULL ? "faultMix"
+                                                                                  : "swarm");
         diag_effect(build->diag, node->place, 1, "episodes",
                     "temporary faults affect only the checked run, not the estimated downtime. "
                     "Describe outages with 'availability.groups'");

@@ -10,6 +10,7 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/search/tree_edit.h"
+#include "sim/spec/mix.h"
 
 #include <string.h>
 
@@ -159,4 +160,37 @@ const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena)
         }
     }
     return tree_edit_list(arena, items, count);
+}
+
+const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_spec *spec,
+                                uint64_t seed, struct arena *arena)
+{
+    const struct yaml_node *faults = tree_edit_at(tree, "faults");
+    const struct yaml_node *groups = tree_edit_at(tree, "system.groups");
+    const struct yaml_node **items = (const struct yaml_node **)arena_alloc_array(
+        arena, spec->fault_count, sizeof(const struct yaml_node *));
+    uint32_t count = 0;
+    for (; faults != NULL && count < faults->count; count++) {
+        items[count] = faults->items[count];
+    }
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, seed) : -1;
+        if (variant >= 0) {
+            const struct yaml_node *item = yaml_parse_own(fault->mixed->texts[variant], arena);
+            items[count++] = tree_edit_with(arena, item, "swarm", "false");
+        }
+    }
+    tree = tree_edit_put_node(arena, tree, "faults", tree_edit_list(arena, items, count));
+    for (uint32_t i = 0; i < spec->mix->varied_count; i++) {
+        const struct spec_varied *varied = &spec->mix->varied[i];
+        const char *value = arena_strdup(arena, spec_mix_value(varied, seed)->text);
+        tree = tree_edit_put_node(arena, tree, varied->path,
+                                  yaml_scalar_new(arena, (struct spec_place){0}, value));
+    }
+    for (uint32_t i = 0; tree != NULL && groups != NULL && i < groups->count; i++) {
+        tree = tree_edit_drop(arena, tree, arena_printf(arena, "system.groups[%u].faultModel", i));
+    }
+    tree = tree == NULL ? NULL : tree_edit_drop(arena, tree, "system.faultModel");
+    return tree == NULL ? NULL : tree_edit_drop(arena, tree, "faultMix");
 }

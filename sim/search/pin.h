@@ -19,5 +19,9 @@ struct pin {
 /* Returns the scenario's new fault list. If a fault was injected more than once, its internal
  * random choices (which message is lost, which sector is torn) are made afresh. */
 const struct yaml_node *pin_faults(const struct pin *pin, struct arena *arena);
+/* The scenario without its fault mix: the faults and options that the seed draws are written out.
+ * The run of that seed stays the same. */
+const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_spec *spec,
+                                uint64_t seed, struct arena *arena);
 
 #endif

@@ -276,6 +276,24 @@ static void pin_all(struct shrink *shrink)
     trials_close(&opened);
 }
 
+/* Replaces the fault mix by what the seed drew, so that faults can be removed one by one. */
+static void unmix(struct shrink *shrink)
+{
+    struct trials_plan opened;
+    if (tree_edit_at(shrink->tree, "faultMix") == NULL ||
+        !trials_open(shrink->trials.file, shrink->tree, &opened, NULL)) {
+        return;
+    }
+    const struct run_spec *spec = &opened.plan.cells[0].spec;
+    const uint64_t seed = spec->has_one_history ? 1 : shrink->run.seed;
+    const struct yaml_node *tree =
+        spec->mix == NULL ? NULL : pin_mix(shrink->tree, spec, seed, &shrink->arena);
+    if (tree != NULL) {
+        shrink_attempt(shrink, &tree, 1, &(struct shrink_effort){.seeds = 1});
+    }
+    trials_close(&opened);
+}
+
 /* The scenario with the faults of a candidate only. */
 static const struct yaml_node *with_faults(struct shrink *shrink, const struct yaml_node *faults,
                                            const struct ddmin *ddmin, uint32_t index)
@@ -441,6 +459,7 @@ bool shrink_run(const struct shrink_options *options, struct shrink_found *found
     if (is_valid && shrink_attempt(&shrink, &(const struct yaml_node *){shrink.tree}, 1,
                                    &(struct shrink_effort){.seeds = 1})) {
         shrink.keeps_end = needs_time(shrink.trials.check);
+        unmix(&shrink);
         judge_less(&shrink);
         found->before = size_of(&shrink);
         found->before.faults = shrink.run.faults.count;

@@ -1,0 +1,17 @@
+squall: 2
+extends: postgres.yaml
+name: postgres-find-bugs
+summary: PostgreSQL under the generic fault mix
+description: >
+  Which bugs does PostgreSQL have? Each seed draws faults, operator actions and options from the fault
+  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 6s}
+faultMix: true
+faults: []
+load:
+  app: {workload: {recordCount: 100}}
+thresholds:
+  success: ["rate > 5%"]
+seeds: 1..1

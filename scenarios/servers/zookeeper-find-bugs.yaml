@@ -1,0 +1,17 @@
+squall: 2
+extends: zookeeper.yaml
+name: zookeeper-find-bugs
+summary: ZooKeeper under the generic fault mix
+description: >
+  Which bugs does ZooKeeper have? Each seed draws faults, operator actions and options from the fault
+  model of the recipe. Nothing here aims at a particular bug. To search, run many seeds
+  with `--seed 1..1000 --time-budget 20m`.
+labels: {class: replication, tier: server}
+time: {limit: 18s}
+faultMix: true
+faults: []
+load:
+  writes: {rate: 10/s, workload: {recordCount: 100}}
+thresholds:
+  success: ["rate > 5%"]
+seeds: 1..1

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The fault mix: `faultMix` turns it on, and the fault model of each group says what it may do.
+ * mix_keys.c has the schema, build_mix_options.c reads fault models and their options, and
+ * build_mix.c generates the faults. */
+#ifndef SQUALL_INPUT_MIX_H
+#define SQUALL_INPUT_MIX_H
+
+#include "sim/input/build.h"
+
+extern const struct schema_object mix_object;
+extern const struct schema_object fault_model_object;
+
+/* The key `faultModel` of the system and of a group. */
+#define MIX_FAULT_MODEL_KEY                                                                        \
+    {                                                                                              \
+        .name = "faultModel", .form = SCHEMA_OBJECT, .object = &fault_model_object,                \
+        .description = "Faults that these nodes claim to tolerate, and the options and operator "  \
+                       "actions to test them with. Only the scenario setting 'faultMix' uses the " \
+                       "fault model. Each key given here replaces that key of the fault model "    \
+                       "that a built-in model or a plugin declares",                               \
+        .example = "{tolerates: [kill, partition], timeout: 200ms}"                                \
+    }
+
+/* `group` is the system or one of its groups, before its options are completed. Returns it with the
+ * options that the model lets the mix draw, less those that the scenario sets or sweeps. A
+ * normalised scenario lists every option, so it can only know these from `faultModel`. */
+const struct yaml_node *mix_declare_options(const struct yaml_node *tree,
+                                            const struct yaml_node *group,
+                                            const struct sq_model *model, struct arena *arena);
+/* The fault model of one of build->entries: the scenario's keys, then the model's. */
+struct view mix_fault_model(struct build *build, uint32_t entry);
+/* Does `faultMix.skip` have this word? */
+bool mix_skips(const struct build *build, const char *word);
+/* The index of the option that "NAME" or "NAME.ENTRY" refers to; option_count: there is none. */
+uint32_t mix_find_option(const struct sq_model *model, const char *name);
+/* Sets spec->mix. `models` has the fault model of each entry. */
+void build_mix_options(struct build *build, const struct view *models);
+/* Appends the faults of the mix to spec->faults, if the scenario has a mix. */
+void build_mix(struct build *build);
+/* Reads one item of `faults` (build_fault.c). */
+void build_fault(struct build *build, struct view view, struct spec_fault *fault);
+
+#endif

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The schema of `faultMix` and `faultModel`. */
+#include "sim/input/language.h"
+#include "sim/input/mix.h"
+
+/* Each word with a '|' before it. */
+static const char kinds[] =
+#define MIX_KIND(word, ...) "|" word
+#include "sim/input/mix.def"
+    ;
+
+static const char tolerates_description[] =
+    "Kinds of faults under which the system claims to stay correct. The default is kill, "
+    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu and load"
+#define MIX_KIND(word, is_default, description) ".\n      With '" word "', " description
+#include "sim/input/mix.def"
+    ;
+
+static const struct schema_key action_keys[] = {
+    {.name = "signal",
+     .type = SCHEMA_NAME,
+     .is_required = true,
+     .description = "Command that the operator action sends to a node. It is a signal of the "
+                    "model, or an entry of the option 'commands' of a real program",
+     .example = "transfer"},
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .description = "Name of the operator action. A seed enables all actions with the same name "
+                    "together. Default: the name of the signal",
+     .example = "membership"},
+    {.name = "role",
+     .type = SCHEMA_CHOICE,
+     .choices = "follower|candidate|leader",
+     .description = "Role of the node that receives the command. Default: any node",
+     .example = "leader"},
+    {.name = "value",
+     .type = SCHEMA_COUNT,
+     .word = "node",
+     .description = "Argument of the command. With 'node', the argument is the number of one of "
+                    "the first 5 nodes of the group, counted from 1",
+     .example = "node"},
+    {.name = "every",
+     .type = SCHEMA_COUNT,
+     .initial = "10",
+     .min = 1,
+     .max = 10000,
+     .description = "Mean time between two commands, as a multiple of the fault model's "
+                    "'timeout'. Each seed multiplies this time by 1, 2 or 4",
+     .example = "5"},
+    {.name = "unless",
+     .type = SCHEMA_TEXT,
+     .description = "Option value with which the operator action is unsafe, written as "
+                    "OPTION=VALUE. Runs with that value do not send the command",
+     .example = "reads=lease"},
+};
+static const struct schema_object action_object = OBJECT("operatorAction", action_keys);
+
+static const struct schema_key fault_model_keys[] = {
+    {.name = "tolerates",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_CHOICE,
+     .choices = kinds + 1,
+     .description = tolerates_description,
+     .example = "[kill, partition, disk-error]"},
+    {.name = "timeout",
+     .type = SCHEMA_TEXT,
+     .description = "Time that the system needs to detect a failure, given as a duration or as the "
+                    "name of an option. The frequency and duration of the faults scale with this "
+                    "time. Default: 1s",
+     .example = "200ms"},
+    {.name = "actions",
+     .form = SCHEMA_LIST,
+     .object = &action_object,
+     .description = "Operator actions that are safe at any time, such as a leadership transfer or "
+                    "a compaction. The fault mix performs them at random times",
+     .example = "[{signal: transfer, role: leader}]"},
+    {.name = "options",
+     .form = SCHEMA_MAP_OF_LISTS,
+     .type = SCHEMA_TEXT,
+     .description =
+         "Options whose values each seed draws from a list or a range. The range 4..20 stands for "
+         "4, 8, 16 and 20. To draw an environment variable of a real program, write "
+         "environment.NAME. An option that the scenario sets keeps its value",
+     .example = "{snapshotThreshold: 4..64, preVote: [false, true]}"},
+};
+const struct schema_object fault_model_object = OBJECT("faultModel", fault_model_keys);
+
+static const struct schema_key mix_keys[] = {
+    {.name = "enabled",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "true",
+     .description = "Whether the fault mix is used",
+     .example = "false"},
+    {.name = "add",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_CHOICE,
+     .choices = kinds + 1,
+     .description = "Kinds of faults to inject although the system does not claim to tolerate "
+                    "them. 'squall explain system.faultModel.tolerates' describes the kinds",
+     .example = "[suspend]"},
+    {.name = "skip",
+     .form = SCHEMA_LIST,
+     .type = SCHEMA_TEXT,
+     .description = "Parts to leave out of the fault mix. Each entry names a kind of fault "
+                    "(partition), a single fault (kill-leader), an operator action or an option. "
+                    "The entries 'actions' and 'options' leave out all operator actions and all "
+                    "options",
+     .example = "[partition, kill-leader]"},
+    {.name = "timeout",
+     .type = SCHEMA_DURATION,
+     .min = 100000,
+     .max = HOUR,
+     .description = "Time with which the frequency and duration of the faults scale. Default: the "
+                    "longest 'timeout' in the fault models of the system",
+     .example = "500ms"},
+    {.name = "quiet",
+     .type = SCHEMA_DURATION,
+     .max = 365 * DAY,
+     .description = "Time without faults at the end of each run, in which the system can recover "
+                    "for the liveness checks. Default: 25 timeouts, but at most a third of the run",
+     .example = "2s"},
+};
+const struct schema_object mix_object = OBJECT_SHORT("faultMix", mix_keys, "enabled");

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The fault mix, part of run_spec: the alternatives that a seed chooses from. A choice depends only
+ * on the seed and on the name of the fault or option. The engine, the reports and the shrinker
+ * therefore agree on it, and skipping one fault leaves the other choices unchanged. */
+#ifndef SQUALL_SPEC_MIX_H
+#define SQUALL_SPEC_MIX_H
+
+#include "sim/base/hash.h"
+#include "sim/base/rng.h"
+#include "sim/spec/run.h"
+
+#include <string.h>
+
+#define SPEC_MIX_PREFIX   "mix-" /* of the names of its faults */
+#define SPEC_MIX_LEVELS   3      /* of a fault's frequency, and of its severity */
+#define SPEC_MIX_VARIANTS (SPEC_MIX_LEVELS * SPEC_MIX_LEVELS)
+
+/* An option whose value each seed draws. */
+struct spec_varied {
+    const char *name;  /* "preVote", "environment.DEBUG" */
+    const char *label; /* the name, after that of its group if there are several */
+    const char *path;  /* in the scenario */
+    const char *entry; /* "DEBUG"; NULL: the option is not a map */
+    uint32_t first_group;
+    uint32_t group_count;
+    uint32_t option;
+    const struct sq_value *values;
+    uint32_t value_count;
+};
+
+struct spec_mixed {
+    const char *set; /* faults of one set are enabled together */
+    struct spec_fault variants[SPEC_MIX_VARIANTS];
+    const char *texts[SPEC_MIX_VARIANTS]; /* each variant as an item of `faults` */
+    const struct spec_varied *unless;     /* not NULL: the fault is off if this option ... */
+    const char *unless_value;             /* ... has this value */
+};
+
+struct spec_mix {
+    struct spec_varied *varied;
+    uint32_t varied_count;
+};
+
+static inline const struct sq_value *spec_mix_value(const struct spec_varied *varied, uint64_t seed)
+{
+    struct rng rng = rng_stream(seed, varied->label, 0, "mix option");
+    return &varied->values[rng_below(&rng, varied->value_count)];
+}
+
+/* The index of the fault's variant, or -1 if the seed disables the fault. A seed enables 1, 2 or 3
+ * in 6 sets: some bugs need many kinds of faults at once, and others a system that makes progress.
+ */
+static inline int spec_mix_variant(const struct spec_fault *fault, uint64_t seed)
+{
+    const struct spec_mixed *mixed = fault->mixed;
+    struct rng density = rng_stream(seed, "mix", 0, "density");
+    struct rng coin = rng_stream(seed, mixed->set, 0, "mix set");
+    const uint64_t sixths = 1 + rng_below(&density, 3);
+    if (rng_below(&coin, 6) >= sixths ||
+        (mixed->unless != NULL &&
+         strcmp(spec_mix_value(mixed->unless, seed)->text, mixed->unless_value) == 0)) {
+        return -1;
+    }
+    struct rng variant = rng_stream(seed, fault->name, 0, "mix variant");
+    return (int)rng_below(&variant, (uint64_t)SPEC_MIX_VARIANTS);
+}
+
+/* The largest value that a numeric option of a group has in any run. */
+static inline int64_t spec_mix_largest(const struct run_spec *spec, uint32_t group, uint32_t option)
+{
+    int64_t largest = spec->groups[group].options[option].number;
+    for (uint32_t i = 0; spec->mix != NULL && i < spec->mix->varied_count; i++) {
+        const struct spec_varied *varied = &spec->mix->varied[i];
+        const bool is_meant =
+            varied->option == option && group - varied->first_group < varied->group_count;
+        for (uint32_t k = 0; is_meant && k < varied->value_count; k++) {
+            const int64_t number = varied->values[k].number;
+            largest = k == 0 || number > largest ? number : largest;
+        }
+    }
+    return largest;
+}
+
+/* "preVote=true, snapshotThreshold=8" */
+static inline void spec_mix_describe_options(const struct spec_mix *mix, uint64_t seed,
+                                             struct text *out)
+{
+    for (uint32_t i = 0; i < mix->varied_count; i++) {
+        text_printf(out, "%s%s=%s", i > 0 ? ", " : "", mix->varied[i].label,
+                    spec_mix_value(&mix->varied[i], seed)->text);
+    }
+}
+
+/* "faults kill, loss; options preVote=true" */
+static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed, struct text *out)
+{
+    const char *last = "";
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->mixed != NULL && strcmp(fault->mixed->set, last) != 0 &&
+            spec_mix_variant(fault, seed) >= 0) {
+            text_printf(out, "%s%s", last[0] == '\0' ? "faults " : ", ", fault->mixed->set);
+            last = fault->mixed->set;
+        }
+    }
+    text_add(out, last[0] == '\0' ? "no faults" : "");
+    text_add(out, spec->mix->varied_count > 0 ? "; options " : "");
+    spec_mix_describe_options(spec->mix, seed, out);
+}
+
+#endif
