@@ -472,6 +472,19 @@ bool metastability_next(const struct run_result *result, enum run_arm *arm)
     return is_open;
 }
 
+bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result)
+{
+    const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
+    const enum spec_probe probe = spec->metastability.probe;
+    bool has_programs = false;
+    ASSERT(stuck != NULL);
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_programs |= strcmp(spec->groups[i].model_name, "process") == 0;
+    }
+    return probe != SPEC_PROBE_NONE &&
+           (probe != SPEC_PROBE_RETRIES_OFF || !has_programs || stuck->attempts > stuck->offered);
+}
+
 void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
                                 struct run_result *result)
 {
@@ -613,7 +626,10 @@ static void add_probe(struct text *out, const struct run_spec *spec,
     const struct result_arm *probe = result_arm_find(result, ARM_PROBE);
     char after[32];
     if (probe == NULL) {
-        text_add(out, "Set metastability.probe to tell metastable from permanent");
+        text_add(out, spec->metastability.probe == SPEC_PROBE_NONE
+                          ? "Set metastability.probe to tell metastable from permanent"
+                          : "The mitigation 'retries-off' cannot affect programs. Set "
+                            "metastability.probe to 'shed'");
         return;
     }
     if (probe->outcome == ARM_RECOVERED) {

@@ -57,6 +57,10 @@ const char *metastability_description(const char *name);
 void metastability_derive(const struct run_spec *spec, enum run_arm arm, struct arena *arena,
                           struct run_spec *derived);
 
+/* Is there a mitigation for the stuck doubled arm of `result`? `retries-off` does not reach into
+ * programs. If the loads made no retries, it would make any failure of a program look permanent. */
+bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result);
+
 /* Is the run of such an arm, so far as the specs say, the same as that of `spec` until that one's
  * limit? Faults that are still there then may look further ahead (fault_awaits_end). */
 bool metastability_shares_past(const struct run_spec *spec, const struct run_spec *derived);

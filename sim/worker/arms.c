@@ -97,8 +97,8 @@ void arms_run(struct arms *arms, const struct run_spec *spec, struct run_result 
     metastability_add_arm(spec, ARM_TRIGGER, result, result);
     struct run_spec current = *spec; /* with the probe's current length */
     enum run_arm arm;
-    bool has_probe = spec->metastability.probe != SPEC_PROBE_NONE;
-    while (metastability_next(result, &arm) && (arm != ARM_PROBE || has_probe)) {
+    while (metastability_next(result, &arm) &&
+           (arm != ARM_PROBE || metastability_has_probe(spec, result))) {
         const bool is_known = arm == ARM_CONTROL && arms->control != NULL;
         if (!is_known) {
             run_derived(arms, &current, arm, run, context);
