@@ -404,7 +404,7 @@ static void claim_pairs(const struct changes *changes)
             ? ""
             : arena_printf(
                   arena,
-                  "A bug that affects %.2g%% of the seeds is detected with 95%% probability. For "
+                  "A bug that affects %.3g%% of the seeds is detected with 95%% probability. For "
                   "equivalent builds, the probability of reporting any change is at most %.0f%%.",
                   fmin(100, 100 * DEFECTS_SEEN / (double)seeds), 100 * BASELINE_RISK);
     judging_claim(

@@ -53,7 +53,8 @@ static void read_server(const struct spec_group *group, struct predict_system *s
     const struct sq_value *limit = option_of(group, "queueLimit");
     if (time == NULL) {
         text_printf(notes,
-                    "  - model %s has no service time; specify the capacity with --capacity\n",
+                    "  - the capacity of the model '%s' is not known from its options; "
+                    "`squall predict` accepts it as --capacity\n",
                     group->model_name);
         return;
     }

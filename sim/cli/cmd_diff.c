@@ -402,8 +402,9 @@ static int diff(struct arguments *arguments, bool are_chosen, struct arena *aren
     if (are_chosen && status == EXIT_HELD) {
         printf("the stored digests of seed %llu differ, and other builds produced them. Record the "
                "run with each build:\n"
-               "  squall replay %s --seed %llu --record FILE\n",
+               "  squall replay %s%s --seed %llu --record FILE\n",
                (unsigned long long)arguments->seeds[0], sides[0].failure.cell->spec.file,
+               catalog_allows_programs() ? " --allow-processes" : "",
                (unsigned long long)arguments->seeds[0]);
         status = EXIT_UNKNOWN;
     }

@@ -222,7 +222,8 @@ static void show_record(const char *whose, const struct trace_record *record, bo
 /* Prints the command that shows what happens around `time_ns`. */
 static void show_command(const struct arguments *arguments, int64_t time_ns)
 {
-    printf("    inspect: squall replay %s", arguments->scenario);
+    printf("    inspect: squall replay %s%s", arguments->scenario,
+           catalog_allows_programs() ? " --allow-processes" : "");
     for (uint32_t i = 0; i < arguments->set_count; i++) {
         printf(" --set '%s'", arguments->sets[i]);
     }

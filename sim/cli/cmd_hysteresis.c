@@ -15,9 +15,13 @@
 #include "sim/base/units.h"
 #include "sim/campaign/staircase.h"
 #include "sim/cli/experiment.h"
+#include "sim/input/base_paths.h"
 #include "sim/worker/runner.h"
 
 #include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define LEVELS      27
@@ -362,6 +366,25 @@ static int climb(struct staircase *stairs, struct experiment_options *given)
     return status == EXIT_HELD ? experiment_run(experiment, NULL) : status;
 }
 
+/* Appends the scenario of the ramp. Paths such as ./server still name the same files when the text
+ * is stored in the results directory. */
+static void add_scenario(struct experiment *experiment, struct text *out)
+{
+    const struct plan *plan = &experiment->opened.plan;
+    const struct yaml_node *tree = yaml_parse_own(plan->canonical, &experiment->arena);
+    const struct yaml_node *moved = tree;
+    char source[PATH_MAX];
+    char *file = arena_strdup(&experiment->arena, plan->cells[0].spec.file);
+    if (realpath(dirname(file), source) != NULL) {
+        moved = base_paths_rebase(tree, experiment->folder.name, source, &experiment->arena);
+    }
+    if (moved == tree) {
+        text_add(out, plan->canonical);
+    } else {
+        yaml_write(moved, out);
+    }
+}
+
 /* Writes the scenario of the ramp into the folder: its settings are too long for a command line. */
 static bool write_scenario(struct staircase *stairs, struct err *err)
 {
@@ -369,7 +392,12 @@ static bool write_scenario(struct staircase *stairs, struct err *err)
     const struct plan *plan = &experiment->opened.plan;
     const char *path =
         arena_printf(&experiment->arena, "%s/staircase.yaml", experiment->folder.name);
-    if (!outfile_write(path, OUTFILE_SCENARIO, plan->canonical, strlen(plan->canonical), err)) {
+    struct text text;
+    text_init(&text);
+    add_scenario(experiment, &text);
+    const bool is_written = outfile_write(path, OUTFILE_SCENARIO, text.data, text.length, err);
+    text_release(&text);
+    if (!is_written) {
         return false;
     }
     struct cell cell = plan->cells[0];

@@ -78,7 +78,9 @@ static int write_found(const struct arguments *arguments, const struct shrink_fo
     const char *file = arguments->failure.output;
     const int status = failure_write(&arguments->failure, &found->scenario);
     if (status == EXIT_HELD && file != NULL && !arguments->is_quiet) {
-        fprintf(stderr, "squall replay %s --seed %llu\n", file, (unsigned long long)found->seed);
+        fprintf(stderr, "squall replay %s%s --seed %llu\n", file,
+                catalog_allows_programs() ? " --allow-processes" : "",
+                (unsigned long long)found->seed);
     }
     return status;
 }

@@ -147,6 +147,28 @@ static uint32_t count_parts(const char *text, const char *part)
     return count;
 }
 
+/* An experiment stores the path of its scenario only in the replay command, quoted for a shell. */
+static const char *file_in_command(const char *command, struct arena *arena)
+{
+    static const char head[] = "squall replay ";
+    if (strncmp(command, head, strlen(head)) != 0) {
+        return "";
+    }
+    char *file = arena_strdup(arena, command);
+    size_t length = 0;
+    bool is_quoted = false;
+    for (const char *at = command + strlen(head); *at != '\0' && (is_quoted || *at != ' '); at++) {
+        if (*at == '\'') {
+            is_quoted = !is_quoted;
+        } else {
+            at += !is_quoted && at[0] == '\\' && at[1] != '\0' ? 1 : 0;
+            file[length++] = *at;
+        }
+    }
+    file[length] = '\0';
+    return file;
+}
+
 static bool take_run(void *context, const struct results_row *row)
 {
     struct choice *choice = context;
@@ -159,6 +181,9 @@ static bool take_run(void *context, const struct results_row *row)
     choice->settings = arena_strdup(&choice->arena, row->values[6].text);
     choice->is_failing = row->values[7].integer != 0;
     choice->is_experiment = row->values[8].integer != 0;
+    if (choice->is_experiment) {
+        choice->file = file_in_command(choice->command, &choice->arena);
+    }
     choice->is_other_build = strcmp(row->values[9].text, build_version()) != 0;
     choice->cell_id = row->values[10].integer;
     /* The command has one --set for each axis, and one for each override. */
