@@ -18,7 +18,9 @@
 #define STACKS_ADDRESS 0x7e8020000000L
 #define SHM_ADDRESS    0x7e8100000000L
 
-#define PAGE_BYTES 4096
+#define PAGE_BYTES   4096
+#define STACK_BYTES  (1L << 18)
+#define STACK_STRIDE (2 * STACK_BYTES) /* the gap is a guard */
 
 /* The state of a thread that refers to the memory of its process. */
 struct thread_private {
@@ -47,7 +49,11 @@ static inline struct shm_process *own_process(void)
 /* Installs the signal handlers of the library for the thread in this slot. False: it failed. */
 bool trap_begin(uint32_t slot);
 /* The stack on which they run for a thread. */
-stack_t trap_stack(uint32_t slot);
+static inline stack_t trap_stack(uint32_t slot)
+{
+    return (stack_t){.ss_sp = POINTER(void, STACKS_ADDRESS + slot * STACK_STRIDE),
+                     .ss_size = STACK_BYTES};
+}
 /* Makes a system call outside the stub, so that the filter traps it. */
 long trap_syscall(long number, const struct syscall_args *args);
 /* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
@@ -66,6 +72,20 @@ struct trap_clone {
 /* Creates a thread or a real process. At its first turn, it returns 0 from the caller's trapped
  * system call. Returns the real pid of a process, 0 for a thread, or -errno. */
 long trap_clone(const struct trap_clone *request);
+
+/* ------------------------------------------------------------------------------------- patch.c */
+
+/* Allow patching the code of the program, or of a library that is never unloaded. */
+void patch_add_program(const Elf64_auxv_t *vector);
+void patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count);
+/* Call it before handling a trapped call. It may patch the site of the call. */
+void patch_count_trap(long number, const ucontext_t *context);
+/* The top of the stack on which patched calls run. A thread sets it whenever it gets the turn. */
+extern uintptr_t patch_stack;
+static inline void patch_use_stack(uint32_t slot)
+{
+    patch_stack = (uintptr_t)trap_stack(slot).ss_sp + STACK_BYTES;
+}
 
 /* ----------------------------------------------------------------------------------- context.c */
 
