@@ -18,6 +18,9 @@ void outbox_add(const struct shm_record *record, const void *data)
         memcpy(at + sizeof(*record), data, record->size);
     }
     shm->outbox_size += size;
+    if (record->kind != RECORD_CALL && record->kind != RECORD_STEP) {
+        shm->horizon_ns = 0; /* the output may cause an earlier event */
+    }
 }
 
 long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
