@@ -91,8 +91,11 @@ def simulate(squall, system, fault, seed, observed_s):
 
 
 def predict(squall):
-    rows = [(*case, simulate(squall, *case, seed, OBSERVED_S))
-            for case in CASES for seed in range(1, TRIALS + 1)]
+    """To save CPU time, only runs that are still down after 3 s are observed for the full time."""
+    rows = []
+    for case, seed in itertools.product(CASES, range(1, TRIALS + 1)):
+        seconds = simulate(squall, *case, seed, 3)
+        rows.append((*case, seconds if seconds < math.inf else simulate(squall, *case, seed, OBSERVED_S)))
     save('predicted.csv', f'Simulated by `failover.py predict`: {versions()}.', rows)
     return 0
 
