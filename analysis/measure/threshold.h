@@ -31,6 +31,7 @@
  *     gray           rate min max               %            rate
  *     worst-shard    rate min                   %            rate
  *     shards-out     rate min max               %            rate
+ *     outage         avg min max                durations    avg
  *
  * Failures are operations that were not answered well; with a tag those whose last error has that
  * name (`failures{status:timeout}`). No share counts operations that the end of a run cut off

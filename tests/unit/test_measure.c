@@ -13,6 +13,7 @@
 
 static struct spec_threshold asked[] = {
     {.metric = "visibility", .text = "visibility", .expression = "p(99) < 1s"},
+    {.metric = "outage", .text = "outage", .expression = "max < 1s"},
     {.metric = "gauge", .gauge = {.name = "client.stale"}, .expression = "avg < 1"},
     {.metric = "gauge", .gauge = {.name = "raft.election-time-us"}, .expression = "max < 1"},
     {.metric = "gauge", .gauge = {.name = "nodes.agreed-after-us"}, .expression = "max < 1"},
@@ -190,6 +191,7 @@ TEST(measure, every_row_puts_something_into_the_result)
     CHECK(value_of(&result, "median_shard") == 1. / 3);
     CHECK(value_of(&result, "whole_shards") == 1. / 3);
     CHECK(value_of(&result, "shards_out") == 1. / 3);
+    CHECK(value_of(&result, "outage_ns") == 1e6);
     CHECK(value_of(&result, "gone") == 1); /* endings */
     CHECK(value_of(&result, "gray_up_up_s") > 0);
     REQUIRE(result.regions.count == 1);

@@ -304,7 +304,7 @@ TEST(threshold, what_is_wrong_is_named)
     check_refused("latancy", "p(99) < 1s", "did you mean 'latency'");
     check_refused("zzz", "p(99) < 1s", "unknown metric 'zzz': write latency, recovery, ");
     check_refused("zzz", "p(99) < 1s", ", counter{name:...}, unavailability{service:...}, ");
-    check_refused("zzz", "p(99) < 1s", ", worst-shard or shards-out");
+    check_refused("zzz", "p(99) < 1s", ", worst-shard, shards-out or outage");
     check_refused("gauge", "count < 1", "begins with avg, min, max, med, p(N) or last, not");
     check_refused("goodput", "avg < 1/s", "begins with rate or value, not 'avg'");
     check_refused("latency", "rate < 1s", "begins with avg, min, max, med or p(N), not 'rate'");
