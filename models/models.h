@@ -32,6 +32,16 @@ void models_print_system_calls(FILE *out);
  * NULL if they are valid, else the reason. The text is valid until the next call. */
 const char *models_check_program_options(const struct sq_value *values);
 
+struct meter_totals;
+/* Starts measuring a running node of model `process`, and turns its CPU costs off. From now on,
+ * only models_meter_release notifies the program of requests. False: the node runs a client, which
+ * is not measured. */
+bool models_meter_begin(struct sq_env *env);
+/* Notifies the program of the requests on at most `*count` sockets, and runs it. `count` points to
+ * a uint32_t. Post this function to the node. */
+void models_meter_release(struct sq_env *env, void *count);
+const struct meter_totals *models_meter_read(const struct sq_env *env);
+
 #define MODEL(name) extern const struct sq_model name;
 #include "models.def"
 #undef MODEL

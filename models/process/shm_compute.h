@@ -9,15 +9,12 @@
 #ifndef SQUALL_MODELS_PROCESS_SHM_COMPUTE_H
 #define SQUALL_MODELS_PROCESS_SHM_COMPUTE_H
 
-#include "shm_base.h"
+#include "../../sim/spec/program_cost.h"
 
-#define COST_KIB_BYTES 1024
-
-enum shm_cost {
-#define COST(id, ...) COST_##id,
-#include "compute.def"
-    COST_COUNT,
-};
+/* Each payment costs the simulation two context switches, so a thread collects smaller costs. */
+#define COMPUTE_PAYMENT_NS 20000
+/* The least cost of a call. It is the time of a clock reading on Linux, and it ends busy loops. */
+#define COMPUTE_CALL_MIN_NS 25
 
 struct shm_compute {
     int64_t cost_ns[COST_COUNT];

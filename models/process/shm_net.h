@@ -142,6 +142,7 @@ struct shm_socket {
     int32_t error;        /* SO_ERROR */
     bool is_ended;        /* shut down for reading */
     bool is_shut;         /* shut down for writing */
+    bool is_held;         /* it has requests that wait for models_meter_release */
     uint32_t next;        /* in an accept queue or the free list */
     uint32_t backlog_first;
     uint32_t backlog_last;

@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <sys/epoll.h>
+#include <sys/socket.h>
 
 /* ----------------------------------------------------------------------------------- readiness */
 
@@ -159,7 +160,11 @@ void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t si
         memcpy(room, (const uint8_t *)data + done, count);
         done += count;
     }
-    shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
+    socket->is_held = shm->meter.is_on &&
+                      (index == 0 || (socket->family == AF_INET && shm_takes_requests(socket)));
+    if (!socket->is_held) {
+        shm_notify(shm, socket->description, EPOLLIN | EPOLLRDNORM);
+    }
 }
 
 void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size)

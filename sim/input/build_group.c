@@ -15,6 +15,7 @@
 #include "sim/input/mix.h"
 #include "sim/input/option.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program_cost.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -205,8 +206,8 @@ static void check_size(struct build *build, struct view view, const struct spec_
     }
 }
 
-/* A program with CPU costs of its own (models/process/compute.def) pays none per event of its node,
- * so its input waits in its sockets and not in the node's inbox. */
+/* A program with CPU costs of its own pays none per event of its node, so its input waits in its
+ * sockets and not in the node's inbox. */
 static void apply_program_costs(struct build *build, struct view view, struct spec_group *group)
 {
     static const char *const replaced[] = {"perMessage", "perByte", "perTimer"};
@@ -217,7 +218,7 @@ static void apply_program_costs(struct build *build, struct view view, struct sp
     for (uint32_t i = 0; i < group->model->option_count; i++) {
         const char *name = group->model->options[i].name;
         const int64_t value = group->options[i].number;
-        has_costs = has_costs || (strncmp(name, "cpuPer", strlen("cpuPer")) == 0 && value > 0);
+        has_costs = has_costs || (program_is_cost(name) && value > 0);
         cpus = strcmp(name, "cpus") == 0 ? (uint32_t)value : cpus;
     }
     if (!has_costs) {

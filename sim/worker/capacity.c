@@ -11,6 +11,7 @@
 #include "sim/base/map.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
+#include "sim/spec/program_cost.h"
 #include "sim/worker/catalog.h"
 #include "sim/worker/fork_run.h"
 #include "sim/worker/machine.h"
@@ -69,7 +70,8 @@ static struct spec_client without_retries(const struct spec_client *policy)
     };
 }
 
-static struct run_spec derive(const struct run_spec *spec, uint32_t index, struct arena *arena)
+struct run_spec capacity_closed_loop(const struct run_spec *spec, uint32_t index,
+                                     struct arena *arena)
 {
     struct run_spec derived = *spec;
     struct spec_load *load = arena_memdup(arena, &spec->loads[index], sizeof(*load));
@@ -138,7 +140,7 @@ static void search(void *context, uint32_t load, struct run_result *result)
 {
     struct arena arena;
     arena_init(&arena);
-    struct run_spec spec = derive(context, load, &arena);
+    struct run_spec spec = capacity_closed_loop(context, load, &arena);
     struct world *world = world_new();
     uint64_t best = 0;
     uint32_t plateau_users = 1;
@@ -166,12 +168,26 @@ static void search(void *context, uint32_t load, struct run_result *result)
     }
 }
 
+static bool has_program_costs(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        for (uint32_t k = 0; k < group->model->option_count; k++) {
+            if (program_is_cost(group->model->options[k].name) && group->options[k].number > 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
                       struct err *err)
 {
-    if (catalog_runs_programs(spec)) {
+    if (catalog_runs_programs(spec) && !has_program_costs(spec)) {
         return err_set(err, ERR_INPUT,
-                       "real programs use no simulated CPU time, so they have no finite capacity");
+                       "real programs have no finite capacity without CPU costs, which 'squall "
+                       "calibrate' measures");
     }
     struct run_spec copy = *spec;
     struct run_result result;

@@ -8,6 +8,10 @@
 
 #include "sim/input/plan.h"
 
+/* The scenario with only the load `index`, as a closed loop whose `vus` the caller sets. It has no
+ * faults, retries or time limit. */
+struct run_spec capacity_closed_loop(const struct run_spec *spec, uint32_t index,
+                                     struct arena *arena);
 /* The models must be prepared. False: there is no finite capacity, and `err` says why. */
 bool capacity_measure(const struct run_spec *spec, uint32_t load, int64_t *per_1000s,
                       struct err *err);

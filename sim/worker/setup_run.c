@@ -14,6 +14,7 @@
 #include "sim/host/node.h"
 #include "sim/run.h"
 #include "sim/spec/model.h"
+#include "sim/spec/program_cost.h"
 #include "sim/worker/code_hash.h"
 #include "sim/worker/cpu_features.h"
 #include "sim/worker/inputs.h"
@@ -51,7 +52,7 @@ static struct sq_value *options_for_setup(const struct spec_group *group, struct
     struct sq_value *values =
         arena_memdup(arena, group->options, model->option_count * sizeof(*values));
     for (uint32_t i = 0; i < model->option_count; i++) {
-        const bool is_cost = strncmp(model->options[i].name, "cpuPer", strlen("cpuPer")) == 0;
+        const bool is_cost = program_is_cost(model->options[i].name);
         for (uint32_t k = 0; k < ARRAY_COUNT(unused); k++) {
             if (is_cost || strcmp(model->options[i].name, unused[k]) == 0) {
                 values[i] = (struct sq_value){0, ""};

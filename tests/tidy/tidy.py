@@ -25,6 +25,7 @@ LAYERS = {
     'sim/base/': ['sim/base/'],
     'sim/spec/': ['sim/base/', 'sim/spec/', 'squall.h'],
     'sim/spec/coordination.h': ['sim/spec/', 'squall_check.h'],  # for struct sq_operation
+    'sim/spec/program_cost.h': ['./'],  # models/process includes it without the search path
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
@@ -42,7 +43,7 @@ LAYERS = {
     'models/example/': ['squall'],
     'models/process/run.c': ['./', '../../sim/host/program.h'],
     'models/process/process.c': ['./', '../../sim/host/program.h', '../../sim/host/program_options.h',
-                                 '../../sim/host/startup.h'],
+                                 '../../sim/host/startup.h', '../../sim/spec/program_cost.def'],
     'models/process/ready.c': ['./', '../../sim/host/startup.h'],
     'models/process/setup.c': ['./', '../../sim/host/startup.h', '../../sim/host/disk_image.h',
                                '../../sim/host/program_options.h'],
@@ -51,6 +52,9 @@ LAYERS = {
     'models/process/roles.c': ['./', '../../sim/host/program.h'],
     'models/process/shell.c': ['./', '../../sim/host/program.h'],
     'models/process/operate.c': ['./', '../models.h', '../../sim/host/program.h', '../../sim/host/operator.h'],
+    'models/process/meter.c': ['./', '../models.h'],
+    'models/process/process.h': ['squall.h', './', '../../sim/spec/program_cost.def'],
+    'models/process/shm_compute.h': ['../../sim/spec/program_cost.h'],
     'models/process/syscalls.c': ['./', '../models.h'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],

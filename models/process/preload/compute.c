@@ -3,29 +3,20 @@
  * Charges the CPU costs of a program to its threads. shm_compute.h explains them. */
 #include "kernel.h"
 
-/* Each payment costs the simulation two context switches, so a thread collects small costs. */
-#define PAYMENT_MIN_NS 20000
-/* The least cost of any call. It is the time of a clock reading on Linux, and it ends busy loops. */
-#define CALL_MIN_NS 25
-#define SLICE_NS    3000000 /* CPU time after which a thread lets others run */
+#define SLICE_NS 3000000 /* CPU time after which a thread lets others run */
 
-static void charge(int64_t ns)
-{
-    thread_self()->owed_ns += ns;
-}
-
-void compute_add(enum shm_cost cost, uint32_t count)
+void compute_add(enum program_cost cost, int64_t count)
 {
     if (shm->compute.has_costs) {
-        charge(shm->compute.cost_ns[cost] * count);
+        const int64_t ns = shm->compute.cost_ns[cost] * count;
+        thread_self()->owed_ns += cost == COST_KIB ? ns / COST_KIB_BYTES : ns;
+        shm->meter.totals.count[cost] += count;
     }
 }
 
 long compute_transfer(long result)
 {
-    if (shm->compute.has_costs && result > 0) {
-        charge(shm->compute.cost_ns[COST_KIB] * result / COST_KIB_BYTES);
-    }
+    compute_add(COST_KIB, result > 0 ? result : 0);
     return result;
 }
 
@@ -36,14 +27,20 @@ void compute_requests(struct shm_socket *socket, size_t size)
         const uint32_t count = (uint32_t)(socket->messages * size / (size + shm_unread(socket)));
         socket->messages -= count;
         compute_add(COST_REQUEST, count);
+        meter_requests(count);
     }
 }
 
 int64_t compute_end_call(void)
 {
     struct shm_thread *thread = thread_self();
-    const int64_t call_ns = is_clock_call() ? 0 : shm->compute.cost_ns[COST_CALL];
-    charge(call_ns > CALL_MIN_NS ? call_ns : CALL_MIN_NS);
+    const int64_t before_ns = thread->owed_ns;
+    compute_add(COST_CALL, is_clock_call() ? 0 : 1);
+    if (thread->owed_ns < before_ns + COMPUTE_CALL_MIN_NS) {
+        thread->owed_ns = before_ns + COMPUTE_CALL_MIN_NS;
+    }
+    compute_add(COST_WAKEUP, thread->has_waited ? 1 : 0);
+    thread->has_waited = false;
     const int64_t ns = thread->owed_ns - thread->counted_ns;
     thread->counted_ns = thread->owed_ns;
     return ns;
@@ -53,7 +50,7 @@ void compute_pay(void)
 {
     struct shm_thread *thread = thread_self();
     struct shm_compute *compute = &shm->compute;
-    if (thread->owed_ns < PAYMENT_MIN_NS) {
+    if (thread->owed_ns < COMPUTE_PAYMENT_NS) {
         return;
     }
     const bool ends_slice = thread->cpu_ns % SLICE_NS < thread->owed_ns;

@@ -95,6 +95,8 @@ long syscall_run(long number, const struct syscall_args *args)
     shm->call = (uint32_t)number;
     own->is_uncounted = false;
     syscall_entries++;
+    const bool is_metered = shm->meter.is_on;
+    const bool is_program_time = is_metered && !meter_stop();
     const long result = run_handler(number, args->arg);
     syscall_trace(number, args->arg, result);
     if (!own->is_uncounted) {
@@ -103,7 +105,10 @@ long syscall_run(long number, const struct syscall_args *args)
         shm->history = (shm->history ^ word) * 0x9e3779b97f4a7c15;
         shm->call = (uint32_t)number; /* other threads have run if the call blocked */
         /* Another thread must not take the signal that has interrupted this call. */
-        scheduler_account(result != -EINTR && result != RESTART_CALL);
+        scheduler_account(result != -EINTR && result != RESTART_CALL && !is_program_time);
+    }
+    if (is_metered && !is_program_time) {
+        meter_resume();
     }
     return result;
 }

@@ -148,6 +148,19 @@ int64_t compute_end_call(void);
 /* Waits until the simulated CPU has spent the thread's costs, unless they are still small. */
 void compute_pay(void);
 
+/* ------------------------------------------------------------------------------------- meter.c */
+
+/* Stops timing the program's code, because it makes a system call. False: the call counts as the
+ * program's code, and must not pass the turn. */
+bool meter_stop(void);
+void meter_resume(void);
+/* The real CPU time of the calling process; 0 if the meter is off. */
+int64_t meter_clock(void);
+/* Counts the time since meter_clock returned `before_ns` toward the start of a new process. */
+void meter_fork(struct shm_process *child, int64_t before_ns);
+/* The calling process has read this many requests. */
+void meter_requests(uint32_t count);
+
 /* ------------------------------------------------------------------------ signal.c and frame.c */
 
 /* True if a handler must run, or the process must end, before the thread continues. */

@@ -137,7 +137,7 @@ long host_checked(long result);
 /* ----------------------------------------------------------------------------------- CPU costs */
 
 /* These charge the calling thread (shm_compute.h), and do nothing if the program has no costs. */
-void compute_add(enum shm_cost cost, uint32_t count);
+void compute_add(enum program_cost cost, int64_t count);
 /* For the bytes of a read or write. Returns `result`, which may be an error. */
 long compute_transfer(long result);
 /* For the requests in the `size` bytes that it has just removed from the socket's queue. */

@@ -376,7 +376,7 @@ static size_t take(struct shm_socket *socket, const struct socket_call *call, si
     }
     const size_t got =
         queue_read(&socket->queue, (struct queue_span){io, done, call->io.size - done});
-    compute_requests(socket, socket->tcp.is_accepted ? got : 0);
+    compute_requests(socket, shm_takes_requests(socket) ? got : 0);
     socket->tcp.taken += (uint32_t)got;
     if (socket->tcp.taken >= TAKEN_MIN) {
         const struct shm_record record = {.kind = RECORD_TAKEN, .word = socket->tcp.taken};

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/worker/calibration.h"
+
+#include "models/models.h"
+#include "sim/base/base.h"
+#include "sim/base/units.h"
+#include "sim/host/node.h"
+#include "sim/run.h"
+#include "sim/worker/capacity.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/setup.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define SEED            1
+#define WINDOW_REQUESTS 256             /* a window has at least this many requests */
+#define WINDOW_OWN_NS   (4 * NS_PER_MS) /* and this much CPU time of the programs' code */
+#define SILENCE_NS      (30 * NS_PER_S) /* without a request, after which the run ends */
+#define REQUEST_GAP_NS  INT64_C(100000) /* the least time between batches, per request */
+#define UTILIZATION     0.4
+#define FAILED_PERCENT  10 /* of the operations; more would make the costs those of errors */
+
+struct trial {
+    struct calibration *calibration;
+    struct world *world;
+    struct meter_totals *before; /* by node: the totals when the window began */
+    int64_t now_ns;
+    uint32_t batch;
+    char problem[512]; /* "": none */
+};
+
+/* What has happened in the current window. */
+struct progress {
+    int64_t requests;
+    int64_t own_ns;
+    double busiest_ns; /* the native CPU time of the busiest node */
+};
+
+static double larger(double one, double other)
+{
+    return one > other ? one : other;
+}
+
+const struct spec_load *calibration_load(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->load_count; i++) {
+        if (!spec->loads[i].is_trigger && spec->loads[i].executor != SPEC_REPLAY) {
+            return &spec->loads[i];
+        }
+    }
+    return NULL;
+}
+
+/* ------------------------------------------------------------------------------------ observer */
+
+static void on_complete(void *context, const struct sq_operation *operation)
+{
+    struct calibration *calibration = ((struct trial *)context)->calibration;
+    calibration->answered += sq_is_answered(operation) ? 1 : 0;
+    calibration->failed += sq_is_answered(operation) ? 0 : 1;
+}
+
+static void on_always(void *context, sq_node node, sq_time time, uint64_t event, const char *name,
+                      const char *text)
+{
+    struct trial *trial = context;
+    (void)node, (void)time, (void)event;
+    if (trial->problem[0] == '\0') {
+        (void)snprintf(trial->problem, sizeof(trial->problem), "the check '%s' failed: %s", name,
+                       text != NULL ? text : "");
+    }
+}
+
+/* ------------------------------------------------------------------------------------- the run */
+
+/* Runs until trial->now_ns. False: the run cannot continue. */
+static bool advance(struct trial *trial, struct err *err)
+{
+    const struct world *world = trial->world;
+    const enum world_end end = world_run(trial->world, trial->now_ns, UINT64_MAX);
+    if (trial->problem[0] != '\0') {
+        return err_set(err, ERR_INPUT, "%s", trial->problem);
+    }
+    if (end != WORLD_RUNNING) {
+        return err_set(err, ERR_INPUT, "%s",
+                       end == WORLD_CPU_LIMIT
+                           ? "the run exceeded time.cpuLimit. Raise it, or lower --rounds"
+                           : "the run ended early. Check the scenario with 'squall run'");
+    }
+    for (uint32_t i = 0; i < world->node_count; i++) {
+        if (world->nodes[i].state != NODE_UP || world->nodes[i].env.incarnation != 1) {
+            return err_set(err, ERR_INPUT,
+                           "the node %s did not stay up. Check the scenario with 'squall run'",
+                           world->nodes[i].env.name);
+        }
+    }
+    return true;
+}
+
+static struct meter_totals window_of(const struct trial *trial, uint32_t node)
+{
+    struct meter_totals totals = {0};
+    if (trial->calibration->nodes[node].is_metered) {
+        totals = *models_meter_read(&trial->world->nodes[node].env);
+        calibration_add(&totals, &trial->before[node], -1);
+    }
+    return totals;
+}
+
+static struct progress progress_of(const struct trial *trial)
+{
+    struct progress progress = {0};
+    for (uint32_t i = 0; i < trial->world->node_count; i++) {
+        const struct meter_totals totals = window_of(trial, i);
+        const double kernel_ns = calibration_price(&totals, trial->calibration->kernel_ns);
+        progress.requests += totals.count[COST_REQUEST];
+        progress.own_ns += totals.own_ns;
+        progress.busiest_ns = larger(progress.busiest_ns, (double)totals.own_ns + kernel_ns);
+    }
+    return progress;
+}
+
+static void release(struct trial *trial)
+{
+    const struct item item = {
+        .kind = ITEM_POST, .run = models_meter_release, .argument = &trial->batch};
+    for (uint32_t i = 0; i < trial->world->node_count; i++) {
+        if (trial->calibration->nodes[i].is_metered) {
+            node_post(&trial->world->nodes[i], item);
+        }
+    }
+}
+
+/* `index` is the window's place in calibration_node.windows. */
+static bool run_window(struct trial *trial, uint32_t index, struct err *err)
+{
+    const int64_t start_ns = trial->now_ns;
+    int64_t request_ns = start_ns; /* when a program last read one */
+    struct progress progress = {0};
+    trial->batch = calibration_batch[index % CALIBRATION_SIZES];
+    while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS) {
+        const int64_t paced_ns = start_ns + (int64_t)(progress.busiest_ns / UTILIZATION);
+        const int64_t requests = progress.requests;
+        trial->now_ns += trial->batch * REQUEST_GAP_NS;
+        if (paced_ns > trial->now_ns) {
+            trial->now_ns = paced_ns;
+        }
+        release(trial);
+        if (!advance(trial, err)) {
+            return false;
+        }
+        progress = progress_of(trial);
+        request_ns = progress.requests > requests ? trial->now_ns : request_ns;
+        if (trial->now_ns - request_ns > SILENCE_NS) {
+            return err_set(err, ERR_INPUT,
+                           "no program read a request for %d simulated seconds. Check with 'squall "
+                           "run' that the load '%s' reaches a program",
+                           (int)(SILENCE_NS / NS_PER_S), trial->calibration->load);
+        }
+    }
+    for (uint32_t i = 0; i < trial->world->node_count; i++) {
+        struct calibration_node *node = &trial->calibration->nodes[i];
+        node->windows[index] = window_of(trial, i);
+        calibration_add(&node->run, &node->windows[index], 1);
+        trial->before[i] = node->run;
+    }
+    return true;
+}
+
+static bool run_rounds(struct trial *trial, uint32_t rounds, struct err *err)
+{
+    bool is_fine = true;
+    trial->calibration->answered = trial->calibration->failed = 0;
+    for (uint32_t index = 0; index < rounds * CALIBRATION_SIZES && is_fine; index++) {
+        is_fine = run_window(trial, index, err);
+    }
+    return is_fine;
+}
+
+static bool check_results(const struct trial *trial, int64_t duration_ns, struct err *err)
+{
+    struct calibration *calibration = trial->calibration;
+    const uint64_t operations = calibration->answered + calibration->failed;
+    for (uint32_t i = 0; i < trial->world->node_count; i++) {
+        struct meter_totals sum = {0};
+        for (uint32_t index = 0; index < calibration->rounds * CALIBRATION_SIZES; index++) {
+            calibration_add(&sum, &calibration->nodes[i].windows[index], 1);
+        }
+        const double ns = (double)sum.own_ns + calibration_price(&sum, calibration->kernel_ns);
+        calibration->utilization = larger(calibration->utilization, ns / (double)duration_ns);
+    }
+    if (operations == 0 || calibration->failed * 100 > operations * FAILED_PERCENT) {
+        return err_set(err, ERR_INPUT,
+                       "%" PRIu64 " of %" PRIu64 " operations failed without faults. Use a "
+                       "workload that succeeds with %u concurrent clients",
+                       calibration->failed, operations, calibration_batch[CALIBRATION_SIZES - 1]);
+    }
+    return calibration->utilization <= 0.5 ||
+           err_set(err, ERR_INPUT,
+                   "a node was %.0f%% utilized, but costs must be measured at 50%% or less. Stop "
+                   "the program's background work",
+                   100 * calibration->utilization);
+}
+
+static bool measure(struct trial *trial, struct err *err)
+{
+    struct calibration *calibration = trial->calibration;
+    if (!advance(trial, err)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < trial->world->node_count; i++) {
+        struct node *node = &trial->world->nodes[i];
+        calibration->nodes[i].is_metered =
+            node->model == &model_process && models_meter_begin(&node->env);
+    }
+    if (!run_rounds(trial, (calibration->rounds + 3) / 4, err)) { /* the warm-up */
+        return false;
+    }
+    const int64_t start_ns = trial->now_ns;
+    return run_rounds(trial, calibration->rounds, err) &&
+           check_results(trial, trial->now_ns - start_ns, err);
+}
+
+bool calibration_run(struct calibration *calibration, const struct run_spec *spec,
+                     struct arena *arena, struct err *err)
+{
+    const uint32_t load = (uint32_t)(calibration_load(spec) - spec->loads);
+    struct run_spec derived = capacity_closed_loop(spec, load, arena);
+    struct trial trial = {.calibration = calibration, .world = world_new()};
+    const struct sq_observer observer = {
+        .context = &trial, .on_complete = on_complete, .on_always = on_always};
+    derived.loads[0].vus = calibration_batch[CALIBRATION_SIZES - 1];
+    trial.now_ns = derived.loads[0].start_ns + NS_PER_S; /* every node has booted by then */
+    derived.loads[0].start_ns = trial.now_ns + 1;
+    trial.before = arena_alloc_array(arena, spec->node_count, sizeof(*trial.before));
+    calibration->load = spec->loads[load].name;
+    calibration->nodes = arena_alloc_array(arena, spec->node_count, sizeof(*calibration->nodes));
+    for (uint32_t i = 0; i < spec->node_count; i++) {
+        calibration->nodes[i].windows = arena_alloc_array(
+            arena, (size_t)calibration->rounds * CALIBRATION_SIZES, sizeof(struct meter_totals));
+    }
+    for (uint32_t i = 0; i < derived.group_count; i++) {
+        struct spec_host *host = &derived.groups[i].host;
+        host->per_message_ns = host->per_byte_ps = host->per_timer_ns = 0;
+    }
+    trial.world->cpu_clock_ns = real_cpu_ns;
+    trial.world->find_image = setup_find_image;
+    world_reset(trial.world, &derived, SEED, &observer);
+    const bool is_fine = measure(&trial, err);
+    world_free(trial.world);
+    return is_fine;
+}
