@@ -1,0 +1,162 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the predicted saturation throughput of one Redis and one etcd with the real one.
+
+    saturation.py predict SQUALL  Runs `squall calibrate`, simulates the saturated servers with the
+                                  costs, and adds the next prediction to saturation/predicted.csv.
+    saturation.py measure         Saturates the real servers, and adds the trials for the latest
+                                  prediction to saturation/measured.csv. Commit the prediction first.
+    saturation.py check SQUALL    Simulates again with the costs of the latest prediction, and compares
+                                  with its trials. The last line is `N passed, N failed`.
+
+`predict` and `measure` need root and two CPUs. `measure` also needs python3-yaml. The real server
+runs on one CPU with its files in memory. The load generator runs on another, and sends the same
+requests as squall's clients over loopback. A prediction passes if it is within 25% of the median.
+"""
+import base64
+import contextlib
+import csv
+import os
+import re
+import shutil
+import sqlite3
+import statistics
+import subprocess
+import sys
+import tempfile
+
+from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority
+
+HERE = f'{os.path.dirname(os.path.abspath(__file__))}/saturation'
+PREDICTED = f'{HERE}/predicted.csv'
+MEASURED = f'{HERE}/measured.csv'
+PROGRAMS = {'redis': 'redis-server', 'etcd': 'etcd'}
+PORTS = {'redis': 6379, 'etcd': 2379}
+TRIALS = 5
+WARMUP_MS = 500
+DURATION_MS = 2000
+BUSY_MIN = 0.9  # the share of a trial for which the server must use its CPU
+TOLERANCE = 0.25
+
+
+def load(path):
+    if not os.path.exists(path):
+        return []
+    with open(path, encoding='utf-8') as file:
+        return list(csv.DictReader(file))
+
+
+def append(path, rows):
+    rows = load(path) + rows
+    with open(path, 'w', encoding='utf-8') as file:
+        writer = csv.DictWriter(file, list(rows[0]), lineterminator='\n')
+        writer.writeheader()
+        writer.writerows(rows)
+
+
+def latest_prediction():
+    return max((int(row['prediction']) for row in load(PREDICTED)), default=0)
+
+
+def simulate(squall, server, costs):
+    """Returns the successful requests per second after the warm-up."""
+    settings = [f'--set=system.options.{cost}' for cost in costs.split()]
+    with tempfile.TemporaryDirectory() as out:
+        subprocess.run([squall, 'run', f'{HERE}/{server}.yaml', '--allow-processes', '--recheck=0%',
+                        '--keep-series=all', f'--out={out}', *settings], check=True, stdout=subprocess.DEVNULL)
+        with contextlib.closing(sqlite3.connect(f'{out}/results.sqlite')) as results:
+            windows = results.execute('SELECT dur_ns, ok, failed FROM window ORDER BY t_ns').fetchall()
+    windows = windows[1:-1]  # the first is the warm-up, and the last cuts requests short
+    assert not any(failed for _, _, failed in windows)
+    return round(1e9 * sum(ok for _, ok, _ in windows) / sum(ns for ns, _, _ in windows))
+
+
+def predict(squall):
+    number = latest_prediction() + 1
+    rows = []
+    for server in PROGRAMS:
+        output = subprocess.check_output([squall, 'calibrate', f'{HERE}/{server}.yaml', '--allow-processes'],
+                                         text=True)
+        print(output)
+        costs = ' '.join(map('='.join, re.findall(r'^ +(cpuPer\w+): (\S+)$', output, re.MULTILINE)))
+        rows.append({'prediction': number, 'server': server, 'requests_per_s': simulate(squall, server, costs),
+                     'load_average': f'{os.getloadavg()[0]:.0f}', 'costs': costs})
+    append(PREDICTED, rows)
+
+
+def request(server, key, size):
+    """A write as models/process/protocol/ encodes it."""
+    value = '1000 '.ljust(size, 'x')
+    if server == 'redis':
+        return f'*3\r\n$3\r\nSET\r\n${len(str(key)) + 1}\r\nk{key}\r\n${size}\r\n{value}\r\n'
+    key_text, value_text = (base64.b64encode(text.encode()).decode() for text in (f'k/{key:016x}', value))
+    body = f'{{"key":"{key_text}","value":"{value_text}"}}'
+    return f'POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: {len(body)}\r\n\r\n{body}'
+
+
+def run_trial(server, generator):
+    """Runs the scenario's own command. Returns the requests per second and the server's CPU share."""
+    import yaml
+    with open(f'{HERE}/{server}.yaml', encoding='utf-8') as file:
+        scenario = yaml.safe_load(file)
+    options, clients = scenario['system']['options'], scenario['load']['clients']
+    size = int(clients['workload']['valueSize'].rstrip('B'))
+    requests = ''.join(request(server, key, size) + '\0' for key in range(clients['workload']['recordCount']))
+    server_cpu, generator_cpu = map(str, sorted(os.sched_getaffinity(0))[:2])
+    with Cluster(['server']) as cluster:
+        pid = cluster.start('server', ['taskset', '-c', server_cpu, *options['command']])
+        cluster.wait_for_log('server', options['ready']['log'])
+        numbers = (PORTS[server], clients['vus'], WARMUP_MS, DURATION_MS, pid)
+        with cluster.popen('server', ['taskset', '-c', generator_cpu, generator, *map(str, numbers)],
+                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+            per_s, busy = process.communicate(requests.encode())[0].split()
+    return int(per_s), float(busy)
+
+
+def measure():
+    rows = []
+    with tempfile.TemporaryDirectory() as directory:
+        subprocess.run(['cc', '-O2', '-o', f'{directory}/generator', f'{HERE}/generator.c'], check=True)
+        for server in list(PROGRAMS) * TRIALS:
+            per_s, busy = run_trial(server, f'{directory}/generator')
+            version = subprocess.check_output([PROGRAMS[server], '--version'], text=True)
+            rows.append({'prediction': latest_prediction(), 'server': server,
+                         'version': re.search(r'\d+\.\d+\.\d+', version)[0], 'requests_per_s': per_s,
+                         'server_cpu_share': busy, 'load_average': f'{os.getloadavg()[0]:.0f}'})
+    append(MEASURED, rows)
+
+
+def check(squall):
+    """A trial in which the server had idle time, or lost its CPU, did not measure saturation."""
+    results = []
+    for row in load(PREDICTED)[-len(PROGRAMS):]:
+        server = row['server']
+        if shutil.which(PROGRAMS[server]) is None:
+            print(f'not run: {PROGRAMS[server]} is not installed')
+            continue
+        trials = [int(trial['requests_per_s']) for trial in load(MEASURED)
+                  if (trial['prediction'], trial['server']) == (row['prediction'], server)
+                  and float(trial['server_cpu_share']) >= BUSY_MIN]
+        assert len(trials) >= 3, f'{server} has too few saturated trials; run `saturation.py measure`'
+        real = statistics.median(trials)
+        simulated = simulate(squall, server, row['costs'])
+        results.append(abs(simulated / real - 1) <= TOLERANCE)
+        print(f'{"ok" if results[-1] else "FAILED"}: {server} serves {simulated} requests/s in simulation and '
+              f'{real:.0f}/s in reality, the median of {len(trials)} trials ({simulated / real - 1:+.0%})')
+    print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
+    return 0 if all(results) else 1
+
+
+def main(words):
+    if len(words) == 2 and words[0] == 'check':
+        return check(words[1])
+    if words != ['measure'] and (len(words) != 2 or words[0] != 'predict'):
+        print(__doc__, file=sys.stderr)
+        return 2
+    clean_up_on_sigterm()
+    use_real_time_priority()
+    return measure() if words == ['measure'] else predict(words[1])
+
+
+if __name__ == '__main__':
+    sys.exit(main(sys.argv[1:]))
