@@ -22,6 +22,7 @@
 #include "analysis/check/check_plugin.h"
 #include "analysis/check/known.h"
 #include "analysis/check/probes.h"
+#include "analysis/check/signature.h"
 #include "analysis/fault_effects.h"
 #include "analysis/history/record.h"
 #include "analysis/measure/freshness.h"
@@ -67,7 +68,6 @@ struct judge {
     bool needs_view;
     bool needs_history;
     bool needs_op_history;
-    bool was_known; /* a known defect has shown itself */
     bool is_running;
     bool is_series_only;   /* judge_series_only */
     struct vec violations; /* struct result_violation */
@@ -86,8 +86,13 @@ static void add_violation(struct judge *judge, const char *check, const char *al
     if (judge->violations.count == RESULT_VIOLATIONS_MAX) {
         return;
     }
-    bool is_known = known_covers(
-        &judge->run, &(struct known_violation){check, alias, place->node, judge->was_known});
+    char stored[RESULT_MESSAGE_SIZE];
+    char signature[SIGNATURE_SIZE];
+    result_copy_text(stored, sizeof(stored), message);
+    signature_of(check, stored, signature);
+    const bool is_known =
+        known_covers(&judge->run, &(struct known_violation){check, alias, signature, place->node,
+                                                            &judge->violations});
     struct result_violation *violation = vec_push(&judge->violations);
     violation->time_ns = place->time;
     violation->event = place->event;
@@ -106,7 +111,6 @@ static void add_violation(struct judge *judge, const char *check, const char *al
         result_copy_text(violation->node_name, sizeof(violation->node_name),
                          judge->run.nodes[place->node].name);
     }
-    judge->was_known = judge->was_known || is_known;
     if (judge->on_violation != NULL) {
         judge->on_violation(judge->on_violation_context, violation);
     }
@@ -337,14 +341,11 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     const bool is_death = strncmp(name, "crash:", 6) == 0 || strncmp(name, "exit:", 5) == 0;
     char cut[RESULT_NAME_SIZE];
     result_copy_text(cut, sizeof(cut), name);
-    for (uint32_t i = 0; i < judge->violations.count; i++) {
-        const struct result_violation *violation = vec_at(&judge->violations, i);
-        if (strcmp(violation->check, cut) == 0) {
-            return;
-        }
+    text = text != NULL && text[0] != '\0' ? text : "the model's invariant was violated";
+    if (!signature_is_among(&judge->violations, cut, text)) {
+        add_violation(judge, cut, is_death ? NULL : check_table[CHECK_model_always].name, &place,
+                      text);
     }
-    add_violation(judge, cut, is_death ? NULL : check_table[CHECK_model_always].name, &place,
-                  text != NULL && text[0] != '\0' ? text : "the model's invariant was violated");
 }
 
 static void on_held(void *context, sq_node node, sq_time time, const char *name)
@@ -671,7 +672,6 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     memset(judge->seer_count, 0, sizeof(judge->seer_count));
     memset(judge->leaders, 0, spec->group_count * sizeof(*judge->leaders));
     judge->needs_view = false;
-    judge->was_known = false;
     vec_clear(&judge->violations);
     probes_begin(&judge->probes);
     vec_clear(&judge->last_attempt);

@@ -5,6 +5,7 @@
 #include "reports/formats.h"
 
 #include "analysis/outcome/downtime.h"
+#include "analysis/outcome/findings.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -260,6 +261,41 @@ static void add_failure(struct text *out, const struct outcome_failure *failure)
     text_add(out, "}");
 }
 
+static void add_finding(struct text *out, const struct outcome_finding *finding)
+{
+    const struct outcome_failure *example = &finding->example;
+    begin(out, NULL);
+    text_add(out, "\n{");
+    add_string(out, "signature", finding->signature);
+    add_string(out, "check", example->reason);
+    add_bool(out, "accepted", finding->is_accepted);
+    add_bool(out, "expected", example->is_expected);
+    add_string(out, "reason", finding->reason);
+    add_integer(out, "runs", finding->runs);
+    add_integer(out, "first_in", finding->first_in);
+    add_integer(out, "cell", example->cell);
+    add_seed(out, example->seed);
+    add_integer(out, "events", example->events);
+    add_number(out, "at_s", example->at_s);
+    add_string(out, "message", example->message);
+    add_string(out, "replay", example->replay);
+    add_string(out, "struck", example->struck);
+    text_add(out, "}");
+}
+
+static void add_findings(struct text *out, const struct outcome_findings *findings)
+{
+    text_add(out, ",\n\"findings\":[");
+    for (uint32_t i = 0; findings != NULL && i < findings->count; i++) {
+        add_finding(out, &findings->items[i]);
+    }
+    text_add(out, "],\n\"unmatched_signatures\":[");
+    for (uint32_t i = 0; findings != NULL && i < findings->unmatched_count; i++) {
+        add_string(out, NULL, findings->unmatched[i]);
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome_answer *answer)
 {
     begin(out, "answer");
@@ -331,6 +367,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_integer(out, "failing", outcome->failing);
     add_bool(out, "estimate", outcome->is_estimate);
     add_answer(out, &outcome->answer);
+    add_findings(out, outcome->findings);
     text_add(out, ",\n\"cells\":[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);

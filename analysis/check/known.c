@@ -3,6 +3,9 @@
  * Matches a violation against the scenario's list of known bugs. */
 #include "analysis/check/known.h"
 
+#include "analysis/check/signature.h"
+#include "analysis/result.h"
+
 #include <string.h>
 
 static bool is_library(const struct spec_group *group, const struct spec_known *known)
@@ -11,24 +14,55 @@ static bool is_library(const struct spec_group *group, const struct spec_known *
                                       strstr(group->model->version, known->library) != NULL);
 }
 
-bool known_covers(const struct check_run *run, const struct known_violation *violation)
+static bool is_listed(const struct spec_known *known, const struct known_violation *violation)
 {
-    const struct run_spec *spec = run->spec;
-    for (uint32_t i = 0; i < spec->known_count; i++) {
-        const struct spec_known *known = &spec->known[i];
-        if (strcmp(known->check, violation->check) != 0 &&
-            (violation->alias == NULL || strcmp(known->check, violation->alias) != 0)) {
-            continue;
-        }
-        if (violation->is_follow_up) {
+    if (known->signature != NULL) {
+        return signature_matches(known->signature, violation->signature);
+    }
+    return strcmp(known->check, violation->check) == 0 ||
+           (violation->alias != NULL && strcmp(known->check, violation->alias) == 0);
+}
+
+static bool applies(const struct check_run *run, const struct spec_known *known, sq_node node)
+{
+    for (uint32_t group = 0; group < run->spec->group_count; group++) {
+        const bool is_concerned = node >= run->node_count || run->nodes[node].group == group;
+        if (is_concerned && is_library(&run->spec->groups[group], known)) {
             return true;
         }
-        for (uint32_t group = 0; group < spec->group_count; group++) {
-            const bool is_concerned =
-                violation->node >= run->node_count || run->nodes[violation->node].group == group;
-            if (is_concerned && is_library(&spec->groups[group], known)) {
-                return true;
-            }
+    }
+    return false;
+}
+
+/* Has this run shown the entry's bug? For a NULL entry: any known bug. */
+static bool has_occurred(const struct check_run *run, const struct spec_known *known,
+                         const struct vec *earlier)
+{
+    for (uint32_t i = 0; i < earlier->count; i++) {
+        const struct result_violation *before = vec_at(earlier, i);
+        char signature[SIGNATURE_SIZE];
+        signature_of(before->check, before->message, signature);
+        const struct known_violation violation = {.check = before->check, .signature = signature};
+        if (before->is_known && (known == NULL || (is_listed(known, &violation) &&
+                                                   applies(run, known, before->node)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool known_covers(const struct check_run *run, const struct known_violation *violation)
+{
+    for (uint32_t i = 0; i < run->spec->known_count; i++) {
+        const struct spec_known *known = &run->spec->known[i];
+        if (is_listed(known, violation) &&
+            (applies(run, known, violation->node) ||
+             (known->signature == NULL && has_occurred(run, NULL, violation->earlier)))) {
+            return true;
+        }
+        if (signature_is_consequence(known, violation->signature) &&
+            has_occurred(run, known, violation->earlier)) {
+            return true;
         }
     }
     return false;

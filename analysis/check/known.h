@@ -9,14 +9,16 @@
 struct known_violation {
     const char *check;
     const char *alias; /* a second name under which it may be listed, or NULL */
-    sq_node node;      /* or SQ_NODE_NONE */
-    bool is_follow_up; /* a known bug has already occurred in this run */
+    const char *signature;
+    sq_node node;              /* or SQ_NODE_NONE */
+    const struct vec *earlier; /* struct result_violation: those of this run so far */
 };
 
-/* A violation is known when an entry names its check and the version of the code under test
- * contains the entry's text. The code is that of the violation's node, or of any group when no
- * single node caused it. Several checks may see one bug in turn, so a follow-up is known whenever
- * its check is listed. */
+/* A violation is known when an entry names its check or matches its signature, and the version of
+ * the code under test contains the entry's text. The code is that of the violation's node, or of
+ * any group when no single node caused it. Several checks may see one bug in turn, so after a known
+ * bug a violation is known whenever its check is listed. It is also known if it is a listed
+ * consequence of an earlier known violation. Nothing else follows from a known bug. */
 bool known_covers(const struct check_run *run, const struct known_violation *violation);
 
 #endif

@@ -62,6 +62,7 @@ struct judging {
     bool is_fine;                     /* false: `err` is set, and no more queries run */
     bool has_enough;                  /* skip the remaining rows of this query */
     struct outcome_table *table;      /* the one being loaded */
+    void *context;                    /* of the part whose query is running */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
     struct vec rows;                  /* struct check_row, by cell and name */
@@ -101,6 +102,11 @@ const char *judging_text(struct judging *judging, const char *text);
 /* The command that repeats a run of a cell; `seed` as the results file has it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
 
+/* What a failing run's seed chose, as in outcome_failure.struck. */
+const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed);
+
+/* findings.c: failures grouped by signature. It needs the rows of the checks. */
+void judge_findings(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
 /* The counts of a check in a cell; NULL: no run has it. */

@@ -18,7 +18,8 @@ const char *outcome_kind_name(enum outcome_kind kind)
 {
     static const char *const names[] = {"check",         "probe",       "threshold", "expectation",
                                         "decomposition", "fault",       "load",      "runs",
-                                        "seeds",         "determinism", "baseline",  "unmet"};
+                                        "seeds",         "determinism", "baseline",  "unmet",
+                                        "finding"};
     static_assert(ARRAY_COUNT(names) == OUTCOME_KIND_COUNT, "one name for each");
     ASSERT(kind < OUTCOME_KIND_COUNT);
     return names[kind];
@@ -501,6 +502,28 @@ static const char *drawn_text(struct judging *judging, const struct run_spec *sp
     return drawn;
 }
 
+static void take_injected(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(const char **)judging->context = judging_text(judging, row->values[0].text);
+}
+
+const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
+{
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    const char *injected = "";
+    judging->context = (void *)&injected;
+    judging_ask_cell(judging,
+                     arena_printf(&judging->outcome->arena,
+                                  "SELECT coalesce(group_concat(name, ', '), 'no fault') FROM "
+                                  "(SELECT name FROM fault WHERE run_id=%lld AND ?1 NOT NULL GROUP "
+                                  "BY name ORDER BY min(ord))",
+                                  (long long)results_run_id(judging->results, asked->id, seed)),
+                     cell, take_injected);
+    judging->context = NULL;
+    return drawn_text(judging, asked->spec, seed, injected);
+}
+
 static void take_failure(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     struct outcome *outcome = judging->outcome;
@@ -711,6 +734,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_notes(&judging);
     judge_baseline(&judging);
     judge_explored(&judging);
+    judge_findings(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);

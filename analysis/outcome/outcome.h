@@ -39,6 +39,7 @@ enum outcome_kind {
     OUTCOME_DETERMINISM, /* a seed that was run twice gave one digest */
     OUTCOME_BASELINE,    /* nothing got worse than in an earlier campaign (baseline.h) */
     OUTCOME_UNMET,       /* something requested did not happen (sim/spec/unmet.h) */
+    OUTCOME_FINDING,     /* a cause of failures that the claims of checks do not tell apart */
     OUTCOME_KIND_COUNT
 };
 
@@ -240,6 +241,8 @@ struct outcome {
     struct outcome_downtime *downtimes; /* availability estimates (downtime.h) */
     struct outcome_failure *failures;   /* the shortest OUTCOME_FAILURES_MAX, the shortest first */
     uint32_t failure_count;
+    const struct outcome_findings *findings; /* findings.h; NULL: no run was evaluated */
+    const struct outcome_reach *reach;       /* reach.h; NULL: no code was run */
     int64_t failing; /* all that did not pass */
     uint64_t asked;  /* requested seeds, over all cells */
     uint64_t missing;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "log.h"
+#include "fatal_line.h"
 #include "operate.h"
 #include "ready.h"
 #include "roles.h"
@@ -22,6 +23,7 @@ struct log {
     struct source *sources; /* oldest first */
     uint64_t kept;          /* count of nonempty lines */
     char last[KEPT_LINES][KEPT_SIZE];
+    struct fatal_line fatal;
 };
 
 /* The text is valid until the next call. */
@@ -112,6 +114,7 @@ static void on_line(struct process *process, void *context, const char *line)
     program_print(process->env, line);
     if (line[0] != '\0') {
         keep_line(process->log, line);
+        fatal_line_read(&process->log->fatal, line, program_now(process->env));
     }
     ready_see_line(process, line);
     roles_read_line(process, line);
@@ -173,6 +176,12 @@ const char *log_last_line(const struct process *process)
 {
     const struct log *log = process->log;
     return log == NULL || log->kept == 0 ? "none" : log->last[(log->kept - 1) % KEPT_LINES];
+}
+
+const char *log_fatal_line(const struct process *process)
+{
+    return process->log == NULL ? NULL
+                                : fatal_line_of(&process->log->fatal, program_now(process->env));
 }
 
 void log_last_lines(const struct process *process, char *text, size_t room)

@@ -36,6 +36,8 @@ void log_flush(struct process *process, int32_t pid);
 void log_end(struct process *process);
 /* The last nonempty line since the boot, possibly shortened, or "none". */
 const char *log_last_line(const struct process *process);
+/* The recent panic or failed assertion that explains the program's end, or NULL. */
+const char *log_fatal_line(const struct process *process);
 /* Writes as many of the last 10 nonempty lines as fit, each after a line break and an indent. */
 void log_last_lines(const struct process *process, char *text, size_t room);
 

@@ -201,8 +201,11 @@ void operate_exit(struct process *process)
     (void)snprintf(text, sizeof(text), "the program %s%s", process->end,
                    is_correct && !is_orderly ? ", as expected" : "");
     print_event(process, "squall", text);
-    (void)snprintf(text, sizeof(text), "%s %s%s; its last output: %s", env->name, process->end,
-                   signal != 0 ? " during an orderly stop" : "", log_last_line(process));
+    const char *fatal = log_fatal_line(process);
+    (void)snprintf(text, sizeof(text), "%s %s%s%s%s; its last output: %s", env->name, process->end,
+                   signal != 0 ? " during an orderly stop" : "",
+                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
+                   log_last_line(process));
     if (signal != 0) { /* the fault restarts the node, however the program has ended */
         env->trace->always(env, is_correct, "process.runs", text);
         env->fiber->exit(env);

@@ -5,6 +5,7 @@
  * from the results file. */
 #include "reports/html/page.h"
 
+#include "analysis/outcome/findings.h"
 #include "analysis/story/moments.h"
 #include "reports/story/write_story.h"
 #include "sim/base/base.h"
@@ -14,6 +15,11 @@
 #include <stdlib.h>
 
 #define FAILURES_OPEN 5 /* the others are in a fold */
+
+static const char known_heading[] =
+    "<h2 id=\"known\">Known bugs</h2>\n"
+    "<p>The scenario lists these violations under <code>knownDefects</code>, so they do not fail a "
+    "run. Each command replays the shortest affected run.</p>\n";
 
 /* The column of cells is there when there is more than one. */
 static bool has_cells(const struct page *page)
@@ -151,14 +157,40 @@ static bool add_known(struct page *page, struct err *err)
         "USING(run_id) JOIN cell c USING(cell_id) JOIN scenario s USING(scenario_id) LEFT JOIN "
         "cell_replay p USING(cell_id) WHERE v.known = 1 AND r.cell_id IN %s GROUP BY v.invariant "
         "ORDER BY 2 DESC, 1";
-    table_begin(page,
-                "<h2 id=\"known\">Known bugs</h2>\n"
-                "<p>The scenario lists these violations under <code>knownDefects</code>, so they "
-                "do not fail a run. Each command replays the shortest affected run.</p>\n",
-                "check|#runs|details and replay command");
+    table_begin(page, known_heading, "check|#runs|details and replay command");
     const bool is_fine = page_ask(page, sql, on_known, err);
     table_end(page);
     return is_fine;
+}
+
+static void add_findings(struct page *page, bool is_accepted, const char *before)
+{
+    const struct outcome_findings *findings = page->outcome->findings;
+    table_begin(page, before, "signature|#runs|#as first failure|details and replay command");
+    for (uint32_t i = 0; findings != NULL && findings->is_informative && i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        const struct outcome_failure *example = &finding->example;
+        if (finding->is_accepted != is_accepted) {
+            continue;
+        }
+        table_row_begin(page);
+        table_field(page, is_accepted || example->is_expected ? "" : "no", finding->signature);
+        table_number(page, finding->runs);
+        table_number(page, finding->first_in);
+        add_command(page,
+                    is_accepted ? arena_printf(page->arena, "%s (known bug: %s)", example->message,
+                                               finding->reason)
+                                : example->message,
+                    example->replay);
+        table_row_end(page);
+    }
+    table_end(page);
+    for (uint32_t i = 0; is_accepted && findings != NULL && i < findings->unmatched_count; i++) {
+        text_add(&page->text, "<p>No run showed the known bug <code>");
+        html_escape(&page->text, findings->unmatched[i]);
+        text_add(&page->text,
+                 "</code>. If it is fixed, remove it from <code>knownDefects</code>.</p>\n");
+    }
 }
 
 bool section_failures(struct page *page, struct err *err)
@@ -166,9 +198,15 @@ bool section_failures(struct page *page, struct err *err)
     if (page->outcome == NULL) {
         return ask_failures(page, err) && add_known(page, err);
     }
+    add_findings(page, false,
+                 "<h2 id=\"findings\">Failures by cause</h2>\n<p>Failures with the same signature "
+                 "probably have the same cause. A failure that is never the first in its run may "
+                 "be a consequence of another one. Each command replays the shortest run in which "
+                 "the failure came first, if there is such a run.</p>\n");
     add_failures(page);
     for (uint32_t i = 0; i < page->outcome->failure_count; i++) {
         add_story(page, &page->outcome->failures[i]);
     }
-    return add_known(page, err);
+    add_findings(page, true, known_heading);
+    return true;
 }

@@ -11,6 +11,7 @@
 #include "reports/text/crashes.h"
 #include "reports/text/decompose.h"
 #include "reports/text/estimate.h"
+#include "reports/text/findings.h"
 #include "reports/text/grid.h"
 #include "reports/text/layout.h"
 #include "reports/text/recovery.h"
@@ -24,8 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LEADER_END    42
-#define FAILING_SHOWN 5
+#define LEADER_END 42
 
 struct page {
     const struct asked *asked;
@@ -539,29 +539,6 @@ static void print_baseline(const struct page *page)
     }
 }
 
-/* --------------------------------------------------------------------------------- failing runs */
-
-static void print_failures(const struct page *page)
-{
-    const struct outcome *outcome = page->outcome;
-    if (outcome->failing == 0) {
-        return;
-    }
-    fprintf(page->out, "%s  %lld of %lld runs did not pass%s:\n", page->is_quiet ? "" : "\n",
-            (long long)outcome->failing, (long long)outcome->runs,
-            outcome->failing > FAILING_SHOWN ? ". The shortest ones" : "");
-    for (uint32_t i = 0; i < outcome->failure_count && i < FAILING_SHOWN; i++) {
-        const struct outcome_failure *failure = &outcome->failures[i];
-        fprintf(page->out, "    %s%s%s\n      %s\n", failure->reason,
-                failure->message[0] != '\0' ? ": " : "", failure->message, failure->replay);
-        if (failure->struck[0] != '\0') {
-            fprintf(page->out, "      %s: %s\n",
-                    page->asked->cells[failure->cell].spec->mix != NULL ? "drawn" : "injected",
-                    failure->struck);
-        }
-    }
-}
-
 /* ---------------------------------------------------------------------------------- the verdict */
 
 /* What was expected of a cell, where that has to be said. */
@@ -672,7 +649,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
     print_baseline(page);
-    print_failures(page);
+    text_findings(asked, outcome, is_quiet, out);
     if (!is_quiet) {
         fputc('\n', out);
     }

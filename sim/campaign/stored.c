@@ -263,7 +263,7 @@ bool stored_open(struct stored *stored, struct results *results, const char *see
 }
 
 /* Claims of the file beside those of the outcome, which are in the same order. Either may have been
- * held against a baseline, and the other not. */
+ * held against a baseline, and the other not. Files of earlier releases have no findings. */
 struct reading {
     struct outcome *outcome;
     uint32_t next;
@@ -275,7 +275,8 @@ static bool take_line(void *context, const struct results_row *row)
     struct reading *reading = context;
     const struct outcome *outcome = reading->outcome;
     while (reading->next < outcome->claim_count &&
-           outcome->claims[reading->next].kind == OUTCOME_BASELINE) {
+           (outcome->claims[reading->next].kind == OUTCOME_BASELINE ||
+            outcome->claims[reading->next].kind == OUTCOME_FINDING)) {
         reading->next++;
     }
     if (reading->next == outcome->claim_count) {
@@ -306,7 +307,7 @@ bool stored_complete(struct results *results, bool has_digest, struct outcome *o
     outcome->digest = arena_strdup(&outcome->arena, digest);
     return !has || results_query(results,
                                  "SELECT kind, name, coalesce(line,0) FROM claim WHERE "
-                                 "kind<>'baseline' ORDER BY ord",
+                                 "kind NOT IN ('baseline', 'finding') ORDER BY ord",
                                  NULL, 0, take_line, &reading, err);
 }
 

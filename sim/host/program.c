@@ -17,6 +17,11 @@ bool program_charge_cpu(struct sq_env *env, int64_t ns)
     return false;
 }
 
+sq_time program_now(struct sq_env *env)
+{
+    return world_now(node_of(env)->world);
+}
+
 uint32_t program_pauses(struct sq_env *env)
 {
     return node_of(env)->pauses;

@@ -9,6 +9,8 @@
 /* Counts real CPU time of a node's processes toward time.cpuLimit. False: the limit is exceeded,
  * and the run ends after the current event. */
 bool program_charge_cpu(struct sq_env *env, int64_t ns);
+/* The virtual time of the run, which no clock fault changes. */
+sq_time program_now(struct sq_env *env);
 /* How often the node has been paused in this run. */
 uint32_t program_pauses(struct sq_env *env);
 /* For a timer handler that has not acted yet: for how long nothing but the node's own timers can

@@ -189,13 +189,26 @@ const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "
 static const struct schema_key known_keys[] = {
     {.name = "check",
      .type = SCHEMA_TEXT,
-     .is_required = true,
-     .description = "Name of the check that the known bug violates",
+     .description = "Name of the check that the known bug violates. Each entry needs either "
+                    "'check' or 'signature'",
      .example = "raft.log-matching"},
+    {.name = "signature",
+     .type = SCHEMA_TEXT,
+     .description = "Signature of the failure, as `squall run` prints it. For a crash, it names "
+                    "the assertion and the crashing function. For most checks, it is the name of "
+                    "the check. A * matches any text. squall warns if no run shows this failure. "
+                    "A run that hangs cannot be accepted",
+     .example = "crash:SIGSEGV in apply*"},
+    {.name = "consequences",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Signatures of further failures that this bug causes. They are accepted only "
+                    "in runs in which this bug has already occurred",
+     .example = "[raft.log-matching]"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .is_required = true,
-     .description = "Text that the version string of the tested model or library must contain",
+     .description = "Text that the version string of the tested model or library must contain. "
+                    "It is required with 'check', and optional with 'signature'",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
@@ -606,6 +619,27 @@ static void read_expect(struct build *build, struct view view)
     }
 }
 
+static bool is_whole_entry(struct build *build, struct view view)
+{
+    if (view_has(view, "check") == view_has(view, "signature")) {
+        build_complain(build, view, NULL,
+                       "a known bug needs exactly one of 'signature' and 'check'");
+        return false;
+    }
+    if (view_has(view, "signature") && view_text(view, "signature")[0] == '\0') {
+        build_complain(build, view, "signature",
+                       "the signature is empty; copy it from the output of `squall run`");
+        return false;
+    }
+    if (view_has(view, "check") && !view_has(view, "library")) {
+        build_complain(build, view, NULL,
+                       "a known bug with 'check' also needs 'library': write for example "
+                       "'library: libraft 0.15.0'");
+        return false;
+    }
+    return view_has(view, "reason"); /* else reported by the schema */
+}
+
 static void read_known(struct build *build)
 {
     struct run_spec *spec = build->spec;
@@ -613,15 +647,25 @@ static void read_known(struct build *build)
     spec->known = arena_alloc_array(build->arena, count + 1, sizeof(*spec->known));
     for (uint32_t index = 0; index < count; index++) {
         struct view view = view_item(build->root, "knownDefects", index);
-        if (!view_has(view, "check") || !view_has(view, "library") || !view_has(view, "reason")) {
-            continue; /* reported by the schema */
+        if (!is_whole_entry(build, view)) {
+            continue;
         }
-        check_name(build, view_node(view, "check"));
-        spec->known[spec->known_count++] = (struct spec_known){
+        if (view_has(view, "check")) {
+            check_name(build, view_node(view, "check"));
+        }
+        struct spec_known *known = &spec->known[spec->known_count++];
+        *known = (struct spec_known){
             .check = view_text(view, "check"),
             .library = view_text(view, "library"),
             .reason = view_text(view, "reason"),
+            .signature = view_text(view, "signature"),
+            .consequence_count = view_count(view, "consequences"),
         };
+        known->consequences = (const char **)arena_alloc_array(
+            build->arena, known->consequence_count + 1, sizeof(*known->consequences));
+        for (uint32_t i = 0; i < known->consequence_count; i++) {
+            known->consequences[i] = view_item_text(view, "consequences", i);
+        }
     }
 }
 

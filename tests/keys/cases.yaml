@@ -398,6 +398,17 @@ contexts:
     switch: {expect.violated: [recovers]}
     values: [[rate=50]]
   - {keys: "knownDefects*", with: {knownDefects: [{check: recovers, library: "1", reason: slow}]}}
+  - keys: "knownDefects[].{signature,consequences}"
+    with:
+      checks:
+        - eventually: {predicate: goodput >= 0.9 * baseline, within: 1ms}
+        - eventually: {name: again, predicate: goodput >= 0.9 * baseline, within: 2ms}
+      knownDefects: [{signature: recovers, reason: slow}]
+    values: [again]
+  - keys: "faults[].{sites,calls}"
+    with: {system: {model: ./two_bugs.so, nodes: 1}}
+    switch: {"faults[].kind": StressChaos, "faults[].action": buggify, "faults[].sites": 100%}
+    values: [1%]
   - {keys: expect.because, values: [{it is slow: [rate]}], with: {sweep: {load.web.rate: [50/s]}}}
   - {keys: "expect.verdicts.*", values: [all]}
   - {keys: expect.verdicts.share, with: {expect.verdicts.permanent: all, seeds: 1..2}, values: [50%]}

@@ -69,6 +69,7 @@ LAYERS = {
     'reports/': ['sim/base/', 'analysis/results/results.h', 'analysis/statistics.h', 'analysis/fleet/estimate.h',
                  'analysis/fleet/estimate_store.h', 'analysis/fleet/fleet_store.h', 'analysis/outcome/compare.h',
                  'analysis/outcome/outcome.h', 'analysis/outcome/downtime.h', 'analysis/outcome/tally_load.h',
+                 'analysis/outcome/findings.h', 'analysis/outcome/reach.h',
                  'analysis/story/', 'analysis/tally.h', 'analysis/usage_names.h', 'reports/'],
 }
 # Headers of libraries, and the only places that may include them.

@@ -4,4 +4,4 @@ faults:
 checks:
   - sometimes: {}
   - eventually: {}
-knownDefects: [{check: raft.log-matching}]
+knownDefects: [{check: raft.log-matching}, {check: raft.log-matching, reason: x}]

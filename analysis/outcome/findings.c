@@ -1,0 +1,259 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Groups the stored violations by signature. A signature has separate findings for the runs in
+ * which it is new, expected and accepted, because that depends on the configuration and on earlier
+ * failures. The claims of the checks decide the exit status; those of findings only agree with
+ * them.
+ */
+#include "analysis/outcome/findings.h"
+
+#include "analysis/check/signature.h"
+#include "analysis/outcome/judging.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/spec/judging.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct grouping {
+    struct vec items; /* struct outcome_finding */
+    struct map index; /* hash of the signature and the two flags -> index in `items` */
+};
+
+enum { AT_CELL, AT_SEED, AT_EVENTS, AT_CHECK, AT_MESSAGE, AT_TIME, AT_KNOWN, AT_FIRST, AT_VERDICT };
+
+/* The stored order has the new violations of a run before the known ones, each in order of
+ * discovery. Between the two, the time decides. A run whose process died has no row for that. */
+static const char violations_sql[] =
+    "SELECT r.cell_id, r.seed, r.events, v.invariant, v.message, v.sim_ns/1e9, v.known, "
+    "NOT EXISTS (SELECT 1 FROM violation w WHERE w.run_id=v.run_id AND iif(w.known=v.known, "
+    "w.ord<v.ord, w.sim_ns<v.sim_ns+w.known)), r.verdict FROM violation v CROSS JOIN run r "
+    "USING(run_id) UNION ALL SELECT cell_id, seed, events, reason, '', NULL, 0, NOT EXISTS (SELECT "
+    "1 FROM violation w WHERE w.run_id=r.run_id), verdict FROM run r WHERE verdict<>'pass' AND "
+    "verdict='error'";
+
+static bool is_expected(const struct judging *judging, uint32_t cell, const char *check,
+                        bool is_death)
+{
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    const struct check_row *row = judging_find_row(judging, cell, check);
+    return judging_is_meant(asked, check) ||
+           (expects_violations(asked) && !is_death && row != NULL && row->is_late);
+}
+
+static struct outcome_finding *finding_for(struct judging *judging, const char *signature,
+                                           bool is_accepted, bool is_meant)
+{
+    struct grouping *grouping = judging->context;
+    const uint64_t key = hash_mix(hash_text(signature), (uint64_t)is_accepted << 1 | is_meant);
+    const uint64_t *index = map_find(&grouping->index, key);
+    if (index != NULL) {
+        return vec_at(&grouping->items, (uint32_t)*index);
+    }
+    map_put(&grouping->index, key, grouping->items.count);
+    struct outcome_finding *finding = vec_push(&grouping->items);
+    *finding = (struct outcome_finding){.signature = judging_text(judging, signature),
+                                        .is_accepted = is_accepted,
+                                        .example.is_expected = is_meant};
+    return finding;
+}
+
+static bool is_shorter(const struct outcome_failure *a, const struct outcome_failure *b)
+{
+    return a->events != b->events ? a->events < b->events
+           : a->seed != b->seed   ? a->seed < b->seed
+                                  : a->cell < b->cell;
+}
+
+static void take_violation(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    const struct results_value *values = row->values;
+    const char *check = values[AT_CHECK].text;
+    const bool is_accepted = values[AT_KNOWN].integer != 0;
+    const bool is_first = values[AT_FIRST].integer != 0;
+    const bool is_death = values[AT_TIME].type == RESULTS_NULL;
+    char signature[SIGNATURE_SIZE];
+    signature_of(check, values[AT_MESSAGE].text, signature);
+    struct outcome_finding *finding =
+        finding_for(judging, signature, is_accepted,
+                    !is_accepted && is_expected(judging, cell, check, is_death));
+    struct outcome_failure run = {.cell = cell,
+                                  .seed = strtoull(values[AT_SEED].text, NULL, 16),
+                                  .at_s = values[AT_TIME].real,
+                                  .events = values[AT_EVENTS].integer,
+                                  .is_expected = finding->example.is_expected};
+    const bool is_better =
+        finding->runs == 0 ||
+        (is_first != (finding->first_in > 0) ? is_first : is_shorter(&run, &finding->example));
+    finding->runs++;
+    finding->first_in += is_first;
+    if (is_better) {
+        run.verdict = judging_text(judging, values[AT_VERDICT].text);
+        run.reason = judging_text(judging, check);
+        run.message = judging_text(judging, values[AT_MESSAGE].text);
+        run.replay = judging_replay(judging, cell, values[AT_SEED].text);
+        finding->example = run;
+    }
+}
+
+static int compare_findings(const void *left, const void *right)
+{
+    const struct outcome_finding *a = left;
+    const struct outcome_finding *b = right;
+    const int64_t keys[][2] = {{a->is_accepted, b->is_accepted},
+                               {a->example.is_expected, b->example.is_expected},
+                               {b->first_in, a->first_in},
+                               {b->runs, a->runs}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (keys[i][0] != keys[i][1]) {
+            return keys[i][0] < keys[i][1] ? -1 : 1;
+        }
+    }
+    return strcmp(a->signature, b->signature);
+}
+
+/* ------------------------------------------------------------------------------- descriptions */
+
+static const char *reason_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
+    const char *reason = "";
+    for (uint32_t i = 0; i < spec->known_count && finding->is_accepted; i++) {
+        const struct spec_known *known = &spec->known[i];
+        if (known->signature != NULL ? signature_matches(known->signature, finding->signature)
+                                     : strcmp(known->check, finding->example.reason) == 0) {
+            return known->reason;
+        }
+        if (*reason == '\0' && signature_is_consequence(known, finding->signature)) {
+            reason = arena_printf(&judging->outcome->arena, "a consequence of '%s'",
+                                  known->signature != NULL ? known->signature : known->check);
+        }
+    }
+    return reason;
+}
+
+static const char *counts_of(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const long long later = finding->runs - finding->first_in;
+    const char *runs = arena_printf(arena, "occurred in %lld of %lld runs",
+                                    (long long)finding->runs, (long long)judging->outcome->runs);
+    return later == 0 ? runs
+           : finding->first_in == 0
+               ? arena_printf(arena, "%s, always after another failure", runs)
+               : arena_printf(arena, "%s, in %lld of them after another failure", runs, later);
+}
+
+static void claim_finding(struct judging *judging, const struct outcome_finding *finding)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const struct outcome_failure *example = &finding->example;
+    const bool is_check =
+        strcmp(finding->signature, example->reason) == 0 && *example->message != 0;
+    if (!finding->is_accepted && (example->is_expected || is_check)) {
+        return; /* the claim of its check says the same */
+    }
+    /* Where a violation is expected, the cell's expectation decides about a run that died. */
+    const bool is_decisive =
+        !finding->is_accepted &&
+        (*example->message != '\0' || !expects_violations(&judging->asked->cells[example->cell]));
+    judging_claim(judging, (struct outcome_claim){
+                               .kind = OUTCOME_FINDING,
+                               .cell = finding->is_accepted ? OUTCOME_WHOLE : example->cell,
+                               .topic = finding->is_accepted ? "accepted" : "new",
+                               .name = finding->is_accepted
+                                           ? arena_printf(arena, "accepted %s", finding->signature)
+                                           : finding->signature,
+                               .observed = finding->is_accepted
+                                               ? arena_printf(arena, "%s; known bug: %s",
+                                                              finding->counts, finding->reason)
+                                               : finding->counts,
+                               .status = is_decisive ? EXIT_CHECK_FAILED : EXIT_HELD,
+                               .message = example->message,
+                               .replay = example->replay,
+                           });
+}
+
+/* ----------------------------------------------------------------------- unmatched signatures */
+
+static bool is_matched(const struct outcome_findings *findings, const char *pattern)
+{
+    for (uint32_t i = 0; i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (finding->is_accepted && signature_matches(pattern, finding->signature)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void find_unmatched(struct judging *judging, struct outcome_findings *findings)
+{
+    struct vec patterns;
+    struct map seen;
+    vec_init(&patterns, sizeof(const char *), UINT32_MAX);
+    map_init(&seen);
+    for (uint32_t cell = 0; cell < judging->asked->cell_count; cell++) {
+        const struct run_spec *spec = judging->asked->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->known_count; i++) {
+            const char *pattern = spec->known[i].signature;
+            if (pattern == NULL || map_find(&seen, hash_text(pattern)) != NULL) {
+                continue;
+            }
+            map_put(&seen, hash_text(pattern), 0);
+            if (is_matched(findings, pattern)) {
+                continue;
+            }
+            vec_append(&patterns, (const void *)&pattern);
+            judging_claim(
+                judging,
+                (struct outcome_claim){
+                    .kind = OUTCOME_FINDING,
+                    .cell = OUTCOME_WHOLE,
+                    .topic = "unmatched",
+                    .name = arena_printf(&judging->outcome->arena, "unmatched %s", pattern),
+                    .observed = "no run showed this known bug; if it is fixed, remove it "
+                                "from knownDefects",
+                    .is_open = true});
+        }
+    }
+    findings->unmatched_count = patterns.count;
+    findings->unmatched = (const char **)arena_memdup(&judging->outcome->arena, patterns.items,
+                                                      patterns.count * sizeof(const char *));
+    map_release(&seen);
+    vec_release(&patterns);
+}
+
+void judge_findings(struct judging *judging)
+{
+    struct arena *arena = &judging->outcome->arena;
+    struct outcome_findings *findings = arena_alloc_array(arena, 1, sizeof(*findings));
+    struct grouping grouping;
+    vec_init(&grouping.items, sizeof(struct outcome_finding), UINT32_MAX);
+    map_init(&grouping.index);
+    judging->context = &grouping;
+    judging_ask(judging, violations_sql, take_violation);
+    vec_sort(&grouping.items, compare_findings);
+    findings->count = grouping.items.count;
+    findings->items =
+        arena_memdup(arena, grouping.items.items, findings->count * sizeof(*findings->items));
+    map_release(&grouping.index);
+    vec_release(&grouping.items);
+    judging->context = NULL;
+    uint32_t causes = 0;
+    for (uint32_t i = 0; i < findings->count; i++) {
+        struct outcome_finding *finding = &findings->items[i];
+        finding->reason = reason_of(judging, finding);
+        finding->counts = counts_of(judging, finding);
+        finding->example.struck =
+            judging_drawn(judging, finding->example.cell, finding->example.seed);
+        claim_finding(judging, finding);
+        causes += finding->first_in > 0;
+        findings->is_informative |= causes > 1 || finding->is_accepted ||
+                                    strcmp(finding->signature, finding->example.reason) != 0;
+    }
+    find_unmatched(judging, findings);
+    judging->outcome->findings = findings;
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A campaign's failures, grouped by signature (analysis/check/signature.h). Every violation of
+ * every run belongs to a finding, so a frequent failure cannot hide a rare one. */
+#ifndef SQUALL_ANALYSIS_FINDINGS_H
+#define SQUALL_ANALYSIS_FINDINGS_H
+
+#include "analysis/outcome/outcome.h"
+
+struct outcome_finding {
+    const char *signature;
+    bool is_accepted;   /* by `knownDefects` */
+    const char *reason; /* of the entry that accepts it; "" */
+    int64_t runs;       /* that show it */
+    int64_t first_in;   /* of these, runs with no earlier failure */
+    const char *counts; /* both numbers in words */
+    /* The shortest run in which it came first, or else the shortest. `reason` is the check. */
+    struct outcome_failure example;
+};
+
+struct outcome_findings {
+    struct outcome_finding *items; /* new ones first, then by `first_in`, the largest first */
+    uint32_t count;
+    const char **unmatched; /* signatures of `knownDefects` that no run showed */
+    uint32_t unmatched_count;
+    /* The findings say more than the results of the checks: there are several first failures, an
+     * accepted one, or a signature that is not just the name of a check. */
+    bool is_informative;
+};
+
+#endif

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "reports/text/findings.h"
+
+#include "analysis/outcome/findings.h"
+#include "sim/base/text.h"
+
+#include <string.h>
+
+#define RUNS_SHOWN 5
+
+static void print_replay(const struct asked *asked, const struct outcome_failure *failure,
+                         FILE *out)
+{
+    fprintf(out, "      %s\n", failure->replay);
+    if (failure->struck[0] != '\0') {
+        fprintf(out, "      %s: %s\n",
+                asked->cells[failure->cell].spec->mix != NULL ? "drawn" : "injected",
+                failure->struck);
+    }
+}
+
+/* Messages and signatures come from the code under test. */
+static void print_text(const char *before, const char *string, FILE *out)
+{
+    static const struct text_escape none[] = {{0, NULL}};
+    struct text text;
+    text_init(&text);
+    text_add_escaped(&text, string, none);
+    fprintf(out, "%s%s", before, text_of(&text));
+    text_release(&text);
+}
+
+static void print_reason(const struct outcome_failure *failure, FILE *out)
+{
+    print_text("    ", failure->reason, out);
+    print_text(failure->message[0] != '\0' ? ": " : "", failure->message, out);
+    fputc('\n', out);
+}
+
+/* In single quotes, the line can be pasted into `knownDefects` as YAML. */
+static void print_signature(const char *signature, FILE *out)
+{
+    static const struct text_escape quotes[] = {{'\'', "''"}, {0, NULL}};
+    struct text text;
+    text_init(&text);
+    text_add_escaped(&text, signature, quotes);
+    fprintf(out, "      signature: '%s'\n", text_of(&text));
+    text_release(&text);
+}
+
+static void print_finding(const struct asked *asked, const struct outcome_finding *finding,
+                          FILE *out)
+{
+    print_reason(&finding->example, out);
+    fprintf(out, "      %s%s\n", finding->counts,
+            finding->example.is_expected ? ", as expected" : "");
+    if (strcmp(finding->signature, finding->example.reason) != 0) {
+        print_signature(finding->signature, out);
+    }
+    print_replay(asked, &finding->example, out);
+}
+
+static void print_accepted(const struct outcome_findings *findings, const char *gap, FILE *out)
+{
+    bool is_headed = false;
+    for (uint32_t i = 0; i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (!finding->is_accepted) {
+            continue;
+        }
+        if (!is_headed) {
+            fprintf(out, "%s  KNOWN BUGS (listed in knownDefects, so they fail no run)\n", gap);
+        }
+        is_headed = true;
+        print_text("    ", finding->signature, out);
+        print_text(": ", finding->reason, out);
+        fprintf(out, "\n      %s\n      %s\n", finding->counts, finding->example.replay);
+    }
+    for (uint32_t i = 0; i < findings->unmatched_count; i++) {
+        fputs(i == 0 ? gap : "", out);
+        print_text("  warning: no run showed the known bug '", findings->unmatched[i], out);
+        fputs("'. If it is fixed, remove it from knownDefects.\n", out);
+    }
+}
+
+/* `verdict`: only runs with this one; NULL: all. */
+static void print_runs(const struct asked *asked, const struct outcome *outcome,
+                       const char *verdict, FILE *out)
+{
+    for (uint32_t i = 0, shown = 0; i < outcome->failure_count && shown < RUNS_SHOWN; i++) {
+        const struct outcome_failure *failure = &outcome->failures[i];
+        if (verdict != NULL && strcmp(failure->verdict, verdict) != 0) {
+            continue;
+        }
+        if (verdict != NULL && shown == 0) {
+            fputs("  The shortest runs with an unknown result:\n", out);
+        }
+        shown++;
+        print_reason(failure, out);
+        print_replay(asked, failure, out);
+    }
+}
+
+void text_findings(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
+                   FILE *out)
+{
+    const struct outcome_findings *findings = outcome->findings;
+    const char *gap = is_quiet ? "" : "\n";
+    const bool is_grouped = findings != NULL && findings->is_informative && findings->count > 0 &&
+                            !findings->items[0].is_accepted;
+    if (outcome->failing > 0) {
+        fprintf(out, "%s  %lld of %lld runs did not pass%s:\n", gap, (long long)outcome->failing,
+                (long long)outcome->runs,
+                is_grouped                      ? ". Each kind of failure, with its shortest run"
+                : outcome->failing > RUNS_SHOWN ? ". The shortest ones"
+                                                : "");
+    }
+    for (uint32_t i = 0; is_grouped && i < findings->count && !findings->items[i].is_accepted;
+         i++) {
+        print_finding(asked, &findings->items[i], out);
+    }
+    print_runs(asked, outcome, is_grouped ? "unknown" : NULL, out);
+    if (findings != NULL) {
+        print_accepted(findings, gap, out);
+    }
+}

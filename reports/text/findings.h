@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The summary's list of failures: grouped by signature where that says more, and otherwise the
+ * shortest runs that did not pass. */
+#ifndef SQUALL_REPORTS_TEXT_FINDINGS_H
+#define SQUALL_REPORTS_TEXT_FINDINGS_H
+
+#include "analysis/outcome/outcome.h"
+
+#include <stdio.h>
+
+void text_findings(const struct asked *asked, const struct outcome *outcome, bool is_quiet,
+                   FILE *out);
+
+#endif

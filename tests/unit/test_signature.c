@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Signatures: equal for one cause, different for two, and safe for any message. */
+#include "analysis/check/signature.h"
+
+#include "analysis/result.h"
+#include "sim/base/rng.h"
+#include "tests/unit/harness.h"
+
+#include <string.h>
+
+static const char *of(const char *check, const char *message)
+{
+    static char signatures[2][SIGNATURE_SIZE];
+    static uint32_t turn;
+    char *signature = signatures[turn++ % 2];
+    signature_of(check, message, signature);
+    return signature;
+}
+
+TEST(signature, a_check_is_its_own_signature)
+{
+    CHECK_TEXT(of("raft.log-matching", "entry 38 differs on n1"), "raft.log-matching");
+    CHECK_TEXT(of("hang", ""), "hang");
+    CHECK_TEXT(of("crash:SIGSEGV", ""), "crash:SIGSEGV");
+}
+
+TEST(signature, a_crash_names_its_assertion_and_two_functions)
+{
+    CHECK_TEXT(of("crash:SIGABRT", "store-2 failed an assertion, i > 0 ? f(a) : b (src/log.c:71): "
+                                   "termOf in libraft.so.2, called by update, deliver, main"),
+               "crash:SIGABRT assertion i > N ? f(a) : b in termOf (libraft.so) from update");
+    CHECK_TEXT(of("crash:SIGSEGV", "n3 died of SIGSEGV: sha256 in the model"),
+               "crash:SIGSEGV in sha256");
+    CHECK_TEXT(of("crash:SIGSEGV", "n3 died of SIGSEGV"), "crash:SIGSEGV");
+    CHECK_TEXT(of("crash:SIGABRT", "n1 freed a block twice: drop in kv.so, called by put"),
+               "crash:SIGABRT freed a block twice in drop (kv.so) from put");
+    CHECK_TEXT(of("crash:SIGSEGV", "stack overflow in n1 (limit 8 MiB): even in kv.so"),
+               "crash:SIGSEGV stack overflow");
+    CHECK_TEXT(of("exit:3", "n1 called exit(3): quit in kv.so"), "exit:3 in quit (kv.so)");
+}
+
+TEST(signature, functions_without_symbols_are_told_apart_without_their_addresses)
+{
+    static const char one[] = "n1 died of SIGSEGV: +0x7904 in libraft.so.2, called by +0xa4d6, f";
+    static const char same[] = "n5 died of SIGSEGV: +0x7904 in libraft.so.2, called by +0xa4d6, g";
+    static const char other[] = "n1 died of SIGSEGV: +0x92d7 in libraft.so.2, called by +0xa4d6, f";
+    CHECK(strcmp(of("crash:SIGSEGV", one), of("crash:SIGSEGV", same)) == 0);
+    CHECK(strcmp(of("crash:SIGSEGV", one), of("crash:SIGSEGV", other)) != 0);
+    CHECK(strpbrk(of("crash:SIGSEGV", one), "0123456789") == NULL);
+}
+
+TEST(signature, a_program_has_its_exit_status_and_its_error)
+{
+    CHECK_TEXT(of("process.runs", "n2 exited with status 2; its error: panic: tocommit(41) of "
+                                  "deadbeefcafe at 10.0.0.1:2380 is late; its last output: +0x1f"),
+               "process.runs exited with status 2: panic: tocommit(N) of N at N is late");
+    CHECK_TEXT(of("process.runs", "n1 exited with status 1; its last output: 7:M 01 Jan 2026 "
+                                  "00:00:05.120 # Bad file format"),
+               "process.runs exited with status 1: # Bad file format");
+    CHECK_TEXT(of("process.runs", "n1 was killed by signal 11 (SIGSEGV); its last output: any"),
+               "process.runs was killed by signal N (SIGSEGV)");
+    CHECK_TEXT(of("process.runs", "n1 exited with status 3; its last output: none"),
+               "process.runs exited with status 3");
+}
+
+TEST(signature, an_assertion_keeps_its_message)
+{
+    CHECK_TEXT(of("antithesis", "the assertion 'at most 2 leaders' failed at a.go:7: {\"n\":3}"),
+               "antithesis at most 2 leaders");
+}
+
+TEST(signature, any_message_gives_one_line_that_matches_itself)
+{
+    static const char *const checks[] = {"crash:SIGABRT", "process.runs", "antithesis"};
+    static const char *const pieces[] = {" ",
+                                         ": ",
+                                         " in ",
+                                         "(",
+                                         ")",
+                                         "+0x1f",
+                                         "\n",
+                                         "\xc3",
+                                         "\xc3\xa9",
+                                         "*",
+                                         "12:00:00",
+                                         "f",
+                                         "7",
+                                         ", called by ",
+                                         "failed an assertion, ",
+                                         "; its error: ",
+                                         "; its last output: ",
+                                         "exited with status ",
+                                         "the assertion '",
+                                         "' failed",
+                                         ".so."};
+    struct rng rng = rng_keyed(1, 2, 3, 4);
+    for (uint32_t round = 0; round < 3000; round++) {
+        char message[RESULT_MESSAGE_SIZE] = "";
+        for (uint64_t i = rng_below(&rng, 20); i > 0; i--) {
+            const char *piece = pieces[rng_below(&rng, sizeof(pieces) / sizeof(pieces[0]))];
+            memcpy(message + strlen(message), piece, strlen(piece) + 1);
+        }
+        const char *check = checks[round % 3];
+        const char *signature = of(check, message);
+        CHECK(strncmp(signature, check, strlen(check)) == 0);
+        CHECK(strchr(signature, '\n') == NULL);
+        CHECK(signature_matches(signature, signature));
+    }
+}
