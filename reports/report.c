@@ -9,6 +9,7 @@
 #include "reports/plot/draw.h"
 #include "reports/plot/experiment.h"
 #include "reports/plot/plot.h"
+#include "reports/systems.h"
 #include "sim/base/base.h"
 #include "sim/base/map.h"
 
@@ -125,16 +126,45 @@ static void take_names(struct report_data *data, const struct outcome *outcome)
     map_release(&cells);
 }
 
+static bool check_options(const struct report_options *options, struct err *err)
+{
+    ASSERT(options->folder != NULL);
+    return !options->is_single || options->format != REPORT_PDF ||
+           err_set(err, ERR_INPUT,
+                   "--single-file cannot embed PDF charts; use --format svg or pngcairo");
+}
+
+static bool lacks_charts(const struct err *missing, const char *folder, struct err *err)
+{
+    return err_set(err, ERR_SYSTEM,
+                   "%s; the page, data and scripts were written to '%.300s' without charts",
+                   missing->text, folder);
+}
+
+bool report_write_systems(const struct report_campaign *campaigns, uint32_t count,
+                          const struct report_options *options, struct err *err)
+{
+    static const char *const names[] = {SYSTEMS_CHART};
+    struct report_options own = *options;
+    struct systems systems;
+    struct err missing = {0};
+    char version[64];
+    own.title = own.title != NULL ? own.title : "Downtime per year by replica count";
+    const bool has_gnuplot = gnuplot_version(version, sizeof(version), &missing);
+    const bool is_fine = systems_load(&systems, campaigns, count, err) &&
+                         check_options(&own, err) && make_folders(own.folder, err) &&
+                         systems_plot(&systems, &own, err) &&
+                         gnuplot_draw(own.folder, own.format, names, has_gnuplot ? 1 : 0, err) &&
+                         systems_page(&systems, &own, has_gnuplot, err);
+    systems_release(&systems);
+    return is_fine && (has_gnuplot || lacks_charts(&missing, own.folder, err));
+}
+
 bool report_write(struct results *results, const struct report_options *options, struct err *err)
 {
     ASSERT(results != NULL);
-    ASSERT(options->folder != NULL);
-    if (options->is_single && options->format == REPORT_PDF) {
-        return err_set(err, ERR_INPUT,
-                       "--single-file cannot embed PDF charts; use --format svg or pngcairo");
-    }
     struct report_data data;
-    if (!report_data_load(&data, results, err)) {
+    if (!check_options(options, err) || !report_data_load(&data, results, err)) {
         return false;
     }
     take_names(&data, options->outcome);
@@ -157,9 +187,7 @@ bool report_write(struct results *results, const struct report_options *options,
                    write_plots(&context, options->plot, err) && draw_figures(&context, err) &&
                    html_write(&context, &html, err);
     if (is_fine && !context.has_gnuplot) {
-        is_fine = err_set(err, ERR_SYSTEM,
-                          "%s; the page, data and scripts were written to '%.300s' without charts",
-                          missing.text, options->folder);
+        is_fine = lacks_charts(&missing, options->folder, err);
     }
     vec_release(&context.notes);
     vec_release(&context.figures);

@@ -31,6 +31,16 @@ struct report_options {
  * Without gnuplot everything but the pictures is there. */
 bool report_write(struct results *results, const struct report_options *options, struct err *err);
 
+struct report_campaign {
+    const char *argument; /* how the user named the results */
+    const struct asked *asked;
+    const struct outcome *outcome;
+};
+/* Writes a report that shows the downtime curves of several campaigns in one chart (systems.h).
+ * It ignores the options `plot`, `refresh_s` and `outcome`, and fails as report_write does. */
+bool report_write_systems(const struct report_campaign *campaigns, uint32_t count,
+                          const struct report_options *options, struct err *err);
+
 /* Name and one line about the index-th plot; false past the last one. */
 bool report_plot(uint32_t index, const char **name, const char **summary);
 

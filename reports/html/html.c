@@ -85,22 +85,20 @@ static const char style[] =
     ".wide>[id^=plot-timeline]{display:none}}\n"
     "@media print{body{max-width:none}figure,tr{break-inside:avoid}}\n";
 
-static void add_head(struct page *page, const struct html_options *options)
+void html_begin(struct text *text, const char *title, uint32_t refresh_s)
 {
-    struct text *text = &page->text;
     text_add(text, "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n"
                    "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n");
-    if (options->refresh_s > 0) {
-        text_printf(text, "<meta http-equiv=\"refresh\" content=\"%" PRIu32 "\">\n",
-                    options->refresh_s);
+    if (refresh_s > 0) {
+        text_printf(text, "<meta http-equiv=\"refresh\" content=\"%" PRIu32 "\">\n", refresh_s);
     }
     text_add(text, "<title>");
-    html_escape(text, options->title);
+    html_escape(text, title);
     text_add(text, " \xe2\x80\x93 squall report</title>\n<style>\n");
     text_add(text, style);
     text_add(text, story_style);
     text_add(text, "</style></head><body>\n<h1>");
-    html_escape(text, options->title);
+    html_escape(text, title);
     text_add(text, "</h1>\n");
 }
 
@@ -219,7 +217,7 @@ bool html_write(struct plot_context *context, const struct html_options *options
     page.scenario = canonical_read(page.arena, context->data->yaml);
     page.has_runs = context->fleet.point_count == 0 || !context->fleet.is_alone;
     bool is_fine = report_has_experiment(page.data, &page.has_experiment, err);
-    add_head(&page, options);
+    html_begin(&page.text, options->title, options->refresh_s);
     for (uint32_t i = 0; is_fine && i < ARRAY_COUNT(sections); i++) {
         is_fine = sections[i].write(&page, err);
         if (!is_fine) {

@@ -12,6 +12,8 @@
 /* Adds a text so that it is only a text, also inside an attribute: & < > " ' are escaped, control
  * characters and malformed UTF-8 become U+FFFD. Line breaks and tabs stay. */
 void html_escape(struct text *page, const char *string);
+/* Adds the start of a page, up to its heading. `refresh_s` is as in struct html_options. */
+void html_begin(struct text *text, const char *title, uint32_t refresh_s);
 
 struct html_options {
     bool is_single;     /* pictures are inside the page, which is then one file; SVG and PNG only */

@@ -94,6 +94,8 @@ void curves_add_key(const struct curves *curves, struct figure *figure, bool has
 
 /* ------------------------------------------------------------ the charts */
 
+/* A logarithmic axis of seconds per year, with durations on the left and nines on the right. */
+void curves_add_downtime_axis(struct text *script, double low, double high);
 bool fleet_draw_logarithmic(struct curves *curves, struct err *err);
 bool fleet_draw_linear(struct curves *curves, struct err *err);
 bool fleet_draw_ratio(struct curves *curves, struct err *err);

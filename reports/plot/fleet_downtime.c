@@ -72,13 +72,9 @@ static void add_human_tics(struct text *script, double low, double high)
     text_add(script, ")\n");
 }
 
-/* Durations on the left, nines on the right, over the same range. */
-static void add_downtime_axis(const struct curves *curves, struct figure *figure)
+void curves_add_downtime_axis(struct text *script, double low, double high)
 {
-    struct text *script = &figure->script;
     const double year = downtime_s_per_year(1);
-    const double low = bottom_of(curves);
-    const double high = top_of(curves);
     text_printf(script,
                 "set border 11\nset logscale y\nset logscale y2\nset yrange [%.9e:%.9e]\n"
                 "set y2range [%.9e:%.9e]\n",
@@ -453,7 +449,7 @@ bool fleet_draw_logarithmic(struct curves *curves, struct err *err)
     plot_axis_label(&figure, &panel, "downtime per year");
     curves_heading(&figure, fleet_finding(curves->fleet, data, curves->chosen, curves->line_count),
                    below_text(curves));
-    add_downtime_axis(curves, &figure);
+    curves_add_downtime_axis(&figure.script, bottom_of(curves), top_of(curves));
     if (is_named) {
         add_names(curves, &figure, &panel);
     }

@@ -14,6 +14,7 @@
 #define NAME_WIDTH_MIN 13
 #define NAME_WIDTH_MAX 28
 #define CAUSE_WIDTH    15
+#define NARROW         0.1 /* width of a confidence interval, as a fraction of the estimate */
 
 struct printer {
     const struct outcome *outcome;
@@ -52,7 +53,11 @@ static const char *doubt(const struct outcome_downtime *row)
     if (estimate->is_bound) {
         return "No outage was observed, so only an upper bound is known. Run more seeds.";
     }
-    if (estimate->hits > 0 && estimate->hits < ESTIMATE_HITS_MIN) {
+    /* Few episodes are enough where the exact time without a quorum outweighs them. */
+    const bool is_narrow =
+        row->sums->method == ESTIMATE_DECOMPOSE &&
+        estimate->interval.high - estimate->interval.low < NARROW * estimate->unavailability;
+    if (estimate->hits > 0 && estimate->hits < ESTIMATE_HITS_MIN && !is_narrow) {
         return row->sums->method == ESTIMATE_DECOMPOSE
                    ? "Few episodes were run. Run more seeds."
                    : "Few outages were observed. Run more seeds.";

@@ -25,6 +25,7 @@
 #define KEY_SINGLE 0x102
 #define KEY_WATCH  0x103
 #define PLOTS_MAX  64
+#define NAMED_MAX  8 /* results in one report */
 #define LOOK_S     5 /* from one look at the results to the next */
 
 static const char doc[] =
@@ -32,6 +33,9 @@ static const char doc[] =
     "campaign.\vRESULTS is a results.sqlite, a directory that contains one, or the name of a "
     "scenario that was run (out/NAME/results.sqlite). The report is a directory with index.html, "
     "img/, plot/ (gnuplot scripts) and data/ (CSV). Set GNUPLOT to use another gnuplot program.\n"
+    "\n"
+    "With several RESULTS of availability estimates, the report compares their downtime per year "
+    "by replica count, in the chart img/systems.svg. Its default directory is out/systems.\n"
     "\n"
     "Exit status: 0 if the report was written, 2 if the results are missing or not a results file, "
     "5 if reading or writing failed or gnuplot is missing.";
@@ -52,7 +56,8 @@ static const struct argp_option options[] = {
 };
 
 struct arguments {
-    const char *results;
+    const char *results[NAMED_MAX];
+    uint32_t result_count;
     const char *out;
     const char *plot;
     const char *title;
@@ -116,14 +121,17 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->is_list = true;
         return 0;
     case ARGP_KEY_ARG:
-        if (arguments->results != NULL) {
-            argp_error(state, "more than one results file given; name only one");
+        if (arguments->result_count == NAMED_MAX) {
+            argp_error(state, "more than %d results given; name fewer", NAMED_MAX);
         }
-        arguments->results = argument;
+        arguments->results[arguments->result_count++] = argument;
         return 0;
     case ARGP_KEY_END:
-        if (arguments->results == NULL && !arguments->is_list) {
+        if (arguments->result_count == 0 && !arguments->is_list) {
             argp_error(state, "no results file, directory or scenario given");
+        }
+        if (arguments->result_count > 1 && (arguments->plot != NULL || arguments->is_watching)) {
+            argp_error(state, "--plot and --watch work with only one results file; name only one");
         }
         return 0;
     default:
@@ -222,6 +230,71 @@ static int write_one(const char *path, const char *folder, const struct argument
     return EXIT_HELD;
 }
 
+/* One of several results, open and evaluated. */
+struct named {
+    struct results *results;
+    struct stored stored;
+    struct outcome outcome;
+};
+
+static bool open_named(struct named *named, const char *path, const char *seeds, struct err *err)
+{
+    named->results = results_open(path, RESULTS_READ, err);
+    if (named->results == NULL) {
+        return false;
+    }
+    if (results_freeze(named->results, err) &&
+        stored_open(&named->stored, named->results, seeds, err)) {
+        const char *stale = freshness_check(path, &named->stored.plan.arena);
+        if (stale != NULL) {
+            fprintf(stderr, "squall: warning: %s\n", stale);
+        }
+        named->stored.asked.stale = stale;
+        if (outcome_judge(named->results, &named->stored.asked, &named->outcome, err)) {
+            return true;
+        }
+        stored_close(&named->stored);
+    }
+    results_close(named->results, &(struct err){0});
+    return err_wrap(err, "report of '%.200s'", path);
+}
+
+static int write_several(const struct arguments *arguments)
+{
+    struct named *all = calloc(arguments->result_count, sizeof(*all));
+    struct report_campaign campaigns[NAMED_MAX];
+    struct err err = {0};
+    uint32_t count = 0;
+    bool is_fine = true;
+    ASSERT(all != NULL);
+    while (is_fine && count < arguments->result_count) {
+        struct text path;
+        text_init(&path);
+        is_fine = find_results(arguments->results[count], &path, &err) &&
+                  open_named(&all[count], text_of(&path), arguments->seeds, &err);
+        text_release(&path);
+        campaigns[count] = (struct report_campaign){arguments->results[count],
+                                                    &all[count].stored.asked, &all[count].outcome};
+        count += is_fine ? 1 : 0;
+    }
+    const struct report_options report = {.folder = arguments->out ? arguments->out : "out/systems",
+                                          .title = arguments->title,
+                                          .format = arguments->format,
+                                          .is_single = arguments->is_single};
+    is_fine = is_fine && report_write_systems(campaigns, count, &report, &err);
+    for (uint32_t i = 0; i < count; i++) {
+        outcome_release(&all[i].outcome);
+        stored_close(&all[i].stored);
+        results_close(all[i].results, &(struct err){0}); /* it was only read */
+    }
+    free(all);
+    if (!is_fine) {
+        return fail(&err);
+    }
+    printf("%s/index.html\n", report.folder);
+    return EXIT_HELD;
+}
+
 /* Runs in the file; -1: it cannot be read now. */
 static int64_t count_runs(const char *path)
 {
@@ -261,11 +334,14 @@ static int watch(const char *path, const char *folder, const struct arguments *a
 
 int cmd_report(int argc, char **argv)
 {
-    static const struct argp argp = {options, parse, "RESULTS", doc, NULL, NULL, NULL};
+    static const struct argp argp = {options, parse, "RESULTS...", doc, NULL, NULL, NULL};
     struct arguments arguments = {.format = REPORT_SVG};
     argp_parse(&argp, argc, argv, 0, NULL, &arguments);
     if (arguments.is_list) {
         return list_plots();
+    }
+    if (arguments.result_count > 1) {
+        return write_several(&arguments);
     }
     struct text path;
     struct text folder;
@@ -273,7 +349,7 @@ int cmd_report(int argc, char **argv)
     text_init(&path);
     text_init(&folder);
     int status;
-    if (!find_results(arguments.results, &path, &err)) {
+    if (!find_results(arguments.results[0], &path, &err)) {
         status = fail(&err);
     } else {
         if (arguments.out != NULL) {

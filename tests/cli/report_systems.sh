@@ -1,0 +1,66 @@
+#!/bin/sh
+# `squall report` with several results: one chart of their downtime curves.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# curve NAME NEEDED MTTR
+curve()
+{
+    cat >"$1.yaml" <<END
+squall: 2
+name: $1
+system: {model: server, nodes: 1}
+availability:
+  mttf: 99h
+  mttr: $3
+  services: [{name: writes, needed: $2, failover: 10s}]
+  estimator: exact
+sweep: {system.nodes: [5, 1, 3]}
+seeds: 1
+END
+    expect 0 -- squall run "$1.yaml"
+}
+
+curve quorum-downtime majority 1h
+curve copies-downtime any 1h
+curve slow-downtime majority 2h
+expect 0 '^out/systems/index.html$' -- squall report quorum-downtime copies-downtime
+
+# Nodes are down for 1% of the time. A majority of 3 is missing for 0.0298% of a year, and all 3 for 0.0001%.
+expect 0 '^1,3,1\.03[0-9]+e\+04,.*,9\.4041[0-9]+e\+03,quorum$' '^2,3,.*,3\.15576[0-9]+e\+01,copies$' -- \
+    cat out/systems/data/systems.csv
+expect 0 '^replicas 1 3 5 1 3 5$' -- sh -c 'cut -d, -f2 out/systems/data/systems.csv | xargs'
+expect 0 'quorum: 20 minutes with 5 replicas' 'needs a majority' 'needs any 1 replica' \
+    '>Nodes lose power independently \(MTTF 99h, MTTR 1h\)' 'without running any code' -- cat out/systems/img/systems.svg
+
+# Assumptions that differ name their curves, and each gets its own ideal curve.
+expect 0 -- squall report quorum-downtime slow-downtime --out mixed --single-file --title '<b> & "c"'
+expect 0 'quorum: Nodes lose power independently \(MTTF 99h, MTTR 1h\)' 'slow: Nodes .*MTTR 2h' 'src="data:image/svg' \
+    '<h1>&lt;b&gt; &amp; ' -- cat mixed/index.html
+expect 0 'needs a majority \(quorum\)' 'needs a majority \(slow\)' -- cat mixed/img/systems.svg
+
+# An outage without an observed end is shown as a lower bound. Results of one scenario are named after their arguments.
+cat >restart.yaml <<'END'
+squall: 2
+name: restart
+time: {warmup: 1s, limit: 2s}
+system: {model: sqlite-single, nodes: 1}
+load: {steady: {rate: 20/s}}
+client: {deadline: 300ms, timeout: 100ms}
+availability: {mttf: 99h, mttr: 1h, estimator: decompose, episodes: {settle: 2s, window: 2s, pilot: 0, count: 4}}
+seeds: 1
+END
+expect 0 '!Few episodes' -- squall run restart.yaml --out whole
+expect 1 'at least' -- squall run restart.yaml --out cut --set availability.episodes.window=1ms
+expect 0 -- squall report whole cut --out bounds
+expect 0 '>whole: 88 hours with 1 replica' '>cut: at least 88 hours' 'cut: The campaign did not pass' 'within 300ms' -- \
+    cat bounds/img/systems.svg
+
+expect 0 -- squall run tiny.yaml
+expect 2 "'tiny' has no downtime estimate" -- squall report quorum-downtime tiny --out none
+holds 'a refused report writes nothing' test ! -e none
+expect 2 'missing' -- squall report quorum-downtime missing
+expect 2 'work with only one results file' -- squall report quorum-downtime copies-downtime --watch
+expect 5 'without charts' -- env GNUPLOT=/nonexistent squall report quorum-downtime copies-downtime --out bare
+holds 'the script is there without gnuplot' test -s bare/plot/systems.gp
+finish
