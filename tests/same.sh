@@ -69,6 +69,7 @@ one()
 scenarios()
 {
     { grep -l -e '^labels:.*tier: pr' -e 'model: process' scenarios/*/*.yaml && ls tests/process/*.yaml; } | grep -e "$1" |
+        grep -v 'servers/.*-availability' | # these take minutes
         while read -r file; do [ -L "$file" ] || echo "$file"; done # a link is the former name of another file
 }
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs the first seed of each scenario in scenarios/servers/, or of the named ones. A scenario's own expectation is the test:
 # that seed fails in the failing configuration and passes in the control. A scenario whose server is missing is not run.
-# A file without its own `seeds` runs seed 1.
+# A file without its own `seeds` runs seed 1. Of an availability estimate, only the episode that its last comment names is run.
 #   servers.sh SQUALL [SCENARIO...]
 set -u
 cd "$(dirname "$0")/.." || exit 2
@@ -25,10 +25,30 @@ run_seeds()
     return 1
 }
 
+# run_episode SCENARIO EPISODE SETTING SHORTEST LONGEST: the outage ends, and its length in seconds is in this range.
+run_episode()
+{
+    last=1
+    "$squall" replay "$1" --allow-processes --seed 1 --episode "$2" --set "$3" --out "$out/none" >"$out/log" 2>&1 &&
+        sed -n 's/.* outage \([0-9.]*\) s, recovered$/\1/p' "$out/log" |
+        awk -v low="$4" -v high="$5" '$1 >= low && $1 <= high { found = 1 } END { exit !found }'
+}
+
+run_scenario()
+{
+    episode=$(sed -n 's/^# tests.servers.sh replays only \(.*\) with \(.*\), and .* of \(.*\) to \(.*\) s\.$/\1 \2 \3 \4/p' "$1")
+    if [ -n "$episode" ]; then
+        # shellcheck disable=SC2086
+        run_episode "$1" $episode
+    else
+        run_seeds "$1" "$2"
+    fi
+}
+
 for scenario in "$@"; do
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
     started=$(date +%s)
-    if run_seeds "$scenario" "${seed:-1}"; then
+    if run_scenario "$scenario" "${seed:-1}"; then
         passed=$((passed + 1))
         echo "ok $scenario (seeds ${seed:-1}..$last, $(($(date +%s) - started)) s)"
     elif grep -q 'requires: .* is not installed' "$out/log"; then

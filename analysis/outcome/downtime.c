@@ -222,6 +222,7 @@ static bool follows_count(const char *set)
                                            "availability.machines=*",
                                            "availability.each=*",
                                            "availability.services*",
+                                           "availability.episodes.count=*",
                                            "thresholds*",
                                            "expect*",
                                            "labels*"};
