@@ -472,17 +472,24 @@ bool metastability_next(const struct run_result *result, enum run_arm *arm)
     return is_open;
 }
 
+static bool has_programs(const struct run_spec *spec)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_any |= strcmp(spec->groups[i].model_name, "process") == 0;
+    }
+    return has_any;
+}
+
 bool metastability_has_probe(const struct run_spec *spec, const struct run_result *result)
 {
     const struct result_arm *stuck = result_arm_find(result, ARM_DOUBLED);
     const enum spec_probe probe = spec->metastability.probe;
-    bool has_programs = false;
     ASSERT(stuck != NULL);
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_programs |= strcmp(spec->groups[i].model_name, "process") == 0;
+    if (probe == SPEC_PROBE_RETRIES_OFF && has_programs(spec)) {
+        return stuck->attempts > stuck->offered;
     }
-    return probe != SPEC_PROBE_NONE &&
-           (probe != SPEC_PROBE_RETRIES_OFF || !has_programs || stuck->attempts > stuck->offered);
+    return probe != SPEC_PROBE_NONE;
 }
 
 void metastability_extend_probe(const struct run_spec *spec, struct run_spec *current,
@@ -490,7 +497,10 @@ void metastability_extend_probe(const struct run_spec *spec, struct run_spec *cu
 {
     struct spec_metastability *asked = &current->metastability;
     const enum arm_outcome probe = outcome_of(result, ARM_PROBE);
-    if ((probe != ARM_DRAINING && probe != ARM_DEGRADED) || asked->probe == SPEC_PROBE_RESTART ||
+    /* A backlog between programs, such as abandoned connections, produces no late responses. */
+    const bool is_inconclusive = probe == ARM_DRAINING || probe == ARM_DEGRADED ||
+                                 (probe == ARM_STUCK && has_programs(spec));
+    if (!is_inconclusive || asked->probe == SPEC_PROBE_RESTART ||
         asked->probe_ns >= spec->metastability.probe_ns * METASTABILITY_PROBE_FACTOR_MAX) {
         return;
     }

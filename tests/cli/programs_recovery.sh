@@ -51,6 +51,24 @@ expect 1 'recovered after .* without retries' -- storm run --set metastability.p
 expect 1 did-not-recover "'retries-off' cannot affect programs. Set metastability.probe to 'shed'" '!permanent +1' -- \
     storm run --set metastability.probe=retries-off --set client.retry.maxAttempts=1 --set load.users.rate=9.9/s --out idle
 
+# This client program hides a backlog: requests fail at once until the load has been low for as long as its argument.
+cat >app/hidden.py <<'END'
+import json, sys, time
+backlog_s, last_s, was_paused = 0, time.monotonic(), False
+for line in sys.stdin:
+    gap_s, last_s = time.monotonic() - last_s, time.monotonic()
+    if gap_s > 0.2:
+        backlog_s, was_paused = backlog_s - gap_s if was_paused else float(sys.argv[1]), True
+    print(json.dumps({'id': json.loads(line)['id'], 'type': 'fail' if backlog_s > 0 else 'ok', 'value': None}), flush=True)
+END
+hidden()
+{
+    storm run --set "system.options={protocol: client, copies: 1, command: [python3, -S, ./hidden.py, $1]}" \
+        --set faults.stall.selector.node=n1 --set metastability.probe.for=2s --recheck 0% --out "hidden$1"
+}
+expect 1 'all runs +metastable' 'after 32s of load shedding \(extended from 2s\)' -- hidden 15
+expect 1 'all runs +permanent' -- hidden 100
+
 expect 0 ' 8/s +\.# .* vulnerable' ' 4/s +\.\. .* stable' -- storm map --load 4/s..8/s/2 --trigger 0.2s..1s/2
 replays 0
 cp -r app "it's here"
