@@ -180,11 +180,13 @@ double law_resync_time(struct law_resync resync)
 double law_resync_writes_max(struct law_resync resync)
 {
     double time = law_resync_time(resync);
-    if (isnan(time) || !(resync.hard_bytes > 0) || !(resync.soft_bytes > 0) || resync.soft_s < 0) {
+    if (isnan(time) || !(resync.hard_bytes > 0) || !(resync.soft_bytes >= 0) ||
+        resync.soft_s < 0) {
         return NAN;
     }
     double hard = resync.hard_bytes / time;
-    double soft = time > resync.soft_s ? resync.soft_bytes / (time - resync.soft_s) : INFINITY;
+    const bool has_soft = resync.soft_bytes > 0 && time > resync.soft_s; /* 0: none, as in Redis */
+    double soft = has_soft ? resync.soft_bytes / (time - resync.soft_s) : INFINITY;
     return fmin(hard, soft);
 }
 

@@ -95,6 +95,7 @@ expect 0 '^steady-state attempts +146.08/s +14[4-9]' -- \
     squall predict --law offered load=101/s capacity=100/s attempts=4 --simulate
 expect 0 '^max write rate, MB/s +0.5053 +0.50[45][0-9]* ' -- \
     squall predict --law resync size=8GB save=120MB/s send=200MB/s load=100MB/s --simulate
+expect 0 'max write rate +0\.25MB/s' -- squall predict --law resync size=2MB save=2MB/s send=1MB/s load=2MB/s hard=1MB soft=0B
 expect 2 'must take 10 s to 20000 s' -- squall predict --law resync size=8MB save=120MB/s send=200MB/s load=100MB/s --simulate
 expect 2 "'cache' has no built-in simulation" -- squall predict --law cache database=300/s hit=90% --simulate
 expect 2 'at most 100000 items' -- squall predict --law batch items=1200000 service=10ms timeout=6s --simulate
