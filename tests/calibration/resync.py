@@ -6,7 +6,7 @@
     resync.py predict SQUALL  Simulates all cases and writes resync-predicted.csv.
     resync.py measure         Runs all cases on real servers and writes resync-measured.csv.
     resync.py chart           Draws docs/img/redis-resync-loop.svg from both files.
-    resync.py check SQUALL    Simulates the charted cases again and compares them with the
+    resync.py check SQUALL    Compares simulated Redis and the built-in model `resync` with the
                               measurements. The last line is `N passed, N failed`.
 
 `link` and `measure` need root. `measure` also needs python3-yaml, and takes 4 minutes.
@@ -29,6 +29,7 @@ from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCENARIO = f'{HERE}/../../scenarios/servers/redis-resync-loop.yaml'
+MODEL = f'{HERE}/resync-model.yaml'
 PREDICTED = f'{HERE}/resync-predicted.csv'
 MEASURED = f'{HERE}/resync-measured.csv'
 CHART = f'{HERE}/../../docs/img/redis-resync-loop.svg'
@@ -91,16 +92,9 @@ def load(path):
     return timelines
 
 
-def simulate(squall, case, seed):
-    environment = 'system.groups.primary.options.environment'
-    settings = ['metastability=null', 'expect=null', f'time.limit={LENGTH_S}s', 'time.window=1s',
-                f'network.default.bandwidth={LINK_BYTES_PER_S}B/s',
-                f'load.writes.rate={case.writes_per_s}/s', f'{environment}.BACKLOG={case.backlog}',
-                f'{environment}.BUFFER_LIMIT={case.buffer_limit}']
-    settings += [f'faults.blip.at={PARTITION_AT_S}s', f'faults.blip.duration={case.partition_s}s'
-                 ] if case.partition_s else ['faults=null']
+def run_squall(squall, scenario, settings, seed):
     with tempfile.TemporaryDirectory() as out:
-        done = subprocess.run([squall, 'run', SCENARIO, '--allow-processes', f'--seed={seed}', '--recheck=0%',
+        done = subprocess.run([squall, 'run', scenario, '--allow-processes', f'--seed={seed}', '--recheck=0%',
                                '--keep-series=all', f'--out={out}', *(f'--set={each}' for each in settings)],
                               check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                               env={**os.environ, 'COLUMNS': '1000'})
@@ -111,6 +105,21 @@ def simulate(squall, case, seed):
             timeline = [failed for failed, in results.execute('SELECT failed FROM window ORDER BY t_ns')]
     assert len(timeline) == LENGTH_S
     return timeline
+
+
+def simulate(squall, case, seed):
+    environment = 'system.groups.primary.options.environment'
+    settings = ['metastability=null', 'expect=null', f'time.limit={LENGTH_S}s', 'time.window=1s',
+                f'network.default.bandwidth={LINK_BYTES_PER_S}B/s',
+                f'load.writes.rate={case.writes_per_s}/s', f'{environment}.BACKLOG={case.backlog}',
+                f'{environment}.BUFFER_LIMIT={case.buffer_limit}']
+    settings += [f'faults.blip.at={PARTITION_AT_S}s', f'faults.blip.duration={case.partition_s}s'
+                 ] if case.partition_s else ['faults=null']
+    return run_squall(squall, SCENARIO, settings, seed)
+
+
+def simulate_model(squall, case):
+    return run_squall(squall, MODEL, [f'load.writes.rate={case.writes_per_s}/s'], 1)
 
 
 def predict(squall):
@@ -228,17 +237,22 @@ set border 3; unset key
 def check(squall):
     measured = load(MEASURED)
     results = []
-    for case in CHARTED:
-        try:
-            simulated = simulate(squall, case, 1)
-        except FileNotFoundError as error:
-            print(f'not run: {error}')
-            break
+
+    def compare(name, case, simulated):
         results.append(all(agrees(simulated, real) for real in measured[case]))
-        print(f'{"ok  " if results[-1] else "FAIL"} {case.writes_per_s} writes per second: simulated: '
-              f'{describe(simulated)}; real: {", ".join(map(describe, measured[case]))}')
+        print(f'{"ok  " if results[-1] else "FAIL"} {case.writes_per_s} writes per second: {name}: '
+              f'{describe(simulated)}; real Redis: {", ".join(map(describe, measured[case]))}')
+
+    # The model's limit is 15.0 writes per second. At that rate it can recover, but real Redis cannot.
+    for case in (Case(14), Case(16)):
+        compare('the model resync', case, simulate_model(squall, case))
+    try:
+        for case in CHARTED:
+            compare('simulated Redis', case, simulate(squall, case, 1))
+    except FileNotFoundError as error:
+        print(f'not run: {error}')
     print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    sys.exit(0 if results and all(results) else 1)
+    sys.exit(0 if all(results) else 1)
 
 
 def main():
