@@ -142,7 +142,8 @@ static bool run_window(struct trial *trial, uint32_t index, struct err *err)
     while (progress.requests < WINDOW_REQUESTS || progress.own_ns < WINDOW_OWN_NS) {
         const int64_t paced_ns = start_ns + (int64_t)(progress.busiest_ns / UTILIZATION);
         const int64_t requests = progress.requests;
-        trial->now_ns += trial->batch * REQUEST_GAP_NS;
+        const bool is_silent = trial->now_ns - request_ns > NS_PER_S;
+        trial->now_ns += is_silent ? NS_PER_S / 10 : trial->batch * REQUEST_GAP_NS;
         if (paced_ns > trial->now_ns) {
             trial->now_ns = paced_ns;
         }
