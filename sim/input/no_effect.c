@@ -251,7 +251,10 @@ static void check_memory(struct build *build, struct view host, bool is_counted)
     struct diag_thing *outer = diag_begin(build->diag, view_node(host, key)->place);
     if (!is_counted) {
         build_report(build, host, key, diag_useless,
-                     "'%s' has no effect: the memory of programs is not simulated", key);
+                     "'%s' has no effect: the memory of programs is not simulated, because their "
+                     "resident size depends on the host's kernel. Use the program's own limit, "
+                     "such as Redis's maxmemory",
+                     key);
     }
     diag_end(build->diag, outer);
 }
