@@ -866,6 +866,10 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
     result->is_cut = has_limit(end);
     metrics_finish(&judge->measures.run.metrics, end->sim_ns, result);
     if (!judge->is_series_only) {
+        if (end->stalled_until_ns > judge->run.faults.last_end) {
+            judge->run.faults.last_end = end->stalled_until_ns;
+            judge->run.faults.open += end->stalled_until_ns >= judge->run.spec->limit_ns;
+        }
         judge_rest(judge, end, result);
     }
     decide(judge, end, result);

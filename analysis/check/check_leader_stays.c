@@ -122,8 +122,10 @@ static void judge_group(struct check *check, const struct reign *reign, int64_t 
     if (run->faults.open > 0 || run->end - run->faults.last_end < 2 * needed_ns) {
         check_doubt(
             check,
-            "the load ended too soon after the last fault. Extend it: the check allows 10 election "
-            "timeouts (%s) for leader election, then needs 10 more with a stable leader",
+            "the load ended too soon after the last fault, or after the TCP backoff that it "
+            "caused. "
+            "Extend it: the check allows 10 election timeouts (%s) for leader election, then needs "
+            "10 more with a stable leader",
             needed);
     } else if (!is_led) {
         check_violate(check, &place, "there is no leader at the end of the run");

@@ -113,7 +113,8 @@ static void finish(struct check *check)
             continue;
         }
         if (run->faults.open > 0) {
-            check_doubt(check, "a fault was still active at the end of the run");
+            check_doubt(check, "a fault was still active at the end of the run, or TCP connections "
+                               "had not recovered from it");
             continue;
         }
         const struct check_place place = {

@@ -293,6 +293,7 @@ static void on_timer(void *context, struct sched_event *event)
         start_timer(tcp, due_ns);
         return;
     }
+    net_note_stall(tcp->net, tcp->way, tcp->progress_ns);
     if (is_hopeless(tcp)) {
         break_off(tcp, SQ_E_TIMEOUT);
         return;
@@ -671,6 +672,7 @@ void tcp_hurry(struct tcp *tcp)
     for (; tcp != NULL; tcp = tcp->sibling) {
         settle(tcp);
         if (tcp->first != NULL) {
+            net_note_stall(tcp->net, tcp->way, tcp->progress_ns);
             tcp->timeouts = 0;
             tcp->timer_since_ns = world_now(tcp->world);
             keep_timer(tcp);

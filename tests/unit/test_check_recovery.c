@@ -136,7 +136,8 @@ TEST(check_members_caught_up, a_fault_that_is_still_there_excuses_them)
     apply(0, 1, 10);
     strike(0, 1, 0);
     CHECK_EQUAL(fixture_finish_at(&f, 30 * NS_PER_S), VERDICT_UNKNOWN);
-    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end of the run");
+    CHECK_TEXT(fixture_row(&f)->why, "a fault was still active at the end of the run, or TCP "
+                                     "connections had not recovered from it");
     fixture_release(&f);
 }
 
