@@ -189,6 +189,20 @@ static void job_run_callbacks(struct io_job *job)
     }
 }
 
+/* After a failed write, libraft 0.18 drops the entries from its log without calling truncate. The
+ * next entries take their indexes. A leader of 0.15 that does so has a bug, which is not excused.
+ */
+static void see_dropped(struct io *io)
+{
+    const raft_index next = raft_last_index(io->raft) + 1;
+    if (io->is_broken && io->on_closed == NULL && io->raft->state != RAFT_LEADER &&
+        next < io->next_kept) {
+        observe(io->env, io->raft, &io->observer);
+        io->env->trace->see(io->env, SQ_SEE_TRUNCATE, next, 0, 0, NULL);
+        io->next_kept = next;
+    }
+}
+
 static void run_done(struct sq_env *env, void *argument)
 {
     struct io *io = argument;
@@ -197,6 +211,9 @@ static void run_done(struct sq_env *env, void *argument)
     struct io_job *job;
     while ((job = queue_pop(&io->done)) != NULL) {
         job_run_callbacks(job);
+        if (job->status != 0) {
+            see_dropped(io);
+        }
         job_free(job);
     }
     io->on_settle(io->context);
