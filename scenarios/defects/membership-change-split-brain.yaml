@@ -7,8 +7,9 @@ description: >
   (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E). During a partition, leader n1 promotes n5,
   while the other voters elect n2, which removes n1. Then n1, n4 and n5 form one majority, and n2
   and n3 another. Both accept writes, and one side's are lost. The fix requires a new leader to
-  commit an entry of its own term first. libraft 0.15.0 lacks it, but client writes have the same
-  effect (the control configuration). Version 0.18.1 is safe. Skipped unless the version is 0.15.0.
+  commit an entry of its own term first. libraft lacks it, but here client writes have the same
+  effect (the control configuration). Version 0.18.1 passes with this timing, but still has the bug:
+  see membership-change-before-commit. Skipped unless the version is 0.15.0.
 labels: {class: defect, tier: pr, library: libraft}
 time: {warmup: 1s, limit: 40s}
 system:

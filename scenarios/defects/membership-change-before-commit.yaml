@@ -1,0 +1,33 @@
+squall: 2
+name: membership-change-before-commit
+summary: libraft loses acknowledged writes when a new leader changes the members too early
+description: >
+  Does a new leader wait for a commit in its own term before it changes the members? Not in libraft
+  0.15.0 and 0.18.1 (membershipCanChangeConfiguration). The isolated leader n1 removes n2 from four
+  voters. n2 or n3 is elected, and n4 is cut off before it stores an entry of the new term. The new
+  leader removes n1, which needs only n2 and n3. When n1 reaches n4 again, the two form a second
+  majority, and the writes of one side are lost. In the control configuration, n4 is cut off 300 ms
+  later, so it has an entry of the new term and does not vote for n1.
+labels: {class: defect, tier: pr, library: libraft}
+time: {warmup: 1s, limit: 24s}
+system: {model: raft, nodes: 4}
+load:
+  steady: {rate: 25/s, workload: {updateProportion: 60%, recordCount: 20}}
+faults:
+  - {name: n1-leads, kind: AppChaos, signal: transfer, value: 1, selector: {role: leader}, at: 3s}
+  - {name: two-sides, kind: NetworkChaos, action: partition, selector: {node: n1}, target: {node: [n2, n3]}, at: 5s, duration: forever}
+  - {name: isolate, kind: NetworkChaos, action: partition, selector: {node: n1}, at: 5s, duration: 7s}
+  - {name: remove-n2, kind: AppChaos, signal: remove, value: 2, selector: {node: n1}, at: 5010ms}
+  - {name: crash-n4, kind: NodeChaos, action: kill, selector: {node: n4}, when: {event: leader, after: 0s}, between: [5s, 12s], duration: 50ms}
+  - {name: cut-n4, kind: NetworkChaos, action: partition, selector: {node: n4}, target: {node: [n2, n3]},
+     when: {event: leader, after: 0s}, between: [5s, 12s], duration: forever}
+  - {name: remove-n1, kind: AppChaos, signal: remove, value: 1, selector: {as: event}, when: {event: leader, after: 200ms}, between: [5s, 12s]}
+checks:
+  - always: {invariant: raft.leader-completeness}
+  - always: {invariant: no-lost-acked-write}
+sweep:
+  cut=faults.cut-n4.when.after: [0s, 300ms]
+  crash=faults.crash-n4.when.after: [0s, 300ms]
+zip: {delay: [faults.cut-n4.when.after, faults.crash-n4.when.after]}
+expect: {violated: [raft.leader-completeness, no-lost-acked-write], cells: [cut=0s], library: "libraft 0.1"}
+seeds: 1..20
