@@ -426,8 +426,8 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
             (long long)effect->counted, (long long)runs);
         claim.is_open = true;
     } else if (effect->fault->mixed != NULL) {
-        if (effect->reach == FAULT_WAITED) {
-            return; /* take_mix counts it */
+        if (effect->reach == FAULT_WAITED || effect->fault->mixed->set[0] == '\0') {
+            return; /* take_mix counts those that were to test something */
         }
         claim.observed = excuse(judging, effect);
         claim.observed = claim.observed != NULL ? claim.observed : reason(judging, effect);
@@ -524,6 +524,7 @@ void judge_faults(struct judging *judging)
                     "SELECT cell_id, count(*), sum(reach=0), sum(changed>0) FROM (SELECT "
                     "r.cell_id, max(e.reach) AS reach, sum(e.changed) AS changed FROM fault_effect "
                     "e CROSS JOIN run r USING(run_id) WHERE e.name GLOB '" SPEC_MIX_PREFIX "*' "
+                    "AND e.name != '" SPEC_MIX_PREFIX "reconnect' "
                     "GROUP BY r.cell_id, e.ord) GROUP BY cell_id ORDER BY cell_id",
                     take_mix);
     }

@@ -504,19 +504,28 @@ static void tell_swarm(const struct run_spec *spec, const struct world *world, s
         fault_tell_swarm(world->faults, out);
         text_add(out, "\n");
     }
+}
+
+/* What the fault mix draws for the seed. It is printed before the run, which may crash. */
+static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
+{
     if (spec->mix == NULL) {
         return;
     }
-    text_add(out, "  drawn by the fault mix: ");
-    spec_mix_describe(spec, world->seed, out);
-    text_add(out, "\n");
+    struct text text;
+    text_init(&text);
+    seed = spec->has_one_history ? 1 : seed;
+    spec_mix_describe(spec, seed, &text);
+    fprintf(out, "The fault mix drew %s.\n", text_of(&text));
+    text_release(&text);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, world->seed) : -1;
+        const int variant = fault->mixed != NULL ? spec_mix_variant(fault, seed) : -1;
         if (variant >= 0) {
-            text_printf(out, "    - %s\n", fault->mixed->texts[variant]);
+            fprintf(out, "  - %s\n", fault->mixed->texts[variant]);
         }
     }
+    fflush(out);
 }
 
 static void add_story(const struct failure_trace *telling, const struct result_violation *violation,
@@ -594,6 +603,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     if (arguments->is_debugged && arguments->halt == 0) {
         return debug(&run, arguments); /* what this process has goes with it */
     }
+    print_mix(&derived, seed, arguments->is_traced ? stderr : stdout);
     look_ahead(&run, arguments, is_whole);
     is_whole = is_whole && !arguments->is_stopping;
     struct err err = {0};

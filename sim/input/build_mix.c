@@ -28,6 +28,7 @@ enum aim {
     AIM_NEW_LEADER,    /* the node whose election triggers the fault */
     AIM_SOURCE,        /* the node whose I/O triggers the fault */
     AIM_PROGRAM,
+    AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
     AIM_LOADS,
 };
@@ -41,7 +42,7 @@ struct row {
     uint32_t every;
     uint32_t lasts;
     bool is_default;
-    bool is_restart;
+    bool is_repair; /* it happens once, at the start of the quiet period */
 };
 
 static const struct row rows[] = {
@@ -52,7 +53,13 @@ static const struct row rows[] = {
     {.name = word "-restart",                                                                      \
      .set = (word),                                                                                \
      .keys = "kind: NodeChaos, action: restart, mode: all",                                        \
-     .is_restart = true},
+     .is_repair = true},
+#define MIX_RECONNECT(word)                                                                        \
+    {.name = (word),                                                                               \
+     .set = "",                                                                                    \
+     .keys = "kind: NetworkChaos, action: reset, mode: all",                                       \
+     .aim = AIM_TCP,                                                                               \
+     .is_repair = true},
 #include "sim/input/mix.def"
 };
 
@@ -141,7 +148,7 @@ static void add_schedule(const struct mixer *mixer, const struct row *row, uint3
     int64_t lasts_ns =
         mixer->timeout_ns * row->lasts / PERCENT * severities[variant % SPEC_MIX_LEVELS] / PERCENT;
     lasts_ns = lasts_ns < most_ns ? lasts_ns : most_ns / NS_PER_US * NS_PER_US;
-    if (row->is_restart) {
+    if (row->is_repair) {
         text_add(out, ", at: ");
         add_duration(out, mixer->quiet_from_ns - 1);
         return;
@@ -247,6 +254,13 @@ static bool has_leader(const struct spec_group *group)
     return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
 }
 
+static bool is_aimed_at(const struct row *row, const struct spec_group *group)
+{
+    const bool is_plugin = strpbrk(group->model_name, "/.") != NULL;
+    return row->aim == AIM_PROGRAM ? spec_runs_programs(group)
+                                   : row->aim != AIM_PLUGIN || is_plugin;
+}
+
 static void add_row(struct mixer *mixer, const struct row *kind, const struct row *row)
 {
     struct build *build = mixer->build;
@@ -256,8 +270,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
     bool has_programs = false;
     for (uint32_t i = 0; i < build->entry_count; i++) {
         const struct spec_group *group = group_of(mixer, i);
-        const bool is_meant =
-            tolerates(mixer, i, kind) && (row->aim != AIM_PROGRAM || spec_runs_programs(group));
+        const bool is_meant = tolerates(mixer, i, kind) && is_aimed_at(row, group);
         is_everyone &= is_meant != spec_is_client_group(group);
         if (is_meant) {
             names = arena_printf(build->arena, "%s%s%s", names, names[0] == '\0' ? "" : ", ",
@@ -430,8 +443,8 @@ static bool read_times(struct mixer *mixer)
     mixer->quiet_from_ns =
         spec->limit_ns -
         view_number(mixer->view, "quiet", wanted_ns < third_ns ? wanted_ns : third_ns);
-    const int64_t most_ns =
-        (mixer->quiet_from_ns - spec->warmup_ns) / FAULT_TIMEOUTS_MIN / NS_PER_US * NS_PER_US;
+    int64_t most_ns = (mixer->quiet_from_ns - spec->warmup_ns) / FAULT_TIMEOUTS_MIN;
+    most_ns -= most_ns % (most_ns > NS_PER_MS ? NS_PER_MS : NS_PER_US);
     mixer->timeout_ns = timeout_ns < most_ns ? timeout_ns : most_ns;
     if (mixer->timeout_ns < PERCENT * NS_PER_US) {
         build_complain(mixer->build, mixer->view, "quiet",

@@ -12,7 +12,7 @@ static const char kinds[] =
 
 static const char tolerates_description[] =
     "Kinds of faults under which the system claims to stay correct. The default is kill, "
-    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu and load"
+    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load and buggify"
 #define MIX_KIND(word, is_default, description) ".\n      With '" word "', " description
 #include "sim/input/mix.def"
     ;
@@ -81,7 +81,8 @@ static const struct schema_key fault_model_keys[] = {
      .description =
          "Options whose values each seed draws from a list or a range. The range 4..20 stands for "
          "4, 8, 16 and 20. To draw an environment variable of a real program, write "
-         "environment.NAME. An option that the scenario sets keeps its value",
+         "environment.NAME. An option that the scenario sets to a value other than its default "
+         "keeps that value",
      .example = "{snapshotThreshold: 4..64, preVote: [false, true]}"},
 };
 const struct schema_object fault_model_object = OBJECT("faultModel", fault_model_keys);

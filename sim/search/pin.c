@@ -185,7 +185,7 @@ const struct yaml_node *pin_mix(const struct yaml_node *tree, const struct run_s
     for (uint32_t i = 0; i < spec->mix->varied_count; i++) {
         const struct spec_varied *varied = &spec->mix->varied[i];
         const char *value = arena_strdup(arena, spec_mix_value(varied, seed)->text);
-        tree = tree_edit_put_node(arena, tree, varied->path,
+        tree = tree_edit_put_node(arena, tree, arena_strdup(arena, varied->path),
                                   yaml_scalar_new(arena, (struct spec_place){0}, value));
     }
     for (uint32_t i = 0; tree != NULL && groups != NULL && i < groups->count; i++) {

@@ -30,7 +30,7 @@ struct spec_varied {
 };
 
 struct spec_mixed {
-    const char *set; /* faults of one set are enabled together */
+    const char *set; /* faults of one set are enabled together; "": always */
     struct spec_fault variants[SPEC_MIX_VARIANTS];
     const char *texts[SPEC_MIX_VARIANTS]; /* each variant as an item of `faults` */
     const struct spec_varied *unless;     /* not NULL: the fault is off if this option ... */
@@ -57,7 +57,7 @@ static inline int spec_mix_variant(const struct spec_fault *fault, uint64_t seed
     struct rng density = rng_stream(seed, "mix", 0, "density");
     struct rng coin = rng_stream(seed, mixed->set, 0, "mix set");
     const uint64_t sixths = 1 + rng_below(&density, 3);
-    if (rng_below(&coin, 6) >= sixths ||
+    if ((mixed->set[0] != '\0' && rng_below(&coin, 6) >= sixths) ||
         (mixed->unless != NULL &&
          strcmp(spec_mix_value(mixed->unless, seed)->text, mixed->unless_value) == 0)) {
         return -1;
@@ -98,8 +98,8 @@ static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed,
     const char *last = "";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
-        if (fault->mixed != NULL && strcmp(fault->mixed->set, last) != 0 &&
-            spec_mix_variant(fault, seed) >= 0) {
+        if (fault->mixed != NULL && fault->mixed->set[0] != '\0' &&
+            strcmp(fault->mixed->set, last) != 0 && spec_mix_variant(fault, seed) >= 0) {
             text_printf(out, "%s%s", last[0] == '\0' ? "faults " : ", ", fault->mixed->set);
             last = fault->mixed->set;
         }

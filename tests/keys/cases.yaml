@@ -370,6 +370,14 @@ contexts:
   - {keys: swarm.coin, with: {swarm: {coin: true}}}
   - {keys: swarm.faults, values: [[kill, pause, delay]]}
   - {keys: swarm.between, values: [[200ms, 300ms]]}
+  - {keys: "faults[].growth", switch: {"faults[].kind": NetworkChaos, "faults[].action": delay, "faults[].delay": 1ms}}
+  - {keys: "faultMix.* *.faultModel*", with: {faultMix: {enabled: true}, seeds: 1..3}}
+  - {keys: faultMix.add, values: [[suspend, disk-error, full-disk, clock]]}
+  - {keys: faultMix.skip, values: [[kill, partition]]}
+  - {keys: "faultMix.{timeout,quiet} *.faultModel.timeout", values: [10ms]}
+  - keys: "*.faultModel.{options,actions*}"
+    with: {<<: *raft, system.faultModel: {tolerates: [pause]}}
+  - {keys: "*.faultModel.options", values: [{snapshotThreshold: 2}]}
 
   # ------------------------------------------------------------------------------------------------ checks
   - {keys: "checks[].always", values: [no-lost-acked-write]}

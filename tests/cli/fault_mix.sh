@@ -1,0 +1,123 @@
+#!/bin/sh
+# The fault mix: `faultMix`, `faultModel` and `squall new find-bugs`.
+# shellcheck disable=SC2016
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# mixed FILE SYSTEM [CHECK...]: a short scenario with the mix.
+mixed()
+{
+    file=$1
+    printf 'squall: 2\nname: mixed\ntime: {warmup: 200ms, limit: 4s}\nfaultMix: true\nsystem: %s\n' "$2" >"$file"
+    printf 'load: {steady: {rate: 20/s, workload: {recordCount: 4}}}\nseeds: 1..6\n' >>"$file"
+    shift 2
+    [ $# -eq 0 ] || { echo checks: && printf '  - always: %s\n' "$@"; } >>"$file"
+}
+
+# The faults that the seeds 1 to 12 draw, one per line.
+drawn()
+{
+    for seed in $(seq 12); do
+        squall replay "$@" --seed "$seed" --until 1ms
+    done
+}
+
+# Every built-in model runs under the mix. A model that calls others gets them as further groups.
+store='{name: store, model: server, nodes: 2}'
+for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'); do
+    case $model in
+    look-aside)
+        system="{groups: [{name: front, model: $model, nodes: 1, options: {cache: cache, database: store},
+            clients: [{target: store}, {target: cache}]}, $store, {name: cache, model: memcache, nodes: 1}]}"
+        ;;
+    proxy | cache | publisher | scatter | pool | balancer | fleet)
+        system="{groups: [{name: front, model: $model, nodes: 1, options: {target: store}, client: {target: store}}, $store]}"
+        ;;
+    sqlite-single | mvcc | bolt-log) system="{model: $model, nodes: 1}" ;;
+    *) system="{model: $model, nodes: 3}" ;;
+    esac
+    case $model in
+    sqlite-single | raft*) mixed "$model.yaml" "$system" linearizable no-lost-acked-write ;;
+    mvcc) mixed "$model.yaml" "$system" revisions watch && sed -i 's/{recordCount/{type: watch, recordCount/' mvcc.yaml ;;
+    *) mixed "$model.yaml" "$system" ;;
+    esac
+    [ "$model" != fleet ] || sed -i '/^load:/d' "$model.yaml"
+    case $model in
+    raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..2 ;; # libraft's bugs
+    *) set -- ;;
+    esac
+    expect 0 'kill +mix-\* |partition +mix-\* |pause +mix-\* ' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
+done
+
+mixed quorum.yaml '{model: quorum, nodes: 3}'
+drawn quorum.yaml >all
+holds 'seeds draw different faults' [ "$(grep '^The fault mix drew' all | sort -u | wc -l)" -ge 10 ]
+holds 'the default faults are drawn' grep -q 'action: power-loss' all
+holds 'faults outside the fault model are not' [ "$(grep -c 'EIO\|suspend\|malloc\|TimeChaos' all)" = 0 ]
+drawn quorum.yaml --set 'faultMix={skip: [partition, kill-many], add: [suspend]}' >adjusted
+holds 'add adds a kind' grep -q 'action: suspend' adjusted
+holds 'skip removes a kind and a fault' [ "$(grep -c 'action: partition\|kill-many' adjusted)" = 0 ]
+holds 'other faults stay as they were' [ "$(grep mix-pause all)" = "$(grep mix-pause adjusted)" ]
+drawn quorum.yaml --set 'system.faultModel={tolerates: [pause], timeout: 10ms}' >declared
+holds 'only tolerated faults are drawn' [ "$(grep '^  - ' declared | grep -vc 'action: pause')" = 0 ]
+holds 'faults scale with the timeout' grep -Eq 'mix-pause,.*every: \{mean: (40|80|160)ms\}' declared
+
+expect 0 -- squall run quorum.yaml --set faultMix.quiet=1500ms --seed 1..20 -j1 --out quiet
+holds 'faults fill the time between the warm-up and the quiet period' [ "$(rows quiet/results.sqlite \
+    'SELECT min(start_ns) BETWEEN 2e8 AND 3e8 AND max(end_ns) BETWEEN 22e8 AND 25e8 AND count(*) = count(end_ns) FROM fault')" = 1 ]
+expect 3 'none of its faults had an effect' -- squall run server.yaml --set 'system.faultModel={tolerates: [slow-disk]}' --out idle
+
+expect 2 "no fault, operator action or option 'partiton'; did you mean 'partition'" -- squall check quorum.yaml --set 'faultMix={skip: [partiton]}'
+expect 2 'leave no time for faults' -- squall check quorum.yaml --set faultMix.quiet=4s
+expect 2 "has no option 'nothing'" -- squall check quorum.yaml --set 'system.faultModel={options: {nothing: 1}}'
+expect 2 'neither a duration' -- squall check quorum.yaml --set 'system.faultModel={timeout: soon}'
+expect 2 'signal' -- squall check quorum.yaml --set 'system.faultModel={actions: [{signal: nothing}]}'
+expect 2 'has no faults for this system' -- squall check quorum.yaml --set 'system.faultModel={tolerates: []}'
+
+# A drawn option takes effect: only the seeds that draw `synchronous=off` lose writes.
+mixed lossy.yaml '{model: sqlite-single, nodes: 1, faultModel: {tolerates: [power-loss], options: {synchronous: [full, "off"]}}}' \
+    no-lost-acked-write
+expect 1 'drawn: faults power-loss.*; options synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
+seed=$(rows lossy/results.sqlite "SELECT min(seed) FROM run WHERE reason = 'no-lost-acked-write'")
+expect 1 '^The fault mix drew faults power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
+expect 0 '!synchronous=' -- squall replay lossy.yaml --seed "$seed" --until 1ms --set system.options.synchronous=normal
+squall shrink lossy.yaml --seed "$seed" -j1 --max-runs 100 -o small.yaml >"$log" 2>&1
+holds 'a shrunk scenario has the drawn option' grep -q 'synchronous: .\?off' small.yaml
+holds 'a shrunk scenario has no mix' [ "$(grep -c 'faultMix\|faultModel' small.yaml)" = 0 ]
+expect 1 'no-lost-acked-write' -- squall run small.yaml --out small
+expect 0 -- squall corpus add lossy.yaml --seed "$seed" -j1
+expect 1 'failed in 1 of ' -- squall run lossy.yaml --seed "$seed" -j1 --out again
+holds 'the corpus has the seed' grep -q "$seed" regressions.txt
+rm regressions.txt
+for part in 1 2; do
+    squall run lossy.yaml --seed 1..30 -j1 --shard "$part/2" --out "part-$part" >"$log" 2>&1
+done
+squall merge merged part-1 part-2 >"$log" 2>&1
+digests='SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM run ORDER BY seed)'
+holds 'shards draw what the whole campaign draws' [ "$(rows merged/results.sqlite "$digests")" = "$(rows lossy/results.sqlite "$digests")" ]
+
+if squall list models | grep -q 'libraft 0.15'; then
+    expect 0 -- squall new find-bugs
+    expect 1 '✗ always +raft.commit-current-term' '✗ always +raft.committed-durable' '!warning' -- squall run find-bugs.yaml --seed 1..40 -j1
+    drawn find-bugs.yaml >all
+    holds "the model's options and actions are drawn" grep -q 'transfer.*snapshotThreshold=' all
+    holds 'an unsafe action is not' [ "$(grep -c '\(transfer\|membership\).*reads=lease' all)" = 0 ]
+    expect 0 'snapshotThreshold=' '!preVote' -- squall replay find-bugs.yaml --until 1ms --set system.options.preVote=false
+
+    # After the partition, the follower's connection to the leader waits for its retransmission timer.
+    cat >backoff.yaml <<'EOF'
+squall: 2
+name: backoff
+time: {warmup: 0s, limit: 14s}
+system: {model: raft, nodes: 3, options: {electionTimeout: 200ms, heartbeatTimeout: 50ms}}
+load: {steady: {rate: 5/s}}
+faults: [{name: cut, kind: NetworkChaos, action: partition, selector: {role: follower}, at: 1s, duration: 7s}]
+checks: [{always: leader-stays}]
+seeds: 1..5
+EOF
+    expect 3 'TCP backoff' '!failed in' -- squall run backoff.yaml --set time.limit=15s
+    expect 0 -- squall run backoff.yaml --set time.limit=20s --out longer
+else
+    echo 'not run: the tests of the Raft models need libraft 0.15'
+fi
+finish
