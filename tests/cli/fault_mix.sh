@@ -9,7 +9,7 @@ mixed()
 {
     file=$1
     printf 'squall: 2\nname: mixed\ntime: {warmup: 200ms, limit: 4s}\nfaultMix: true\nsystem: %s\n' "$2" >"$file"
-    printf 'load: {steady: {rate: 20/s, workload: {recordCount: 4}}}\nseeds: 1..6\n' >>"$file"
+    printf 'load: {steady: {rate: 20/s, workload: {recordCount: 20}}}\nseeds: 1..4\n' >>"$file"
     shift 2
     [ $# -eq 0 ] || { echo checks: && printf '  - always: %s\n' "$@"; } >>"$file"
 }
