@@ -8,17 +8,17 @@ follower, the leader or everybody is cut off, or a follower is killed and starte
 NODE is node.c, built. `make calibrate` does all that. Must run as root. What it makes has this process's number in its
 name and is removed at the end, also on Ctrl-C.
 """
-import itertools
 import os
 import random
-import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from typing import Iterator, NamedTuple
+
+sys.dont_write_bytecode = True
+from cluster import Cluster  # noqa: E402
 
 NODES = (1, 2, 3)
 WARM_UP_S = 5
@@ -72,85 +72,41 @@ def wait(seconds: float) -> None:
         raise Stopped
 
 
-def run(*command: str, text: str = '') -> None:
-    """In a session of its own, so Ctrl-C does not end it."""
-    subprocess.run(command, input=text, text=True, check=True, stdout=subprocess.DEVNULL, start_new_session=True)
-
-
 class Hosts:
-    """Three nodes, each in a namespace of its own, and a bridge in a fourth one."""
+    """Three nodes of libraft."""
 
-    def __init__(self, node: str, name: str, pre_vote: str) -> None:
-        self.name = f'squall-{os.getpid()}-{name}'
-        self.directory = tempfile.mkdtemp(prefix=self.name, dir='/dev/shm' if os.path.isdir('/dev/shm') else None)
+    def __init__(self, cluster: Cluster, node: str, pre_vote: str) -> None:
+        self.cluster = cluster
         self.command = [node, pre_vote]
-        self.processes: dict[int, subprocess.Popen[bytes]] = {}
-        try:
-            self.connect()
-            for i in NODES:
-                self.start(i)
-        except BaseException:
-            self.remove()
-            raise
-
-    def namespace(self, i: int) -> str:
-        return f'{self.name}-{i}'
-
-    def connect(self) -> None:
-        bridge = self.namespace(0)
-        run('ip', 'netns', 'add', bridge)
-        run('ip', '-n', bridge, 'link', 'add', 'bridge', 'type', 'bridge')
-        run('ip', '-n', bridge, 'link', 'set', 'bridge', 'up')
         for i in NODES:
-            host = self.namespace(i)
-            run('ip', 'netns', 'add', host)
-            run('ip', '-n', bridge, 'link', 'add', f'port{i}', 'type', 'veth', 'peer', 'name', 'wire', 'netns', host)
-            run('ip', '-n', bridge, 'link', 'set', f'port{i}', 'master', 'bridge', 'up')
-            others = ''.join(
-                f'neigh replace 10.0.0.{j} lladdr 02:00:00:00:00:0{j} dev wire nud permanent\n' for j in NODES if j != i
-            )
-            run(
-                'ip', '-n', host, '-batch', '-',
-                text=f'link set lo up\nlink set wire address 02:00:00:00:00:0{i}\naddr add 10.0.0.{i}/24 dev wire\n'
-                f'link set wire up\n{others}',
-            )
+            self.start(i)
 
     def start(self, i: int) -> float:
         """Returns when it was done."""
-        data = os.path.join(self.directory, str(i))
-        os.makedirs(data, exist_ok=True)
         node, pre_vote = self.command
-        command = ['ip', 'netns', 'exec', self.namespace(i), node, str(i), data, pre_vote]
-        command += [f'10.0.0.{j}:9000' for j in NODES]
-        with open(f'{data}.log', 'ab') as log:
-            self.processes[i] = subprocess.Popen(command, stdout=log, stderr=log, start_new_session=True)
+        addresses = [f'{self.cluster.address(f"n{j}")}:9000' for j in NODES]
+        self.cluster.start(f'n{i}', [node, str(i), self.cluster.directory(f'n{i}'), pre_vote, *addresses])
         return time.monotonic()
 
     def kill(self, i: int) -> None:
-        self.processes[i].kill()
-        self.processes[i].wait()
+        self.cluster.kill(f'n{i}')
 
     def set_links(self, nodes: list[int], is_on: bool) -> float:
         """Returns when it was done."""
-        state = 3 if is_on else 0
-        text = ''.join(f'link set dev port{i} state {state}\n' for i in nodes)
-        run('ip', 'netns', 'exec', self.namespace(0), 'bridge', '-batch', '-', text=text)
+        (self.cluster.heal if is_on else self.cluster.partition)([f'n{i}' for i in nodes])
         return time.monotonic()
 
     def heard(self, i: int) -> Heard:
         silences, states = [], []
-        with open(os.path.join(self.directory, f'{i}.log'), encoding='utf-8') as log:
-            for line in log:
-                words = line.split()
-                if not line.endswith('\n'):
-                    break
-                if words[1] == 'applied':
-                    silences.append((float(words[3]), float(words[0])))
-                elif words[1] == 'state':
-                    states.append((float(words[0]), words[2], int(words[3])))
-                else:
-                    raise ValueError(f'node {i} says: {line}')
-        if self.processes[i].poll() is not None:
+        for line in self.cluster.log(f'n{i}').split('\n')[:-1]:
+            words = line.split()
+            if words[1] == 'applied':
+                silences.append((float(words[3]), float(words[0])))
+            elif words[1] == 'state':
+                states.append((float(words[0]), words[2], int(words[3])))
+            else:
+                raise ValueError(f'node {i} says: {line}')
+        if self.cluster.processes[f'n{i}'].poll() is not None:
             raise ValueError(f'node {i} has ended')
         return Heard(silences, states)
 
@@ -158,14 +114,6 @@ class Hosts:
         """Term and node; no node is 0."""
         states = [(i, *state) for i in NODES for state in self.heard(i).states]
         return max(((term, i) for i, when, name, term in states if name == 'leader' and when <= at), default=(0, 0))
-
-    def remove(self) -> None:
-        for i in self.processes:
-            self.kill(i)
-        for i in (0, *NODES):
-            if os.path.exists(f'/run/netns/{self.namespace(i)}'):
-                run('ip', 'netns', 'del', self.namespace(i))
-        shutil.rmtree(self.directory, ignore_errors=True)
 
 
 def again(hosts: Hosts, since: float) -> dict[int, float]:
@@ -240,18 +188,15 @@ class Work:
             for (pre_vote, cut_off, cut_s), again_s, all_again_s, stall_s, terms in sorted(self.rows):
                 file.write(f'{pre_vote},{cut_off},{cut_s:g},{again_s:.3f},{all_again_s:.3f},{stall_s:.3f},{terms}\n')
 
-    def run(self, name: str) -> None:
-        for count in itertools.count():
+    def run(self) -> None:
+        while True:
             with self.lock:
                 case = next(self.left, None)
             if case is None or stop.is_set():
                 return
             try:
-                hosts = Hosts(self.node, f'{name}-{count}', case.pre_vote)
-                try:
-                    self.keep(measure(hosts, case))
-                finally:
-                    hosts.remove()
+                with Cluster(f'n{i}' for i in NODES) as cluster:
+                    self.keep(measure(Hosts(cluster, self.node, case.pre_vote), case))
             except Stopped:
                 return
             except (ValueError, OSError, subprocess.CalledProcessError) as error:
@@ -267,7 +212,7 @@ def main() -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stop.set())
     work = Work(sys.argv[1], sys.argv[2], repetitions)
-    threads = [threading.Thread(target=work.run, args=(str(i),)) for i in range(sets)]
+    threads = [threading.Thread(target=work.run) for _ in range(sets)]
     for thread in threads:
         thread.start()
     for thread in threads:
