@@ -102,8 +102,7 @@ def predict(squall):
 
 def compare(squall, case, real):
     """The median of a few seeds can miss by chance. All seeds then decide."""
-    bounds = statistics.quantiles(real, n=20, method='inclusive')
-    low, high = bounds[0], bounds[-1]
+    low, *_, high = sorted(real)[TRIALS // 20:-(TRIALS // 20)]  # without the extreme 5% at each end
     times = []
     for count in (QUICK_SEEDS, TRIALS):
         times += [simulate(squall, *case, seed, high + 0.2) for seed in range(len(times) + 1, count + 1)]
