@@ -9,7 +9,8 @@ cd "$1"
 
 # None of these packages has a daemon.
 "$deps" redis-tools etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata \
-    python3 python3-redis python3-psycopg2 python3-kazoo
+    python3 python3-redis python3-psycopg2 python3-kazoo \
+    python3-cdiff python3-click python3-dateutil python3-etcd python3-pkg-resources python3-prettytable python3-psutil python3-yaml
 
 # unpack PACKAGE: also installs the libraries that it needs. PostgreSQL loads LLVM only to compile expensive queries.
 unpack()
@@ -28,12 +29,23 @@ unpack()
 }
 
 postgresql=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
-for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server; do
+for package in "postgresql-${postgresql:-15}" "postgresql-client-${postgresql:-15}" etcd-server nats-server patroni; do
     unpack "$package"
 done
 for program in root/usr/bin/* root/usr/sbin/* root/usr/lib/postgresql/*/bin/*; do
     [ ! -f "$program" ] || ln -sf "../$program" bin/
 done
+# The unpacked Patroni must be told where its Python modules are.
+if [ -e root/usr/bin/patroni ]; then
+    /usr/bin/python3 -m compileall -q root/usr/lib/python3/dist-packages
+    rm bin/patroni
+    cat >bin/patroni <<'END'
+#!/bin/sh
+root=${0%/*}/../root
+PYTHONPATH=$root/usr/lib/python3/dist-packages exec "$root/usr/bin/patroni" "$@"
+END
+    chmod +x bin/patroni
+fi
 # redis-tools contains the server under another name.
 [ -e /usr/bin/redis-server ] || ln -sf /usr/bin/redis-check-rdb bin/redis-server
 

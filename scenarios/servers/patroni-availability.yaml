@@ -1,0 +1,20 @@
+squall: 2
+extends: patroni.yaml
+name: patroni-availability
+summary: Downtime per year of a Patroni primary with one standby, with asynchronous and synchronous replication
+description: >
+  How much downtime does synchronous replication add?
+labels: {class: availability, tier: server}
+time: {warmup: 3s, limit: 5s}
+faults: []
+availability:
+  mttf: 90d
+  mttr: 4h
+  estimator: decompose
+  services: [{name: writes, needed: any}]
+  episodes: {settle: 60s, window: 60s, phase: 10s, pilot: 0, count: 14}
+thresholds:
+  "downtime{service:writes}": ["value < 1h"]
+sweep:
+  replication=system.groups.db.options.environment.REPLICATION: [async, sync]
+seeds: 1
