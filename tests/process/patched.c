@@ -89,7 +89,10 @@ int main(int count, char **words)
     printf("as on Linux, %d sites patched\n", (by_constant_site[-5] == jump) +
                                                   (by_load_site[-5] == jump) +
                                                   (by_moves_site[-6] == jump));
-    while (count > 1) {
+    if (count == 1) {
+        return 0;
+    }
+    for (;;) {
         struct timespec now;
         for (int i = 0; i < 7; i++) {
             usleep(120);
@@ -97,5 +100,4 @@ int main(int count, char **words)
         clock_gettime(CLOCK_MONOTONIC, &now);
         printf("clock %ld.%09ld\n", now.tv_sec, now.tv_nsec);
     }
-    return 0;
 }

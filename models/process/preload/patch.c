@@ -17,6 +17,8 @@
 #define SYSCALL_BYTES   2
 #define JUMP_BYTES      5
 #define PATTERN_MAX     12
+#define TRAMPOLINE_MAX  32
+#define BREAKPOINT      0xcc
 #define HAS_XSAVE       1 /* UC_FP_XSTATE */
 
 /* Code that is mapped for the life of the process. Its last page is unused from `end` on. */
@@ -131,7 +133,8 @@ void patch_add_program(const Elf64_auxv_t *vector)
     for (size_t i = 0; headers != NULL && i < count; i++) {
         base = headers[i].p_type == PT_PHDR ? (uintptr_t)headers - headers[i].p_vaddr : base;
         /* A position-independent file without PT_PHDR has an unknown base, and fails this test. */
-        if (headers[i].p_type == PT_LOAD && entry - base - headers[i].p_vaddr < headers[i].p_memsz) {
+        if (headers[i].p_type == PT_LOAD &&
+            entry - base - headers[i].p_vaddr < headers[i].p_memsz) {
             patch_add_object(base, &headers[i], count - i);
             return;
         }
@@ -166,18 +169,20 @@ static uint8_t *emit(uint8_t *at, const char *opcode, uint64_t operand, size_t s
     return mempcpy(mempcpy(at, opcode, strlen(opcode)), &operand, size);
 }
 
-/* Writing through /proc keeps the protection of the pages. False: the host does not allow it. */
-static bool write_code(uintptr_t address, const uint8_t *code, long size)
+/* A program that unpacks itself may have mapped other code over the padding. */
+static bool is_padding(long memory, uintptr_t address, long size)
 {
-    const long file = REAL(SYS_openat, AT_FDCWD, ARG("/proc/self/mem"), O_WRONLY);
-    const bool is_written = REAL(SYS_pwrite64, file, ARG(code), size, (long)address) == size;
-    REAL(SYS_close, file);
-    return is_written;
+    uint8_t bytes[TRAMPOLINE_MAX] = {0};
+    return REAL(SYS_pread64, memory, ARG(bytes), size, (long)address) == size &&
+           (bytes[0] == 0 || bytes[0] == BREAKPOINT) &&
+           memcmp(bytes, bytes + 1, (size_t)size - 1) == 0;
 }
 
+/* Writing through /proc keeps the protection of the pages. After a failure, the segment's calls
+ * keep trapping. */
 static void patch(struct segment *segment, uintptr_t site, size_t moved)
 {
-    uint8_t code[32];
+    uint8_t code[TRAMPOLINE_MAX];
     uint8_t jump[JUMP_BYTES];
     const uintptr_t trampoline = segment->free;
     const uintptr_t room = (-segment->end % PAGE_BYTES) - (trampoline - segment->end);
@@ -187,12 +192,16 @@ static void patch(struct segment *segment, uintptr_t site, size_t moved)
     at = emit(at, "\x41\xff\xe3", 0, 0);                                               /* jmp r11 */
     emit(jump, "\xe9", trampoline - (site - moved + JUMP_BYTES), 4);
     const long size = at - code;
+    const long memory = REAL(SYS_openat, AT_FDCWD, ARG("/proc/self/mem"), O_RDWR);
     if ((uintptr_t)size <= room && trampoline - site < INT32_MAX / 2 &&
-        write_code(trampoline, code, size) && write_code(site - moved, jump, JUMP_BYTES)) {
+        is_padding(memory, trampoline, size) &&
+        REAL(SYS_pwrite64, memory, ARG(code), size, (long)trampoline) == size &&
+        REAL(SYS_pwrite64, memory, ARG(jump), JUMP_BYTES, (long)(site - moved)) == JUMP_BYTES) {
         segment->free += (uintptr_t)size;
     } else {
         *segment = (struct segment){0};
     }
+    REAL(SYS_close, memory);
 }
 
 void patch_count_trap(long number, const ucontext_t *context)

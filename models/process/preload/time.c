@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Clocks, sleeps and timeouts. Only squall advances the node's clock. The CPU time of a thread is a
- * fixed amount for each counted system call (scheduler_account). */
+ * Clocks, sleeps and timeouts. The node's clock advances only while the node is idle. The CPU time
+ * of a thread is a fixed amount for each counted system call (scheduler_account). */
 #include "kernel.h"
 
 #include <sys/time.h>
