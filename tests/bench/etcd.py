@@ -142,9 +142,11 @@ def main() -> None:
     if shutil.which("etcd") is None:
         sys.exit("etcd is not installed. Run `make servers`.")
     pairs = [(measure_real(), measure_simulated(sys.argv[1])) for _ in range(int((sys.argv[2:] or ["3"])[0]))]
-    print(f"CPU seconds of {MEMBERS} etcd members, medians of {len(pairs)} pairs, load average {os.getloadavg()[0]:.1f}")
+    print(f"The table shows the CPU seconds of {MEMBERS} etcd members, as medians of {len(pairs)} measurements.")
+    print(f"Real etcd may use {len(os.sched_getaffinity(0))} CPUs. The load average is {os.getloadavg()[0]:.0f}.")
     print(f"{'':36}{'real':>8}{'simulated':>11}{'ratio':>7}  range of the ratio")
-    for i, name in enumerate(["startup and the first second", "one idle second", f"{WRITES} writes at {RATE} per second"]):
+    phases = ["startup and the first second", "one idle second", f"{WRITES} writes at {RATE} per second"]
+    for i, name in enumerate(phases):
         ratios = [simulated[i] / real[i] for real, simulated in pairs]
         print(f"{name:36}{median(pair[0][i] for pair in pairs):8.3f}{median(pair[1][i] for pair in pairs):11.3f}"
               f"{median(ratios):7.2f}  {min(ratios):.2f} to {max(ratios):.2f}")

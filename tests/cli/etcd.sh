@@ -38,6 +38,7 @@ if ! command -v etcd >/dev/null; then
     finish
     exit
 fi
+expect 0 'valid' -- squall check "$root/tests/bench/etcd.yaml"
 
 # member WORKLOAD CHECK [KEYS]: the slow disk makes concurrent transactions conflict.
 member()
