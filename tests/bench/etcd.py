@@ -143,7 +143,8 @@ def main() -> None:
         sys.exit("etcd is not installed. Run `make servers`.")
     pairs = [(measure_real(), measure_simulated(sys.argv[1])) for _ in range(int((sys.argv[2:] or ["3"])[0]))]
     print(f"The table shows the CPU seconds of {MEMBERS} etcd members, as medians of {len(pairs)} measurements.")
-    print(f"Real etcd may use {len(os.sched_getaffinity(0))} CPUs. The load average is {os.getloadavg()[0]:.0f}.")
+    print(f"Real etcd may use {len(os.sched_getaffinity(0))} of the host's CPUs.")
+    print(f"The load average is {os.getloadavg()[0]:.1f}.")
     print(f"{'':36}{'real':>8}{'simulated':>11}{'ratio':>7}  range of the ratio")
     phases = ["startup and the first second", "one idle second", f"{WRITES} writes at {RATE} per second"]
     for i, name in enumerate(phases):
