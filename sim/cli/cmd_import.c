@@ -10,13 +10,15 @@
 #include <inttypes.h>
 
 static const char doc[] =
-    "Converts another tool's faults, load, client policy or measured latencies to a scenario. "
-    "Comments at the top list the settings that could not be converted. Without KIND, it is "
-    "detected from the content.\v"
+    "Converts another tool's faults, load, client policy or measurements to a scenario. Comments "
+    "in the scenario list every value that was not used, with its line. Where the file is silent, "
+    "the other tool's defaults apply. If KIND is omitted, squall detects it from the file's "
+    "structure.\v"
     "Examples:\n"
     "  squall import chaos.yaml >scenario.yaml\n"
     "  squall import --part envoy.yaml\n\n"
-    "Exit status: 0 on success; 2 if the file is not of a supported kind or cannot be read.";
+    "Exit status: 0 on success; 2 if the file cannot be read, is not of a supported kind, or "
+    "contains nothing that can be imported.";
 
 static const struct argp_option options[] = {
     {"part", 'p', NULL, 0, "print only the converted keys, for pasting into your own scenario", 0},
@@ -78,8 +80,12 @@ int cmd_import(int argc, char **argv)
     uint32_t missed = 0;
     diag_init(&diag);
     text_init(&out);
-    const bool is_fine =
-        import_file(arguments.kind, arguments.file, arguments.is_part, &out, &missed, &diag);
+    catalog_run_nothing();
+    const struct import_options request = {.kind = arguments.kind,
+                                           .path = arguments.file,
+                                           .catalog = catalog_get(),
+                                           .is_part = arguments.is_part};
+    const bool is_fine = import_file(&request, &out, &missed, &diag);
     if (is_fine) {
         fputs(text_of(&out), stdout);
     }

@@ -1,164 +1,219 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Converts Chaos Mesh fault specs. Most keys have the same name in squall. The differences are
- * that, in Chaos Mesh, percentages have no % sign, "1mbps" means megabytes, errors are numbers, a
- * fault affects all traffic of a pod including client traffic, and stress is a number of workers
- * rather than a slowdown. */
+ * Most keys have the same name in squall. The differences are that, in Chaos Mesh, percentages have
+ * no % sign, "1mbps" means megabytes, errors are numbers, a fault affects all traffic of a pod
+ * including client traffic, and stress is a number of workers rather than a slowdown. Source files
+ * in the comments are in Chaos Mesh's api/v1alpha1. */
 #include "sim/import/chaos_fault.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define POD_RESTART "5s"
+#define NODES_MAX 64
 
 struct fault {
     struct import *import;
     const struct yaml_node *spec;
     const struct chaos_time *time;
     struct outline *draft;
+    const char *leader; /* the first fault of the same spec, which chooses the nodes; or NULL */
+    const char *set;    /* the StatefulSet whose pods are the nodes; NULL: none so far */
 };
+
+static const char *with_word(struct import *import, const char *list, const char *word)
+{
+    return arena_printf(import->arena, "%s%s%s", list, *list == '\0' ? "" : ", ", word);
+}
 
 /* ------------------------------------------------------------------------------- who and when */
 
-/* Pods of a StatefulSet, "etcd-0", as nodes; what is no such pod is named. */
-static void put_pods(struct import *import, const struct yaml_node *pods, struct outline *selector)
+static void need_nodes(struct import *import, int64_t count)
 {
-    struct text nodes;
-    text_init(&nodes);
-    for (uint32_t i = 0; i < pods->count; i++) {
-        const struct yaml_node *names = pods->items[i];
-        map_put(&import->taken, (uintptr_t)names, 1);
-        for (uint32_t j = 0; j < names->count; j++) {
-            const char *name = names->items[j]->kind == YAML_SCALAR ? names->items[j]->text : "";
-            const char *dash = strrchr(name, '-');
-            const long ordinal =
-                dash == NULL || !isdigit((unsigned char)dash[1]) ? -1 : strtol(dash + 1, NULL, 10);
-            if (ordinal < 0 || ordinal >= 1000) {
-                import_miss(import, names->items[j], "the pod '%s': no node has this name", name);
-                continue;
-            }
-            text_printf(&nodes, "%sn%ld", nodes.length > 0 ? ", " : "", ordinal + 1);
-            import->nodes =
-                ordinal + 1 > (long)import->nodes ? (uint32_t)ordinal + 1 : import->nodes;
-        }
-    }
-    if (nodes.length > 0) {
-        outline_put(selector, "node", arena_printf(import->arena, "[%s]", text_of(&nodes)), NULL);
-    }
-    text_release(&nodes);
+    import->nodes = count > import->nodes && count <= NODES_MAX ? (uint32_t)count : import->nodes;
 }
 
-static void put_selector(struct import *import, const struct yaml_node *from, struct outline *to)
-{
-    const struct yaml_node *selector = import_take(import, from, "selector");
-    import_skip(import, selector, "namespaces");
-    const struct yaml_node *pods = import_take(import, selector, "pods");
-    if (pods != NULL && pods->kind == YAML_MAPPING) {
-        put_pods(import, pods, outline_at(to, "selector"));
-    }
-}
-
-/* Mode, nodes, begin and duration. */
-static void put_common(const struct fault *fault)
+/* The pods of a StatefulSet count from 0, so "etcd-0" is n1. NULL: it is another pod. */
+static const char *node_of(struct fault *fault, const struct yaml_node *pod)
 {
     struct import *import = fault->import;
-    char text[32];
-    const char *mode = import_take_text(import, fault->spec, "mode");
-    const struct yaml_node *value = import_take(import, fault->spec, "value");
-    if (mode != NULL) {
-        outline_put_text(fault->draft, "mode", mode);
+    const char *name = import_value(import, pod, IMPORT_TEXT);
+    const char *dash = name == NULL ? NULL : strrchr(name, '-');
+    const char *ordinal = dash == NULL ? NULL : import_convert(import, dash + 1, IMPORT_COUNT);
+    const int64_t number = ordinal == NULL ? NODES_MAX : strtoll(ordinal, NULL, 10);
+    const char *set = dash == NULL ? "" : arena_strndup(import->arena, name, (size_t)(dash - name));
+    if (number >= NODES_MAX || (fault->set != NULL && strcmp(fault->set, set) != 0)) {
+        import_miss(import, pod, "the pod '%s' is not a node: squall maps one StatefulSet to nodes",
+                    name == NULL ? "" : name);
+        return NULL;
     }
-    if (value != NULL && mode != NULL && value->kind == YAML_SCALAR && *value->text != '\0') {
-        const char *number = import_value(
-            import, value, strstr(mode, "percent") != NULL ? IMPORT_PERCENT : IMPORT_COUNT, NULL);
-        if (number != NULL) {
-            outline_put(fault->draft, "value", number, NULL);
-        }
-    }
-    put_selector(import, fault->spec, fault->draft);
-    const bool is_repeated = fault->time->every_ns > 0;
-    units_format_duration(is_repeated ? fault->time->every_ns : fault->time->at_ns, text,
-                          sizeof(text));
-    outline_put(fault->draft, is_repeated ? "every" : "at", text, NULL);
-    const int64_t duration_ns =
-        import_duration(import, fault->spec, "duration", fault->time->duration_ns);
-    if (outline_find(fault->draft, "duration") != NULL) {
-        /* a pod that is killed is back when the next one runs */
-    } else if (duration_ns > 0) {
-        units_format_duration(duration_ns, text, sizeof(text));
-        outline_put(fault->draft, "duration", text, NULL);
-    } else {
-        outline_put(fault->draft, "duration", "forever", "no duration given: lasts until deleted");
-    }
-    import_until(import, fault->time->at_ns + duration_ns);
-    import_skip(import, fault->spec, "containerNames");
+    fault->set = set;
+    need_nodes(import, number + 1);
+    import_note(import, "The pod %s is the node n%" PRId64 ".", name, number + 1);
+    return arena_printf(import->arena, "n%" PRId64, number + 1);
 }
 
+/* Sets `key` to the nodes that a selector names. False: it names none. */
+static bool put_nodes(struct fault *fault, const struct yaml_node *from, const char *key)
+{
+    struct import *import = fault->import;
+    const struct yaml_node *selector = import_mapping(import, from, "selector");
+    const struct yaml_node *pods = import_mapping(import, selector, "pods");
+    const char *nodes = "";
+    for (uint32_t i = 0; i < import_length(pods); i++) {
+        for (uint32_t j = 0; j < pods->items[i]->count; j++) {
+            const char *node = node_of(fault, pods->items[i]->items[j]);
+            nodes = node == NULL ? nodes : with_word(import, nodes, node);
+        }
+    }
+    import_ignore(import, selector, "namespaces");
+    import_miss(import, import_find(selector, "labelSelectors"),
+                "nodes have no labels, so the fault can select any node");
+    if (*nodes != '\0') {
+        import_put(import, outline_at(fault->draft, key), "node", import_unique(import, nodes),
+                   pods);
+    }
+    return *nodes != '\0';
+}
+
+static void put_victims(struct fault *fault)
+{
+    static const char *const modes[] = {"one", "all", "fixed", "fixed-percent",
+                                        "random-max-percent"};
+    struct import *import = fault->import;
+    if (fault->leader != NULL) {
+        outline_put(fault->draft, "mode", "all", NULL);
+        outline_put(outline_at(fault->draft, "selector"), "as", fault->leader, NULL);
+        return;
+    }
+    const struct yaml_node *value = import_find(fault->spec, "value");
+    const int32_t mode = import_choice(import, import_find(fault->spec, "mode"),
+                                       "one|all|fixed|fixed-percent|random-max-percent");
+    if (mode >= 0) {
+        outline_put(fault->draft, "mode", modes[mode], NULL);
+    }
+    if (mode >= 2) {
+        import_copy(import, fault->draft, "value", value,
+                    mode == 2 ? IMPORT_COUNT : IMPORT_PERCENT);
+        need_nodes(import, mode == 2 ? import_number(import, value, IMPORT_COUNT) : 0);
+    }
+    import_ignore(import, fault->spec, "value|containerNames");
+    (void)put_nodes(fault, fault->spec, "selector");
+}
+
+static void put_start(const struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct chaos_time *time = fault->time;
+    const char *at = import_format_ns(import, time->at_ns);
+    if (time->every_ns == 0) {
+        outline_put(fault->draft, "at", at, NULL);
+        return;
+    }
+    outline_put(fault->draft, "every", import_format_ns(import, time->every_ns), time->cron);
+    if (time->is_in_workflow) {
+        const char *until = time->until_ns == CHAOS_NEVER
+                                ? import_format_ns(import, time->at_ns + 4 * time->every_ns)
+                                : import_format_ns(import, time->until_ns);
+        outline_put(fault->draft, "between", arena_printf(import->arena, "[%s, %s]", at, until),
+                    time->until_ns == CHAOS_NEVER ? "placeholder: the step has no deadline" : NULL);
+    }
+}
+
+static void put_duration(const struct fault *fault)
+{
+    struct import *import = fault->import;
+    const struct chaos_time *time = fault->time;
+    const struct yaml_node *node = import_find(fault->spec, "duration");
+    const int64_t left_ns = time->until_ns == CHAOS_NEVER ? -1 : time->until_ns - time->at_ns;
+    int64_t ns = import_number(import, node, IMPORT_DURATION);
+    if (left_ns >= 0 && (ns <= 0 || ns > left_ns)) {
+        import_miss(import, node, "the deadline of the workflow step ends the fault earlier");
+        ns = left_ns;
+    }
+    if (ns > 0) {
+        outline_put(fault->draft, "duration", import_format_ns(import, ns), NULL);
+    } else {
+        outline_put(fault->draft, "duration", "forever",
+                    "without a duration, the fault lasts until its manifest is deleted");
+    }
+    import_until(import, time->at_ns + (ns > 0 ? ns : 0));
+}
+
+/* Adds a fault with its name, nodes and start. */
 static void begin(struct fault *fault, const char *kind, const char *action)
 {
     struct import *import = fault->import;
+    const char *name =
+        import_name(import, *fault->time->name ? fault->time->name : action, "fault");
     fault->draft = outline_item(outline_list(import->draft, "faults"));
-    const char *name = fault->time->name == NULL ? action : fault->time->name;
-    outline_put(fault->draft, "name", import_name(import, name, "fault"), NULL);
+    fault->draft->origin = fault->spec;
+    outline_put(fault->draft, "name", name, NULL);
     outline_put(fault->draft, "kind", kind, NULL);
     outline_put(fault->draft, "action", action, NULL);
+    put_victims(fault);
+    put_start(fault);
+    fault->leader = fault->leader != NULL ? fault->leader : name;
 }
 
 /* ------------------------------------------------------------------------------- network */
 
-/* tc's words: "1mbps" are megabytes a second, "1mbit" megabits. */
+/* In tc's units, "1mbps" is a megabyte per second, and "1mbit" is a megabit. */
 static const char *bandwidth_of(struct import *import, const struct yaml_node *node)
 {
-    static const struct {
-        const char *theirs;
-        const char *ours;
-    } units[] = {{"tbps", "000GB/s"}, {"gbps", "GB/s"}, {"mbps", "MB/s"}, {"kbps", "KB/s"},
-                 {"gbit", "gbit"},    {"mbit", "mbit"}, {"kbit", "kbit"}, {"bps", "B/s"}};
-    const char *text = node->kind == YAML_SCALAR ? node->text : "";
-    const size_t digits = strspn(text, "0123456789");
-    const char *unit = text + digits + strspn(text + digits, " ");
-    for (uint32_t i = 0; digits > 0 && i < ARRAY_COUNT(units); i++) {
-        if (strcasecmp(unit, units[i].theirs) == 0) {
-            return arena_printf(import->arena, "%.*s%s", (int)digits, text, units[i].ours);
+    static const char *const theirs[] = {"tbps", "gbps", "mbps", "kbps", "bps",
+                                         "tbit", "gbit", "mbit", "kbit"};
+    static const char *const ours[] = {"000GB/s", "GB/s", "MB/s", "KB/s", "B/s",
+                                       "000gbit", "gbit", "mbit", "kbit"};
+    const char *text = import_value(import, node, IMPORT_TEXT);
+    const size_t digits = text == NULL ? 0 : strspn(text, "0123456789");
+    for (uint32_t i = 0; digits > 0 && i < ARRAY_COUNT(theirs); i++) {
+        if (strcasecmp(text + digits + strspn(text + digits, " "), theirs[i]) == 0) {
+            return arena_printf(import->arena, "%.*s%s", (int)digits, text, ours[i]);
         }
     }
-    import_miss(import, node, "'%s' is not a valid tc bandwidth", text);
+    if (text != NULL) {
+        import_miss(import, node, "'%s' is not a bandwidth such as '1mbps' or '8mbit'", text);
+    }
     return NULL;
 }
 
-static void put_sides(const struct fault *fault)
+static void begin_network(struct fault *fault, const char *action)
 {
+    static const char *const directions[] = {"to", "from", "both"};
     struct import *import = fault->import;
-    const struct yaml_node *target = import_take(import, fault->spec, "target");
-    const char *direction = import_take_text(import, fault->spec, "direction");
-    if (direction != NULL) {
-        outline_put_text(fault->draft, "direction", direction);
-    }
+    const struct yaml_node *target = import_mapping(import, fault->spec, "target");
+    const struct yaml_node *mode = import_find(target, "mode");
+    const int32_t direction =
+        import_choice(import, import_find(fault->spec, "direction"), "to|from|both");
+    begin(fault, "NetworkChaos", action);
+    put_duration(fault);
+    outline_put(fault->draft, "direction", direction < 0 ? "to" : directions[direction],
+                direction < 0 ? "Chaos Mesh's default (networkchaos_types.go)" : NULL);
     if (target == NULL) {
-        outline_put(fault->draft, "clients", "true", "all outgoing traffic of the pods");
+        outline_put(fault->draft, "clients", "true", "without a target, all traffic is affected");
         return;
     }
-    const struct yaml_node *mode = import_take(import, target, "mode");
-    if (mode != NULL && (mode->kind != YAML_SCALAR || strcmp(mode->text, "all") != 0)) {
-        import_miss(import, mode, "the target's mode: all targets are used");
+    if (strcmp(import_peek(target, "mode"), "all") == 0) {
+        (void)import_value(import, mode, IMPORT_TEXT);
+    } else {
+        import_miss(import, mode, "the fault affects the links to all target nodes");
     }
-    struct outline *side = outline_new(import->arena);
-    put_selector(import, target, side);
-    const struct outline *selector = outline_find(side, "selector");
-    const struct outline *nodes = selector == NULL ? NULL : outline_find(selector, "node");
-    if (nodes != NULL) {
-        outline_put(outline_at(fault->draft, "target"), "node", nodes->value, NULL);
+    const bool has_target = put_nodes(fault, target, "target");
+    const struct outline *own = outline_find(fault->draft, "mode");
+    if (!has_target && own != NULL && strcmp(own->value, "all") == 0 &&
+        outline_find(fault->draft, "selector") == NULL && strcmp(action, "partition") == 0) {
+        outline_put(outline_at(fault->draft, "selector"), "node", "n1",
+                    "placeholder: the nodes on one side of the partition");
     }
 }
 
-/* Those keys of netem that the action has. */
-static void put_netem(const struct fault *fault, const char *action)
+/* Adds a fault for one section of the spec, if it has that section. */
+static void read_netem(struct fault *fault, const char *key)
 {
     static const struct import_field delays[] = {{"latency", "latency", IMPORT_DURATION},
                                                  {"jitter", "jitter", IMPORT_DURATION},
@@ -166,214 +221,210 @@ static void put_netem(const struct fault *fault, const char *action)
     static const struct import_field reorders[] = {{"reorder", "reorder", IMPORT_PERCENT},
                                                    {"gap", "gap", IMPORT_COUNT},
                                                    {"correlation", "correlation", IMPORT_PERCENT}};
+    const struct import_field shares[] = {{key, key, IMPORT_PERCENT},
+                                          {"correlation", "correlation", IMPORT_PERCENT}};
     struct import *import = fault->import;
-    const struct yaml_node *from = import_take(import, fault->spec, action);
-    struct outline *to = outline_at(fault->draft, action);
-    if (strcmp(action, "delay") == 0) {
+    const struct yaml_node *from = import_mapping(import, fault->spec, key);
+    if (from == NULL) {
+        return;
+    }
+    if (strcmp(key, "rate") == 0 || strcmp(key, "bandwidth") == 0) {
+        const struct yaml_node *rate = import_find(from, "rate");
+        const char *value = bandwidth_of(import, rate);
+        if (value != NULL) {
+            begin_network(fault, "bandwidth");
+            import_put(import, outline_at(fault->draft, "bandwidth"), "rate", value, rate);
+        }
+        return;
+    }
+    begin_network(fault, key);
+    struct outline *to = outline_at(fault->draft, key);
+    if (strcmp(key, "delay") == 0) {
         import_fields(import, from, to, delays, ARRAY_COUNT(delays));
-        import_fields(import, import_take(import, from, "reorder"), outline_at(to, "reorder"),
-                      reorders, ARRAY_COUNT(reorders));
-    } else if (strcmp(action, "bandwidth") == 0) {
-        const struct yaml_node *rate = import_take(import, from, "rate");
-        const char *value = rate == NULL ? NULL : bandwidth_of(import, rate);
-        outline_put(to, "rate", value == NULL ? "1mbit" : value,
-                    value == NULL ? "placeholder" : NULL);
+        import_fields(import, import_find(from, "reorder"), outline_at(to, "reorder"), reorders,
+                      ARRAY_COUNT(reorders));
     } else {
-        const struct import_field share[] = {{action, action, IMPORT_PERCENT},
-                                             {"correlation", "correlation", IMPORT_PERCENT}};
-        import_fields(import, from, to, share, ARRAY_COUNT(share));
+        import_fields(import, from, to, shares, ARRAY_COUNT(shares));
     }
 }
 
-static bool read_network(struct fault *fault)
+/* The actions of netem are alike: each applies all sections that the spec has (mergeNetem). */
+static void read_network(struct fault *fault)
 {
-    static const char *const netem[] = {"delay", "loss", "duplicate", "corrupt", "bandwidth"};
+    static const char *const netem[] = {"delay", "loss", "duplicate", "corrupt", "rate"};
     struct import *import = fault->import;
-    const char *action = import_take_text(import, fault->spec, "action");
-    import_skip(import, fault->spec, "device|targetDevice");
-    if (action != NULL && strcmp(action, "partition") == 0) {
-        begin(fault, "NetworkChaos", action);
-        put_common(fault);
-        put_sides(fault);
-        return true;
+    const struct yaml_node *external = import_find(fault->spec, "externalTargets");
+    if (external != NULL && import_find(fault->spec, "target") == NULL) {
+        import_miss(import, fault->spec,
+                    "the fault affects only externalTargets, which are not simulated. Remove that "
+                    "key to affect all traffic");
+        return;
     }
-    bool is_any = false;
-    for (uint32_t i = 0; i < ARRAY_COUNT(netem); i++) {
-        const bool is_asked =
-            action == NULL || strcmp(action, "netem") == 0 || strcmp(action, netem[i]) == 0;
-        if (is_asked && import_find(fault->spec, netem[i]) != NULL) {
-            begin(fault, "NetworkChaos", netem[i]);
-            put_common(fault);
-            put_sides(fault);
-            put_netem(fault, netem[i]);
-            is_any = true;
-        }
+    const int32_t action = import_choice(import, import_find(fault->spec, "action"),
+                                         "partition|bandwidth|netem|delay|loss|duplicate|corrupt");
+    import_ignore(import, fault->spec, "device|targetDevice");
+    if (action == 0) {
+        begin_network(fault, "partition");
+    } else if (action == 1) {
+        read_netem(fault, "bandwidth");
     }
-    return is_any;
+    for (uint32_t i = 0; action > 1 && i < ARRAY_COUNT(netem); i++) {
+        read_netem(fault, netem[i]);
+    }
+    if (action >= 0 && fault->draft == NULL) {
+        import_miss(import, fault->spec, "the spec has no valid settings for its action");
+    }
 }
 
 /* ------------------------------------------------------------------------------- disk */
 
-static void put_methods(const struct fault *fault)
+/* "[write, fsync]"; NULL: squall simulates none of the listed calls. */
+static const char *methods_of(struct import *import, const struct yaml_node *methods)
 {
-    static const struct {
-        const char *theirs;
-        const char *ours;
-    } calls[] = {{"read", "read"},       {"write", "write"},      {"fsync", "fsync"},
-                 {"fsyncdir", "fsync"},  {"open", "open"},        {"create", "open"},
-                 {"mkdir", "directory"}, {"unlink", "directory"}, {"rename", "directory"},
-                 {"rmdir", "directory"}, {"link", "directory"}};
-    struct import *import = fault->import;
-    const struct yaml_node *methods = import_take(import, fault->spec, "methods");
-    struct text words;
-    text_init(&words);
-    for (uint32_t i = 0; methods != NULL && i < methods->count; i++) {
-        const struct yaml_node *item = methods->items[i];
-        const char *ours = NULL;
-        for (uint32_t j = 0; item->kind == YAML_SCALAR && j < ARRAY_COUNT(calls); j++) {
-            ours = strcasecmp(item->text, calls[j].theirs) == 0 ? calls[j].ours : ours;
-        }
-        if (ours == NULL) {
-            import_miss(import, item, "the method '%s'",
-                        item->kind == YAML_SCALAR ? item->text : "");
-        } else if (words.length == 0 || strstr(text_of(&words), ours) == NULL) {
-            text_printf(&words, "%s%s", words.length > 0 ? ", " : "", ours);
+    static const char *const ours[] = {"read", "write", "fsync", "fsync", "open", "open"};
+    const char *list = "";
+    for (uint32_t i = 0; i < methods->count; i++) {
+        const int32_t choice =
+            import_choice(import, methods->items[i],
+                          "read|write|fsync|fsyncdir|open|create|mkdir|unlink|rename|rmdir|link");
+        if (choice >= 0) {
+            list = with_word(import, list,
+                             choice < (int32_t)ARRAY_COUNT(ours) ? ours[choice] : "directory");
         }
     }
-    if (words.length > 0) {
-        outline_put(fault->draft, "methods", arena_printf(import->arena, "[%s]", text_of(&words)),
-                    NULL);
-    }
-    text_release(&words);
+    return *list == '\0' ? NULL : import_unique(import, list);
 }
 
-/* Files are known by their names here, without folders. */
+/* squall's pattern applies to file names, without their directories. */
 static void put_path(const struct fault *fault)
 {
     struct import *import = fault->import;
-    import_skip(import, fault->spec, "volumePath");
-    const struct yaml_node *path = import_take(import, fault->spec, "path");
-    const char *slash = path == NULL || path->kind != YAML_SCALAR ? NULL : strrchr(path->text, '/');
-    const char *name = slash == NULL ? (path == NULL ? "" : path->text) : slash + 1;
-    if (name != NULL && *name != '\0' && strspn(name, "*") != strlen(name)) {
-        outline_put_text(fault->draft, "path", name);
+    const struct yaml_node *node = import_find(fault->spec, "path");
+    const char *volume = import_peek(fault->spec, "volumePath");
+    const char *path = import_peek(fault->spec, "path");
+    const char *slash = strrchr(path, '/');
+    const char *name = slash == NULL ? path : slash + 1;
+    const char *below = path + (strncmp(path, volume, strlen(volume)) == 0 ? strlen(volume) : 0);
+    import_ignore(import, fault->spec, "volumePath");
+    (void)import_value(import, node, IMPORT_TEXT);
+    if (below + strspn(below, "/*") < name) {
+        import_miss(import, node, "the fault affects files in all directories, not only '%s'",
+                    path);
+    }
+    if (name[strspn(name, "*")] != '\0') {
+        import_put(import, fault->draft, "path", outline_quote(import->arena, name), node);
     }
 }
 
-static void put_errno(const struct fault *fault)
+static void read_io(struct fault *fault)
 {
     struct import *import = fault->import;
-    const struct yaml_node *error = import_take(import, fault->spec, "errno");
-    const char *text = error == NULL || error->kind != YAML_SCALAR ? "5" : error->text;
-    const long number = strtol(text, NULL, 10);
-    const bool is_known = number == EIO || number == ENOSPC;
-    outline_put(fault->draft, "errno", number == ENOSPC ? "ENOSPC" : "EIO", NULL);
-    if (!is_known) {
-        import_miss(import, error, "errno %s: EIO is used instead", text);
+    const struct yaml_node *methods = import_list(import, fault->spec, "methods");
+    const struct yaml_node *error = import_find(fault->spec, "errno");
+    const int32_t action =
+        import_choice(import, import_find(fault->spec, "action"), "latency|fault");
+    const char *calls = import_length(methods) == 0 ? "[read, write, fsync, open, directory]"
+                                                    : methods_of(import, methods);
+    if (action < 0 || calls == NULL) {
+        import_miss(import, fault->spec, "the fault is left out");
+        return;
     }
-}
-
-static bool read_io(struct fault *fault)
-{
-    static const struct import_field shares[] = {{"percent", "percent", IMPORT_PERCENT}};
-    static const struct import_field delays[] = {{"delay", "delay", IMPORT_DURATION}};
-    struct import *import = fault->import;
-    const char *action = import_take_text(import, fault->spec, "action");
-    const bool is_latency = action != NULL && strcmp(action, "latency") == 0;
-    if (!is_latency && (action == NULL || strcmp(action, "fault") != 0)) {
-        return false;
-    }
-    begin(fault, "IOChaos", action);
-    put_common(fault);
-    put_methods(fault);
+    begin(fault, "IOChaos", action == 0 ? "latency" : "fault");
+    put_duration(fault);
+    outline_put(fault->draft, "methods", calls,
+                import_length(methods) == 0 ? "Chaos Mesh's default (iochaos_types.go)" : NULL);
     put_path(fault);
-    import_fields(import, fault->spec, fault->draft, shares, ARRAY_COUNT(shares));
-    if (is_latency) {
-        import_fields(import, fault->spec, fault->draft, delays, ARRAY_COUNT(delays));
-    } else {
-        put_errno(fault);
+    import_copy(import, fault->draft, "percent", import_find(fault->spec, "percent"),
+                IMPORT_PERCENT);
+    if (action == 0) {
+        import_copy(import, fault->draft, "delay", import_find(fault->spec, "delay"),
+                    IMPORT_DURATION);
+        return;
     }
-    return true;
+    const int64_t number = import_number(import, error, IMPORT_COUNT);
+    outline_put(fault->draft, "errno", number == ENOSPC ? "ENOSPC" : "EIO",
+                number == ENOSPC || number == EIO ? NULL : "placeholder");
+    if (number >= 0 && number != EIO && number != ENOSPC) {
+        import_miss(import, error, "squall has only EIO (5) and ENOSPC (28), not %" PRId64, number);
+    }
 }
 
 /* ------------------------------------------------------------------------------- the others */
 
-static bool read_time(struct fault *fault)
+static void read_time(struct fault *fault)
 {
-    static const struct import_field offsets[] = {{"timeOffset", "timeOffset", IMPORT_DURATION}};
     struct import *import = fault->import;
+    const struct yaml_node *clocks = import_list(import, fault->spec, "clockIds");
+    const char *list = "";
+    for (uint32_t i = 0; i < import_length(clocks); i++) {
+        const int32_t id =
+            import_choice(import, clocks->items[i], "CLOCK_REALTIME|CLOCK_MONOTONIC");
+        list =
+            id < 0 ? list : with_word(import, list, id == 0 ? "CLOCK_REALTIME" : "CLOCK_MONOTONIC");
+    }
+    if (import_length(clocks) > 0 && *list == '\0') {
+        import_miss(import, fault->spec, "the fault is left out");
+        return;
+    }
     begin(fault, "TimeChaos", "clock");
-    put_common(fault);
-    import_fields(import, fault->spec, fault->draft, offsets, ARRAY_COUNT(offsets));
-    const struct yaml_node *clocks = import_take(import, fault->spec, "clockIds");
-    struct text ids;
-    text_init(&ids);
-    for (uint32_t i = 0; clocks != NULL && i < clocks->count; i++) {
-        const struct yaml_node *id = clocks->items[i];
-        if (id->kind == YAML_SCALAR &&
-            (strcmp(id->text, "CLOCK_REALTIME") == 0 || strcmp(id->text, "CLOCK_MONOTONIC") == 0)) {
-            text_printf(&ids, "%s%s", ids.length > 0 ? ", " : "", id->text);
-        } else {
-            import_miss(import, id, "a clock other than CLOCK_REALTIME and CLOCK_MONOTONIC");
-        }
+    put_duration(fault);
+    import_copy(import, fault->draft, "timeOffset", import_find(fault->spec, "timeOffset"),
+                IMPORT_DURATION);
+    if (*list != '\0') {
+        outline_put(fault->draft, "clockIds", import_unique(import, list), NULL);
     }
-    if (ids.length > 0) {
-        outline_put(fault->draft, "clockIds", arena_printf(import->arena, "[%s]", text_of(&ids)),
-                    NULL);
-    }
-    text_release(&ids);
-    return true;
 }
 
-/* Workers that take `load` percent of a processor each leave a process of one thread its fair
- * share. */
-static bool read_stress(struct fault *fault)
+/* Each worker takes `load` percent of a CPU. A process with one thread gets its fair share. */
+static void read_stress(struct fault *fault)
 {
     struct import *import = fault->import;
-    const struct yaml_node *stressors = import_take(import, fault->spec, "stressors");
-    const struct yaml_node *cpu = import_take(import, stressors, "cpu");
+    const struct yaml_node *cpu =
+        import_mapping(import, import_find(fault->spec, "stressors"), "cpu");
     if (cpu == NULL) {
-        return false;
+        import_miss(import, fault->spec, "of StressChaos, squall imports only stressors.cpu");
+        return;
     }
-    const struct yaml_node *workers = import_take(import, cpu, "workers");
-    const struct yaml_node *load = import_take(import, cpu, "load");
-    const char *count = workers == NULL ? "1" : import_value(import, workers, IMPORT_COUNT, NULL);
-    const char *share = load == NULL ? "100" : import_value(import, load, IMPORT_COUNT, NULL);
-    const int64_t percent = strtol(count == NULL ? "1" : count, NULL, 10) *
-                            strtol(share == NULL ? "100" : share, NULL, 10);
+    int64_t workers = import_number(import, import_find(cpu, "workers"), IMPORT_COUNT);
+    int64_t load = import_number(import, import_find(cpu, "load"), IMPORT_COUNT);
+    workers = workers < 0 ? 1 : workers;
+    load = load < 0 ? 100 : load;
+    const __int128 percent = (__int128)workers * load;
+    const int64_t slow = percent < 1 ? 101 : percent > 99000 ? 99100 : 100 + (int64_t)percent;
     begin(fault, "StressChaos", "cpu");
-    put_common(fault);
-    const int64_t slow = percent < 1 ? 101 : percent > 99000 ? 99100 : 100 + percent;
+    put_duration(fault);
     outline_put(fault->draft, "slowdown",
                 arena_printf(import->arena, "%" PRId64 ".%02" PRId64 "x", slow / 100, slow % 100),
-                arena_printf(import->arena, "one CPU, shared with %s workers at %s%%",
-                             count == NULL ? "1" : count, share == NULL ? "100" : share));
-    return true;
+                arena_printf(import->arena,
+                             "check this: 1 CPU, shared with %" PRId64 " workers at %" PRId64 "%%",
+                             workers, load));
 }
 
-static bool read_pod(struct fault *fault)
+static void read_pod(struct fault *fault)
 {
     struct import *import = fault->import;
-    const char *action = import_take_text(import, fault->spec, "action");
-    if (action == NULL) {
-        return false;
+    const int32_t action = import_choice(import, import_find(fault->spec, "action"),
+                                         "pod-failure|pod-kill|container-kill");
+    if (action < 0) {
+        import_miss(import, fault->spec, "the fault is left out");
+        return;
     }
     begin(fault, "NodeChaos", "kill");
-    const bool is_away = strcmp(action, "pod-failure") == 0;
-    if (!is_away) {
-        outline_put(fault->draft, "duration", POD_RESTART,
-                    "placeholder: time until the replacement pod runs");
+    if (action == 0) {
+        put_duration(fault);
+        return;
     }
-    put_common(fault);
-    return true;
+    outline_put(fault->draft, "duration", "5s", "placeholder: the time until the pod runs again");
+    import_ignore(import, fault->spec, "duration");
+    import_until(import, fault->time->at_ns + 5 * NS_PER_S);
 }
 
-bool chaos_fault_read(struct import *import, const char *kind, const struct yaml_node *spec,
+void chaos_fault_read(struct import *import, const char *kind, const struct yaml_node *spec,
                       const struct chaos_time *time)
 {
     static const struct {
         const char *kind;
-        bool (*read)(struct fault *fault);
+        void (*read)(struct fault *fault);
     } kinds[] = {{"NetworkChaos", read_network},
                  {"IOChaos", read_io},
                  {"TimeChaos", read_time},
@@ -382,8 +433,9 @@ bool chaos_fault_read(struct import *import, const char *kind, const struct yaml
     struct fault fault = {.import = import, .spec = spec, .time = time};
     for (uint32_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         if (text_is_same_word(kind, kinds[i].kind)) {
-            return kinds[i].read(&fault);
+            kinds[i].read(&fault);
+            return;
         }
     }
-    return false;
+    import_miss(import, spec, "squall has no fault like %s", kind);
 }

@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Converts the spec of one Chaos Mesh fault (NetworkChaos, IOChaos, ...) to a squall fault. */
+ * Converts the spec of one Chaos Mesh fault (NetworkChaos, IOChaos, ...) to squall faults. */
 #ifndef SQUALL_IMPORT_CHAOS_FAULT_H
 #define SQUALL_IMPORT_CHAOS_FAULT_H
 
 #include "sim/import/import.h"
 
+#define CHAOS_NEVER INT64_MAX
+
 struct chaos_time {
-    const char *name; /* NULL: named after its kind */
+    const char *name; /* "": named after its action */
     int64_t at_ns;
-    int64_t every_ns;    /* 0: injected once */
-    int64_t duration_ns; /* default if the spec has no duration; 0: indefinite */
+    int64_t until_ns; /* when a workflow ends it; CHAOS_NEVER: no deadline applies */
+    int64_t every_ns; /* 0: injected once */
+    const char *cron; /* the schedule as written */
+    bool is_in_workflow;
 };
 
-/* False: squall has no such fault, and nothing was read. */
-bool chaos_fault_read(struct import *import, const char *kind, const struct yaml_node *spec,
+/* Reports the spec if squall has no such fault. */
+void chaos_fault_read(struct import *import, const char *kind, const struct yaml_node *spec,
                       const struct chaos_time *time);
 
 #endif

@@ -2,105 +2,122 @@
  *
  * Imports Chaos Mesh manifests (api/v1alpha1). A fault starts when its manifest is applied, which
  * is BEGIN_NS here. A Schedule becomes 'every'. A Workflow is traversed from its entry, through its
- * serial and parallel steps, and each fault gets the start time of its step.
- *
- * Pod labels are ignored, but pod names are mapped to nodes. The pods of a StatefulSet count from
- * 0, so "etcd-0" is n1. */
+ * serial and parallel steps. A step's deadline also ends its children (deadline_reconciler.go). */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/import/chaos_fault.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define BEGIN_NS     (10 * NS_PER_S)
-#define STEPS_MAX    1000
-#define STEPS_DEEP   16
-#define STRIKES_SEEN 3 /* of a schedule, within the run */
+#define BEGIN_NS       (10 * NS_PER_S)
+#define TIME_MAX_NS    (NS_PER_S * 86400 * 365)
+#define STEPS_MAX      1000
+#define STEPS_DEEP     16
+#define INJECTIONS_MIN 3 /* of a schedule, within the run */
 
-static const char group[] = "chaos-mesh.org/";
-
-bool chaos_mesh_is(const struct yaml_node *document)
+bool chaos_mesh_fits(const struct yaml_node *document)
 {
-    const struct yaml_node *version = import_find(document, "apiVersion");
-    if (version != NULL && version->kind == YAML_SCALAR) {
-        return strncmp(version->text, group, sizeof(group) - 1) == 0;
-    }
-    const struct yaml_node *items = import_find(document, "items");
-    return items != NULL && items->count > 0 && chaos_mesh_is(items->items[0]);
+    static const char group[] = "chaos-mesh.org/";
+    return strncmp(import_peek(document, "apiVersion"), group, sizeof(group) - 1) == 0;
 }
 
 /* ------------------------------------------------------------------------------- schedules */
 
-/* "@every 2m", "@hourly", or the five fields of cron as far as they mean one interval; 0: they do
- * not. */
-static int64_t interval_of(const char *text)
+/* The interval in seconds of "SECOND MINUTE HOUR * * *", or 0 if it varies. Single values come
+ * first, then at most one step such as "* /5" without the space, then only "*". */
+static int64_t cron_interval(char *const *fields)
+{
+    static const int64_t units[] = {1, 60, 3600, 86400};
+    int64_t interval = 0;
+    for (uint32_t i = 0; i < 6; i++) {
+        const char *field = fields[i];
+        const size_t digits = strspn(field, "0123456789");
+        const char *slash = field + (*field == '*' ? 1 : digits);
+        const bool is_any = strcmp(field, "*") == 0 || strcmp(field, "?") == 0;
+        if (interval > 0 || i >= 3) {
+            interval = interval > 0 ? interval : units[3];
+            if (!is_any && strcmp(field, "*/1") != 0) {
+                return 0;
+            }
+        } else if (is_any || *slash == '/') {
+            char *end = NULL;
+            const int64_t step = is_any ? 1 : strtol(slash + 1, &end, 10);
+            if (step <= 0 || units[i + 1] / units[i] % step != 0 || (end != NULL && *end != '\0') ||
+                strtol(field, NULL, 10) >= step) {
+                return 0;
+            }
+            interval = step * units[i];
+        } else if (field[digits] != '\0') {
+            return 0;
+        }
+    }
+    return interval;
+}
+
+/* With six fields the first is the second (StandardCronParser in schedule_types.go). 0: the
+ * schedule has no fixed interval. */
+static int64_t interval_of(struct import *import, const char *text)
 {
     static const struct {
         const char *word;
         int64_t s;
     } words[] = {{"@hourly", 3600}, {"@daily", 86400}, {"@midnight", 86400}, {"@weekly", 604800}};
     int64_t ns = 0;
+    if (strncmp(text, "CRON_TZ=", 8) == 0 || strncmp(text, "TZ=", 3) == 0) {
+        text += strcspn(text, " ");
+        text += strspn(text, " ");
+    }
     if (strncmp(text, "@every ", 7) == 0) {
-        return units_duration(text + 7, &ns, NULL) ? ns : 0;
+        return units_duration(text + 7, &ns, NULL) && ns > 0 && ns < TIME_MAX_NS ? ns : 0;
     }
     for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
         if (strcmp(text, words[i].word) == 0) {
             return words[i].s * NS_PER_S;
         }
     }
-    char fields[5][12];
-    if (sscanf(text, "%11s %11s %11s %11s %11s", fields[0], fields[1], fields[2], fields[3],
-               fields[4]) != 5 ||
-        strcmp(fields[2], "*") != 0 || strcmp(fields[3], "*") != 0 || strcmp(fields[4], "*") != 0) {
-        return 0;
+    char *fields[8] = {arena_strdup(import->arena, "0")};
+    char *rest = arena_strdup(import->arena, text);
+    uint32_t count = 0;
+    while (rest != NULL && count + 1 < ARRAY_COUNT(fields)) {
+        fields[count + 1] = strsep(&rest, " \t");
+        count += *fields[count + 1] != '\0' ? 1 : 0;
     }
-    const bool is_minute = strcmp(fields[1], "*") == 0;
-    const char *field = fields[is_minute ? 0 : 1];
-    const int64_t unit_s = is_minute ? 60 : 3600;
-    const int64_t most = is_minute ? 60 : 24;
-    if (!is_minute && fields[0][strspn(fields[0], "0123456789")] != '\0') {
-        return 0;
+    return count == 5 || count == 6 ? cron_interval(fields + count - 5) * NS_PER_S : 0;
+}
+
+static void read_cron(struct import *import, const struct yaml_node *node, struct chaos_time *time)
+{
+    time->cron = import_value(import, node, IMPORT_TEXT);
+    time->every_ns = time->cron == NULL ? 0 : interval_of(import, time->cron);
+    if (time->cron != NULL && time->every_ns == 0) {
+        import_miss(import, node, "'%s' has no fixed interval, so the fault is injected once",
+                    time->cron);
     }
-    if (strcmp(field, "*") == 0) {
-        return unit_s * NS_PER_S;
+    if (time->until_ns == CHAOS_NEVER) {
+        import_until(import, time->at_ns + INJECTIONS_MIN * time->every_ns);
     }
-    if (strncmp(field, "*/", 2) == 0) {
-        const int64_t step = strtol(field + 2, NULL, 10);
-        return step > 0 && most % step == 0 ? step * unit_s * NS_PER_S : 0;
-    }
-    return field[strspn(field, "0123456789")] == '\0' ? most * unit_s * NS_PER_S : 0;
 }
 
 /* The spec of a Schedule, or of a step that is one. */
 static void read_schedule(struct import *import, const struct yaml_node *spec,
                           struct chaos_time time)
 {
-    import_skip(import, spec, "historyLimit|startingDeadlineSeconds");
-    const struct yaml_node *policy = import_take(import, spec, "concurrencyPolicy");
-    if (policy != NULL && policy->kind == YAML_SCALAR && strcmp(policy->text, "Allow") == 0) {
+    const struct yaml_node *policy = import_find(spec, "concurrencyPolicy");
+    const char *type = import_value(import, import_find(spec, "type"), IMPORT_TEXT);
+    import_ignore(import, spec, "historyLimit|startingDeadlineSeconds");
+    if (import_choice(import, policy, "Forbid|Allow") == 1) {
         import_miss(import, policy,
-                    "concurrencyPolicy Allow: a fault does not start again until it has ended");
+                    "Allow: in squall, a fault starts again only after it has ended");
     }
-    const struct yaml_node *when = import_take(import, spec, "schedule");
-    const struct yaml_node *type = import_take(import, spec, "type");
-    if (when != NULL && when->kind == YAML_SCALAR) {
-        time.every_ns = interval_of(when->text);
-        if (time.every_ns == 0) {
-            import_miss(import, when, "schedule '%s': the fault is injected once", when->text);
-        }
+    read_cron(import, import_find(spec, "schedule"), &time);
+    if (type != NULL && import_find(spec, type) != NULL) {
+        chaos_fault_read(import, type, import_find(spec, type), &time);
+    } else {
+        import_miss(import, spec, "the schedule has no spec for its type");
     }
-    if (type == NULL || type->kind != YAML_SCALAR) {
-        return;
-    }
-    const struct yaml_node *embedded = import_take(import, spec, type->text);
-    if (embedded == NULL || !chaos_fault_read(import, type->text, embedded, &time)) {
-        import_miss(import, type, "a schedule of %s", type->text);
-    }
-    import_until(import, time.at_ns + STRIKES_SEEN * time.every_ns);
 }
 
 /* ------------------------------------------------------------------------------- workflows */
@@ -109,105 +126,136 @@ struct workflow {
     struct import *import;
     const struct yaml_node *templates;
     uint32_t steps;
+    uint32_t depth;
 };
 
 static const struct yaml_node *template_named(const struct workflow *workflow, const char *name)
 {
-    for (uint32_t i = 0; workflow->templates != NULL && i < workflow->templates->count; i++) {
+    for (uint32_t i = 0; name != NULL && i < import_length(workflow->templates); i++) {
         const struct yaml_node *template = workflow->templates->items[i];
-        const struct yaml_node *own = import_find(template, "name");
-        if (own != NULL && own->kind == YAML_SCALAR && strcmp(own->text, name) == 0) {
+        if (*name != '\0' && strcmp(import_peek(template, "name"), name) == 0) {
+            (void)import_value(workflow->import, import_find(template, "name"), IMPORT_TEXT);
             return template;
         }
     }
     return NULL;
 }
 
-static int64_t read_step(struct workflow *workflow, const struct yaml_node *name, int64_t at_ns,
-                         uint32_t depth);
+static int64_t read_step(struct workflow *workflow, const struct yaml_node *name,
+                         struct chaos_time time);
 
-/* The end of the children: each after the other, or all together. */
+/* Returns the end of the last child. */
 static int64_t read_children(struct workflow *workflow, const struct yaml_node *template,
-                             int64_t at_ns, uint32_t depth)
+                             struct chaos_time time, bool is_serial)
 {
-    const struct yaml_node *children = import_take(workflow->import, template, "children");
-    const char *type = import_take_text(workflow->import, template, "templateType");
-    const bool is_serial = type != NULL && strcmp(type, "Serial") == 0;
-    int64_t end_ns = at_ns;
-    for (uint32_t i = 0; children != NULL && i < children->count; i++) {
-        const int64_t child_ns =
-            read_step(workflow, children->items[i], is_serial ? end_ns : at_ns, depth + 1);
+    const struct yaml_node *children = import_list(workflow->import, template, "children");
+    int64_t end_ns = time.at_ns;
+    workflow->depth++;
+    for (uint32_t i = 0; i < import_length(children); i++) {
+        time.at_ns = is_serial ? end_ns : time.at_ns;
+        const int64_t child_ns = read_step(workflow, children->items[i], time);
         end_ns = child_ns > end_ns ? child_ns : end_ns;
     }
+    workflow->depth--;
     return end_ns;
 }
 
-/* When the step is over. */
-static int64_t read_step(struct workflow *workflow, const struct yaml_node *name, int64_t at_ns,
-                         uint32_t depth)
+/* Returns the end of the step, or CHAOS_NEVER. A fault or a pause lasts until a deadline. */
+static int64_t read_template(struct workflow *workflow, const struct yaml_node *template,
+                             struct chaos_time time)
 {
     struct import *import = workflow->import;
-    const struct yaml_node *template =
-        name->kind == YAML_SCALAR ? template_named(workflow, name->text) : NULL;
-    if (template == NULL || depth > STEPS_DEEP || ++workflow->steps > STEPS_MAX) {
-        import_miss(import, name, "%s", template == NULL ? "no such template" : "too many steps");
-        return at_ns;
+    const char *type = import_value(import, import_find(template, "templateType"), IMPORT_TEXT);
+    type = type == NULL ? "" : type;
+    const struct yaml_node *spec = import_find(template, type);
+    if (strcmp(type, "Serial") == 0 || strcmp(type, "Parallel") == 0) {
+        return read_children(workflow, template, time, *type == 'S');
     }
-    const struct yaml_node *type = import_take(import, template, "templateType");
-    import_skip(import, template, "name");
-    const int64_t deadline_ns = import_duration(import, template, "deadline", 0);
-    const char *word = type == NULL || type->kind != YAML_SCALAR ? "" : type->text;
-    if (strcmp(word, "Serial") == 0 || strcmp(word, "Parallel") == 0) {
-        const int64_t end_ns = read_children(workflow, template, at_ns, depth);
-        return deadline_ns > 0 && end_ns > at_ns + deadline_ns ? at_ns + deadline_ns : end_ns;
-    }
-    struct chaos_time time = {.at_ns = at_ns, .duration_ns = deadline_ns};
-    const struct yaml_node *spec = import_take(import, template, word);
-    if (strcmp(word, "Schedule") == 0 && spec != NULL) {
+    if (strcmp(type, "Schedule") == 0 && spec != NULL) {
         read_schedule(import, spec, time);
-    } else if (strcmp(word, "Suspend") != 0 &&
-               (spec == NULL || !chaos_fault_read(import, word, spec, &time))) {
-        import_skip(import, template, word);
-        import_miss(import, type == NULL ? template : type, "a step '%s'", word);
+    } else if (strstr(type, "Chaos") != NULL && spec != NULL) {
+        chaos_fault_read(import, type, spec, &time);
+    } else if (strcmp(type, "Suspend") != 0) {
+        import_miss(import, template,
+                    "squall does not run a step '%s', and assumes that it takes "
+                    "no time",
+                    type);
+        return time.at_ns;
     }
-    import_until(import, at_ns + deadline_ns);
-    return at_ns + deadline_ns;
+    return time.until_ns;
+}
+
+static int64_t read_step(struct workflow *workflow, const struct yaml_node *name,
+                         struct chaos_time time)
+{
+    struct import *import = workflow->import;
+    const char *text = import_value(import, name, IMPORT_TEXT);
+    if (time.at_ns >= time.until_ns || time.at_ns > TIME_MAX_NS) {
+        import_miss(import, name, "the step '%s' never starts, because %s",
+                    text == NULL ? "" : text,
+                    time.until_ns == CHAOS_NEVER ? "an earlier step has no deadline"
+                                                 : "a deadline has passed");
+        return time.at_ns;
+    }
+    const struct yaml_node *template = template_named(workflow, text);
+    if (template == NULL || workflow->depth > STEPS_DEEP || ++workflow->steps > STEPS_MAX) {
+        import_miss(import, name, "%s",
+                    template == NULL ? "no template has this name" : "there are too many steps");
+        return time.at_ns;
+    }
+    const int64_t own_ns =
+        import_number(import, import_find(template, "deadline"), IMPORT_DURATION);
+    if (own_ns >= 0 && time.at_ns + own_ns < time.until_ns) {
+        time.until_ns = time.at_ns + own_ns;
+    }
+    time.name = text;
+    const int64_t end_ns = read_template(workflow, template, time);
+    import_note(import, "The step '%s' (deadline: %s) runs from %s until %s.", text,
+                own_ns < 0 ? "none" : import_format_ns(import, own_ns),
+                import_format_ns(import, time.at_ns),
+                end_ns == CHAOS_NEVER ? "the end of the run" : import_format_ns(import, end_ns));
+    import_until(import, end_ns == CHAOS_NEVER ? time.at_ns : end_ns);
+    return end_ns;
 }
 
 /* ------------------------------------------------------------------------------- manifests */
 
-void chaos_mesh_read(struct import *import, const struct yaml_node *document)
+static void read_manifest(struct import *import, const struct yaml_node *document)
 {
-    const struct yaml_node *items = import_take(import, document, "items");
-    for (uint32_t i = 0; items != NULL && items->kind == YAML_SEQUENCE && i < items->count; i++) {
-        if (import_find(items->items[i], "items") == NULL) {
-            chaos_mesh_read(import, items->items[i]);
-        }
-    }
-    const struct yaml_node *kind = import_take(import, document, "kind");
-    const struct yaml_node *spec = import_take(import, document, "spec");
-    if (items != NULL || kind == NULL || kind->kind != YAML_SCALAR) {
+    const struct yaml_node *spec = import_find(document, "spec");
+    const struct yaml_node *metadata = import_find(document, "metadata");
+    if (spec == NULL || !chaos_mesh_fits(document)) {
+        import_miss(import, document, "a manifest of the kind '%s'", import_peek(document, "kind"));
         return;
     }
-    if (spec == NULL || !chaos_mesh_is(document)) {
-        import_miss(import, kind, "%s", kind->text);
-        return;
-    }
-    const struct chaos_time time = {
-        .at_ns = BEGIN_NS,
-        .name = import_take_text(import, import_take(import, document, "metadata"), "name")};
-    if (strcmp(kind->text, "Schedule") == 0) {
+    const char *kind = import_value(import, import_find(document, "kind"), IMPORT_TEXT);
+    struct chaos_time time = {
+        .name = import_peek(metadata, "name"), .at_ns = BEGIN_NS, .until_ns = CHAOS_NEVER};
+    kind = kind == NULL ? "a manifest without a kind" : kind;
+    if (strcmp(kind, "Schedule") == 0) {
         read_schedule(import, spec, time);
-    } else if (strcmp(kind->text, "Workflow") == 0) {
-        struct workflow workflow = {.import = import,
-                                    .templates = import_take(import, spec, "templates")};
-        const struct yaml_node *entry = import_take(import, spec, "entry");
-        if (entry != NULL) {
-            (void)read_step(&workflow, entry, BEGIN_NS, 0);
+    } else if (strcmp(kind, "Workflow") == 0) {
+        struct workflow workflow = {import, import_list(import, spec, "templates"), 0, 0};
+        time.is_in_workflow = true;
+        (void)read_step(&workflow, import_find(spec, "entry"), time);
+        for (uint32_t i = 0; i < import_length(workflow.templates); i++) {
+            const struct yaml_node *template = workflow.templates->items[i];
+            if (!account_is_used(&import->account, import_find(template, "name"))) {
+                import_miss(import, template, "the template '%s' never runs",
+                            import_peek(template, "name"));
+            }
         }
-    } else if (!chaos_fault_read(import, kind->text, spec, &time)) {
-        import_miss(import, kind, "%s", kind->text);
-        return;
+    } else { /* Chaos Mesh 1 had the schedule in the spec */
+        read_cron(import, import_find(import_find(spec, "scheduler"), "cron"), &time);
+        chaos_fault_read(import, kind, spec, &time);
     }
-    import_watch(import, spec);
+    import_ignore(import, document, "apiVersion|status");
+    import_ignore(import, metadata, "name|namespace|labels|generateName");
+}
+
+void chaos_mesh_read(struct import *import, const struct yaml_node *documents)
+{
+    for (uint32_t i = 0; i < documents->count; i++) {
+        read_manifest(import, documents->items[i]);
+    }
 }

@@ -1,34 +1,42 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Imports a gRPC service config (grpc/service_config/service_config.proto, as JSON). A method's
- * policy overrides the preset of its kind, which supplies the unset fields. The policy that names
- * no method applies to all clients. Each other policy applies to one load. */
+ * Imports a gRPC service config (service_config.proto as JSON, and proposal A6 for retries). Each
+ * entry of methodConfig becomes the client of one load, because gRPC applies one entry to a call
+ * and never merges them. A single entry applies to all loads. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
 #include "sim/input/language.h"
 
-#include <stdlib.h>
+#include <inttypes.h>
 #include <string.h>
 
 #define ATTEMPTS_MAX 5
 
-static const char known_codes[] = "|" GRPC_STATUSES "|";
-
-bool grpc_is(const struct yaml_node *document)
+/* The config itself, or that of the first choice in a DNS record. */
+static const struct yaml_node *config_of(const struct yaml_node *document)
 {
-    return import_find(document, "methodConfig") != NULL ||
-           import_find(document, "retryThrottling") != NULL ||
-           import_find(document, "loadBalancingConfig") != NULL ||
-           import_find(document, "loadBalancingPolicy") != NULL ||
-           import_find(document, "serviceConfig") != NULL ||
-           (document->kind == YAML_SEQUENCE && document->count > 0 &&
-            import_find(document->items[0], "serviceConfig") != NULL);
+    const bool is_list = document->kind == YAML_SEQUENCE && document->count > 0;
+    const struct yaml_node *choice = is_list ? document->items[0] : document;
+    const struct yaml_node *inner = import_find(choice, "serviceConfig");
+    return inner == NULL ? choice : inner;
 }
 
-/* "[UNAVAILABLE, INTERNAL]": squall knows the names. Codes may be numbers, too. */
-static void put_codes(struct import *import, const struct yaml_node *codes, struct outline *to,
-                      const char *key)
+bool grpc_fits(const struct yaml_node *document)
+{
+    const struct yaml_node *config = config_of(document);
+    const struct yaml_node *methods = import_find(config, "methodConfig");
+    const struct yaml_node *policies = import_find(config, "loadBalancingConfig");
+    return (methods != NULL && methods->kind == YAML_SEQUENCE) ||
+           (policies != NULL && policies->kind == YAML_SEQUENCE) ||
+           import_find(import_find(config, "retryThrottling"), "maxTokens") != NULL ||
+           *import_peek(config, "loadBalancingPolicy") != '\0';
+}
+
+/* ------------------------------------------------------------------------------------ policies */
+
+/* The name of a status, which may be written as its number. NULL: squall has no such error. */
+static const char *code_of(struct import *import, const struct yaml_node *node)
 {
     static const char *const names[] = {"OK",
                                         "CANCELLED",
@@ -47,28 +55,85 @@ static void put_codes(struct import *import, const struct yaml_node *codes, stru
                                         "UNAVAILABLE",
                                         "DATA_LOSS",
                                         "UNAUTHENTICATED"};
-    struct text list;
-    text_init(&list);
-    for (uint32_t i = 0; codes != NULL && i < codes->count; i++) {
-        const struct yaml_node *item = codes->items[i];
-        const char *name = NULL;
-        for (uint32_t code = 0; item->kind == YAML_SCALAR && code < ARRAY_COUNT(names); code++) {
-            const bool is_it = strcasecmp(item->text, names[code]) == 0 ||
-                               strcmp(item->text, arena_printf(import->arena, "%u", code)) == 0;
-            name = is_it ? names[code] : name;
-        }
-        if (name == NULL ||
-            strstr(known_codes, arena_printf(import->arena, "|%s|", name)) == NULL) {
-            import_miss(import, item, "the status %s",
-                        item->kind == YAML_SCALAR ? item->text : "here");
-        } else {
-            text_printf(&list, "%s%s", list.length > 0 ? ", " : "", name);
+    const char *text = import_value(import, node, IMPORT_TEXT);
+    for (uint32_t i = 0; text != NULL && i < ARRAY_COUNT(names); i++) {
+        if (strcasecmp(text, names[i]) == 0 ||
+            strcmp(text, arena_printf(import->arena, "%" PRIu32, i)) == 0) {
+            text = names[i];
+            if (strstr("|" GRPC_STATUSES "|", arena_printf(import->arena, "|%s|", text)) != NULL) {
+                return text;
+            }
         }
     }
-    if (list.length > 0) {
-        outline_put(to, key, arena_printf(import->arena, "[%s]", text_of(&list)), NULL);
+    if (text != NULL) {
+        import_miss(import, node, "no simulated server returns the status %s", text);
     }
-    text_release(&list);
+    return NULL;
+}
+
+/* "[UNAVAILABLE, INTERNAL]", which may be empty. A channel without a connection also fails with
+ * UNAVAILABLE (doc/connectivity-semantics-and-api.md). */
+static const char *codes_of(struct import *import, const struct yaml_node *codes)
+{
+    const char *list = "";
+    for (uint32_t i = 0; i < import_length(codes); i++) {
+        const char *code = code_of(import, codes->items[i]);
+        if (code != NULL) {
+            list = arena_printf(import->arena, "%s%s%s%s", list, *list == '\0' ? "" : ", ", code,
+                                strcmp(code, "UNAVAILABLE") == 0 ? ", connection-refused" : "");
+        }
+    }
+    return import_unique(import, list);
+}
+
+static void put_attempts(struct import *import, const struct yaml_node *policy, struct outline *to)
+{
+    const struct yaml_node *node = import_find(policy, "maxAttempts");
+    const int64_t attempts = import_number(import, node, IMPORT_COUNT);
+    outline_put(to, "maxAttempts", "5",
+                "placeholder: gRPC requires maxAttempts, and allows at most 5 (proposal A6)");
+    if (attempts > ATTEMPTS_MAX) {
+        import_put(import, to, "maxAttempts", "5", node)->remark =
+            arena_printf(import->arena, "gRPC treats %" PRId64 " as 5 (proposal A6)", attempts);
+    } else if (attempts >= 0) {
+        import_copy(import, to, "maxAttempts", node, IMPORT_COUNT);
+    }
+}
+
+static void put_retries(struct import *import, const struct yaml_node *policy,
+                        struct outline *retry)
+{
+    static const struct import_field fields[] = {
+        {"initialBackoff", "initialBackoff", IMPORT_DURATION},
+        {"maxBackoff", "maxBackoff", IMPORT_DURATION},
+        {"backoffMultiplier", "backoffMultiplier", IMPORT_DECIMAL}};
+    static const char *const examples[] = {"100ms", "1s", "2"};
+    const struct yaml_node *codes = import_list(import, policy, "retryableStatusCodes");
+    const char *errors = codes_of(import, codes);
+    if (strcmp(errors, "[]") == 0) {
+        import_put(import, retry, "maxAttempts", "1", codes != NULL ? codes : policy)->remark =
+            "no status that squall simulates is retryable";
+        import_miss(import, policy, "no status that squall simulates is retryable");
+        return;
+    }
+    put_attempts(import, policy, retry);
+    for (uint32_t i = 0; i < ARRAY_COUNT(fields); i++) {
+        outline_put(retry, fields[i].to, examples[i], "placeholder: gRPC requires this value");
+    }
+    import_fields(import, policy, retry, fields, ARRAY_COUNT(fields));
+    import_put(import, retry, "retryOn", errors, codes);
+}
+
+static void put_hedging(struct import *import, const struct yaml_node *policy, struct outline *to)
+{
+    const struct yaml_node *codes = import_list(import, policy, "nonFatalStatusCodes");
+    put_attempts(import, policy, to);
+    outline_put(to, "hedgingDelay", "0s", "gRPC's default: all attempts start together (A6)");
+    import_copy(import, to, "hedgingDelay", import_find(policy, "hedgingDelay"), IMPORT_DURATION);
+    outline_put(to, "nonFatal", "[]", "gRPC's default: every error ends the call (proposal A6)");
+    if (codes != NULL) {
+        import_put(import, to, "nonFatal", codes_of(import, codes), codes);
+    }
 }
 
 static void put_throttling(struct import *import, const struct yaml_node *throttling,
@@ -81,100 +146,106 @@ static void put_throttling(struct import *import, const struct yaml_node *thrott
     import_fields(import, throttling, budget, fields, ARRAY_COUNT(fields));
 }
 
-/* The name of a method's load; NULL: the policy is that of all. */
-static const char *name_of(struct import *import, const struct yaml_node *method)
+/* ------------------------------------------------------------------------------------- methods */
+
+static void put_defaults(struct outline *client)
 {
-    const struct yaml_node *names = import_take(import, method, "name");
-    const struct yaml_node *first =
-        names != NULL && names->kind == YAML_SEQUENCE && names->count > 0 ? names->items[0] : NULL;
-    for (uint32_t i = 1; names != NULL && i < names->count; i++) {
-        import_skip(import, names->items[i], "service|method");
-    }
-    const char *service = import_take_text(import, first, "service");
-    const char *call = import_take_text(import, first, "method");
-    if (service == NULL || *service == '\0') {
-        return NULL;
-    }
+    outline_put(client, "timeout", "none", "gRPC has no timeout per attempt (proposal A6)");
+    outline_put(client, "deadline", "none",
+                "gRPC's default, unless the application sets one (service_config.proto)");
+    outline_put(outline_at(client, "retry"), "preset", "grpc", NULL);
+    outline_put(outline_at(client, "retry"), "maxAttempts", "1",
+                "gRPC does not retry without a retryPolicy (proposal A6)");
+}
+
+/* The load is named after the entry's first method. */
+static const char *name_of(struct import *import, const struct yaml_node *names)
+{
+    const char *service = import_peek(names->items[0], "service");
     const char *dot = strrchr(service, '.');
-    return import_name(import,
-                       arena_printf(import->arena, "%s-%s", dot == NULL ? service : dot + 1,
-                                    call == NULL ? "" : call),
-                       "method");
+    return *service == '\0' ? "other-methods"
+                            : arena_printf(import->arena, "%s-%s", dot == NULL ? service : dot + 1,
+                                           import_peek(names->items[0], "method"));
 }
 
 static void read_method(struct import *import, const struct yaml_node *method, bool is_only,
                         const struct yaml_node *throttling)
 {
-    static const struct import_field retries[] = {
-        {"maxAttempts", "maxAttempts", IMPORT_COUNT},
-        {"initialBackoff", "initialBackoff", IMPORT_DURATION},
-        {"maxBackoff", "maxBackoff", IMPORT_DURATION},
-        {"backoffMultiplier", "backoffMultiplier", IMPORT_DECIMAL}};
-    static const struct import_field hedges[] = {{"maxAttempts", "maxAttempts", IMPORT_COUNT},
-                                                 {"hedgingDelay", "hedgingDelay", IMPORT_DURATION}};
-    static const struct import_field deadlines[] = {{"timeout", "deadline", IMPORT_DURATION}};
-    const char *name = name_of(import, method);
-    struct outline *client = import_client(import, is_only ? NULL : name);
-    import_fields(import, method, client, deadlines, ARRAY_COUNT(deadlines));
-    const struct yaml_node *retry = import_take(import, method, "retryPolicy");
-    const struct yaml_node *hedging = import_take(import, method, "hedgingPolicy");
-    const char *waits = import_take_text(import, method, "waitForReady");
-    if (retry != NULL || hedging != NULL) {
-        struct outline *policy = outline_at(client, "retry");
-        outline_put(policy, "preset", retry != NULL ? "grpc" : "grpc-hedging", NULL);
-        import_fields(import, retry, policy, retries, ARRAY_COUNT(retries));
-        put_codes(import, import_take(import, retry, "retryableStatusCodes"), policy, "retryOn");
-        put_throttling(import, throttling, policy);
+    const struct yaml_node *names = import_find(method, "name");
+    const struct yaml_node *retries = import_mapping(import, method, "retryPolicy");
+    const struct yaml_node *hedging = import_mapping(import, method, "hedgingPolicy");
+    const struct yaml_node *waits = import_find(method, "waitForReady");
+    if (import_length(names) == 0) {
+        import_miss(import, method, "gRPC skips an entry whose list 'name' is empty");
+        return;
     }
-    if (hedging != NULL) {
-        struct outline *policy = outline_at(client, "hedging");
-        import_fields(import, hedging, policy, hedges, ARRAY_COUNT(hedges));
-        const struct outline *attempts = outline_find(policy, "maxAttempts");
-        if (attempts != NULL && strtoul(attempts->value, NULL, 10) > ATTEMPTS_MAX) {
-            outline_put(policy, "maxAttempts", "5", "gRPC's upper limit");
-        }
-        put_codes(import, import_take(import, hedging, "nonFatalStatusCodes"), policy, "nonFatal");
+    import_ignore(import, method, "name");
+    struct outline *client = import_client(import, is_only ? NULL : name_of(import, names));
+    put_defaults(client);
+    import_copy(import, client, "deadline", import_find(method, "timeout"), IMPORT_DURATION);
+    struct outline *retry = outline_at(client, "retry");
+    if (retries != NULL) {
+        put_retries(import, retries, retry);
+        import_miss(import, hedging, "gRPC allows a retryPolicy or a hedgingPolicy, not both");
+    } else if (hedging != NULL) {
+        outline_put(retry, "preset", "grpc-hedging", NULL);
+        put_hedging(import, hedging, outline_at(client, "hedging"));
     }
-    if (waits != NULL && strcmp(waits, "true") == 0) {
+    if (retries != NULL || hedging != NULL) {
+        put_throttling(import, throttling, retry);
+    }
+    if (import_number(import, waits, IMPORT_FLAG) == 1) {
         outline_put(outline_at(client, "connection"), "enabled", "true", NULL);
-        outline_put(outline_at(client, "connection"), "waitForReady", "true", NULL);
+        import_put(import, outline_at(client, "connection"), "waitForReady", "true", waits);
     }
 }
 
+/* gRPC uses the first policy of loadBalancingConfig that it knows, or else loadBalancingPolicy. */
 static void read_balancing(struct import *import, const struct yaml_node *config)
 {
-    static const struct {
-        const char *theirs;
-        const char *ours;
-    } routes[] = {{"round_robin", "round-robin"},
-                  {"pick_first", "pick-first"},
-                  {"least_request_experimental", "least-requests"},
-                  {"least_request", "least-requests"}};
-    const char *word = import_take_text(import, config, "loadBalancingPolicy");
-    const struct yaml_node *policies = import_take(import, config, "loadBalancingConfig");
-    for (uint32_t i = 0; i < ARRAY_COUNT(routes); i++) {
-        bool is_it = word != NULL && strcasecmp(word, routes[i].theirs) == 0;
-        for (uint32_t j = 0; policies != NULL && j < policies->count && !is_it; j++) {
-            is_it = import_take(import, policies->items[j], routes[i].theirs) != NULL;
+    static const char *const theirs[] = {"round_robin", "pick_first", "least_request_experimental",
+                                         "least_request"};
+    static const char *const ours[] = {"round-robin", "pick-first", "least-requests",
+                                       "least-requests"};
+    struct outline *client = import_client(import, NULL);
+    const struct yaml_node *policies = import_list(import, config, "loadBalancingConfig");
+    const struct yaml_node *word = import_find(config, "loadBalancingPolicy");
+    outline_put(client, "route", "pick-first", "gRPC's default (doc/load-balancing.md)");
+    for (uint32_t i = 0; i < import_length(policies); i++) {
+        for (uint32_t j = 0; j < ARRAY_COUNT(theirs); j++) {
+            const struct yaml_node *own = import_mapping(import, policies->items[i], theirs[j]);
+            if (own != NULL) {
+                import_put(import, client, "route", ours[j], own);
+                import_copy(import, client, "choiceCount", import_find(own, "choiceCount"),
+                            IMPORT_COUNT);
+                return;
+            }
         }
-        if (is_it) {
-            outline_put(import_client(import, NULL), "route", routes[i].ours, NULL);
-            return;
-        }
+        const struct yaml_node *other = policies->items[i];
+        import_miss(import, other->count == 1 ? other->items[0] : other,
+                    "squall has no such load-balancing policy");
+    }
+    const int32_t choice = import_choice(import, word, "round_robin|pick_first");
+    if (choice >= 0) {
+        import_put(import, client, "route", ours[choice], word);
     }
 }
 
-void grpc_read(struct import *import, const struct yaml_node *document)
+void grpc_read(struct import *import, const struct yaml_node *documents)
 {
-    const bool is_list = document->kind == YAML_SEQUENCE && document->count > 0;
-    const struct yaml_node *choice = is_list ? document->items[0] : document;
-    const struct yaml_node *inner = import_take(import, choice, "serviceConfig");
-    const struct yaml_node *config = inner == NULL ? choice : inner;
-    import_watch(import, config);
-    const struct yaml_node *throttling = import_take(import, config, "retryThrottling");
-    const struct yaml_node *methods = import_take(import, config, "methodConfig");
-    for (uint32_t i = 0; methods != NULL && i < methods->count; i++) {
+    const struct yaml_node *document = documents->items[0];
+    const struct yaml_node *config = config_of(document);
+    const struct yaml_node *throttling = import_mapping(import, config, "retryThrottling");
+    const struct yaml_node *methods = import_list(import, config, "methodConfig");
+    read_balancing(import, config);
+    for (uint32_t i = 0; i < import_length(methods); i++) {
         read_method(import, methods->items[i], methods->count == 1, throttling);
     }
-    read_balancing(import, config);
+    struct outline *all = import_client(import, NULL);
+    if (outline_is_empty(outline_at(import->draft, "load")) && !outline_find(all, "deadline")) {
+        put_defaults(all);
+    }
+    if (document->kind == YAML_SEQUENCE && document->count > 0) {
+        import_ignore(import, document->items[0], "clientLanguage|clientHostname|percentage");
+    }
 }

@@ -3,79 +3,78 @@
  * Converts other tools' files to scenarios. Each format is a table row in import.c and a file of
  * its own, which reads the source tree and writes a draft scenario.
  *
- * Nothing is dropped silently. Reading a key marks it, and each key still unmarked at the end is
- * listed, with its line, in a comment in the scenario. */
+ * Two mechanisms hold for every format. The account (account.h) lists each value that no reader has
+ * used. The draft is compiled before it is printed (draft.h), and values that the scenario format
+ * rejects move to that list. */
 #ifndef SQUALL_IMPORT_IMPORT_H
 #define SQUALL_IMPORT_IMPORT_H
 
-#include "sim/base/map.h"
-#include "sim/base/vec.h"
+#include "sim/import/account.h"
 #include "sim/import/outline.h"
 #include "sim/input/diag.h"
-#include "sim/input/yaml.h"
+#include "sim/input/sheet.h"
+#include "sim/spec/run.h"
 
 struct import {
     struct arena *arena;
     struct diag *diag;
     const char *path;
-    const char *text;      /* contents of the file, UTF-8 */
+    const char *text;      /* contents of the file, UTF-8 with '\n' at the ends of lines */
     struct outline *draft; /* the scenario */
-    struct map taken;      /* nodes of the source that were read */
-    struct vec watched;    /* const struct yaml_node *: subtrees that must be read completely */
-    struct text missed;    /* report lines about settings that were not imported */
-    uint32_t missed_count;
-    struct map names;  /* hashes of the names already in use */
-    int64_t end_ns;    /* minimum duration of the run */
-    uint32_t nodes;    /* node count that the scenario needs; 0: any */
-    bool has_policies; /* only client policies were imported, so a simple server suffices */
-    bool is_judged;    /* the import supplies its own pass criteria */
+    struct account account;
+    struct text notes;  /* comment lines for the top of the scenario */
+    struct map names;   /* hashes of the names already in use */
+    int64_t end_ns;     /* minimum duration of the run */
+    int64_t slowest_ns; /* the highest imported latency */
+    uint32_t nodes;     /* node count that the scenario needs; 0: any */
+    bool is_stateless;  /* the input says nothing about storage, so a simple server suffices */
 };
 
 struct import_kind {
     const char *name;
     const char *summary;
-    /* Is the document in this format? NULL if the format is not YAML. */
-    bool (*is_mine)(const struct yaml_node *document);
-    void (*read)(struct import *import, const struct yaml_node *document);
-    /* The same two functions for formats that are not YAML. */
-    bool (*is_text)(const char *text);
-    void (*read_text)(struct import *import);
+    const char *wanted; /* completes "squall imports ..." for a file without such settings */
+    /* For trees: does a document have this structure? `read` gets the sequence of documents. */
+    bool (*fits)(const struct yaml_node *document);
+    void (*read)(struct import *import, const struct yaml_node *documents);
+    /* The same for tables. */
+    bool (*fits_table)(const char *text);
+    void (*read_table)(struct import *import);
 };
 
 extern const struct import_kind import_kinds[]; /* ends with a NULL name */
 
-/* Reads the file and writes the scenario. A NULL `kind` detects the format from the content. With
- * `is_part`, writes only the parts that come from the file. False: `diag` has the reason. */
-bool import_file(const char *kind, const char *path, bool is_part, struct text *out,
-                 uint32_t *missed, struct diag *diag);
+struct import_options {
+    const char *kind; /* NULL: detected from the content */
+    const char *path;
+    const char *text;              /* NULL: read from `path` */
+    const struct catalog *catalog; /* NULL: the scenario is not validated */
+    bool is_part;                  /* write only the keys that come from the file */
+};
 
-/* ------------------------------------------------------------------------ for the format
- * readers */
+/* Writes the scenario, and counts the settings that were not imported. False: `diag` has the
+ * reason. */
+bool import_file(const struct import_options *options, struct text *out, uint32_t *missed,
+                 struct diag *diag);
 
-/* Returns the value of a key and marks it as read. Case and word separators are ignored
- * ("max_retries", "maxRetries"). NULL: the key is absent or empty. */
-const struct yaml_node *import_take(struct import *import, const struct yaml_node *mapping,
-                                    const char *key);
-/* As import_take, for a scalar. Also NULL if the value is not a scalar. */
-const char *import_take_text(struct import *import, const struct yaml_node *mapping,
-                             const char *key);
-/* Looks up a key without marking it. */
+/* ---------------------------------------------------------------------- for the format readers
+ *
+ * Keys match regardless of case and word separators ("max_retries", "maxRetries"). Every function
+ * accepts a NULL node, which stands for an absent key. */
+
+/* Looks up a key without using its value. NULL: the key is absent or null. */
 const struct yaml_node *import_find(const struct yaml_node *mapping, const char *key);
-/* Marks keys, given as "a|b|c", that are irrelevant to squall. */
-void import_skip(struct import *import, const struct yaml_node *mapping, const char *keys);
-/* Marks a node and its descendants as read. */
-void import_mark(struct import *import, const struct yaml_node *node);
-/* Requires the whole subtree to be read. Unread parts are reported. */
-void import_watch(struct import *import, const struct yaml_node *tree);
-/* Reports that a node was not imported, and why. Marks it and its descendants. */
-void import_miss(struct import *import, const struct yaml_node *node, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-/* Returns a unique name derived from `text`. */
-const char *import_name(struct import *import, const char *text, const char *otherwise);
-/* Extends the run to at least `end_ns`. */
-void import_until(struct import *import, int64_t end_ns);
+/* The text of a scalar under a key, without using it; "" if there is none. */
+const char *import_peek(const struct yaml_node *mapping, const char *key);
+/* As import_find, for a mapping or a list. NULL if the value is of another kind. */
+const struct yaml_node *import_mapping(struct import *import, const struct yaml_node *mapping,
+                                       const char *key);
+const struct yaml_node *import_list(struct import *import, const struct yaml_node *mapping,
+                                    const char *key);
+uint32_t import_length(const struct yaml_node *node);
 
 enum import_form {
+    IMPORT_TEXT,
     IMPORT_DURATION, /* with its unit; a bare number is in seconds */
     IMPORT_MS,       /* a bare number is in milliseconds */
     IMPORT_PERCENT,  /* 25 means 25% */
@@ -85,27 +84,54 @@ enum import_form {
     IMPORT_FLAG, /* true or false */
 };
 
+/* Converts text to squall's notation. NULL: it does not have the form. */
+const char *import_convert(struct import *import, const char *text, enum import_form form);
+/* Uses a value, and converts it. NULL: it is absent, or it was reported as invalid. */
+const char *import_value(struct import *import, const struct yaml_node *node,
+                         enum import_form form);
+/* The same as a number: a count, 0 or 1, or at most a year in ns. -1 instead of NULL. */
+int64_t import_number(struct import *import, const struct yaml_node *node, enum import_form form);
+/* The same as an index into "a|b|c". */
+int32_t import_choice(struct import *import, const struct yaml_node *node, const char *words);
+
+/* Sets a key of the draft to a value that comes from `origin`. A NULL key appends to a list. If the
+ * key has an imported value already, that value is reported as replaced. */
+struct outline *import_put(struct import *import, struct outline *to, const char *key,
+                           const char *value, const struct yaml_node *origin);
+
 struct import_field {
     const char *from;
     const char *to;
     enum import_form form;
 };
 
-/* Copies the fields that the source has, adding a comment where the unit was implicit. */
+/* Converts `node` and sets the key. NULL: nothing was set. */
+struct outline *import_copy(struct import *import, struct outline *to, const char *key,
+                            const struct yaml_node *node, enum import_form form);
+/* Copies the fields that the source has. */
 void import_fields(struct import *import, const struct yaml_node *from, struct outline *to,
                    const struct import_field *fields, uint32_t count);
-/* Converts one value to squall's notation, and may set `remark`. NULL: import_miss reported it. */
-const char *import_value(struct import *import, const struct yaml_node *node, enum import_form form,
-                         const char **remark);
-/* A duration in ns; `otherwise` if the key is absent or not a duration. */
-int64_t import_duration(struct import *import, const struct yaml_node *mapping, const char *key,
-                        int64_t otherwise);
 
+/* Lists the keys "a|b|c" as irrelevant to a simulation, unless their values are used. */
+void import_ignore(struct import *import, const struct yaml_node *mapping, const char *keys);
+/* The same at any depth. */
+void import_ignore_below(struct import *import, const struct yaml_node *tree, const char *keys);
+/* Gives the reason why a scalar, or the unused values of a tree, were not imported. */
+void import_miss(struct import *import, const struct yaml_node *node, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* Adds a sentence to the comment at the top of the scenario, unless it is there already. */
+void import_note(struct import *import, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* Returns a unique name derived from `text`. */
+const char *import_name(struct import *import, const char *text, const char *otherwise);
+/* Extends the run to at least `end_ns`. */
+void import_until(struct import *import, int64_t end_ns);
+const char *import_format_ns(struct import *import, int64_t ns);
 /* Removes duplicates and formats a list: "a, b, a" becomes "[a, b]". */
 const char *import_unique(struct import *import, const char *words);
-
 /* Returns the client policy to fill in: that of all clients if `name` is NULL, otherwise that of a
- * separate load with this name. */
+ * new load whose name is derived from it. */
 struct outline *import_client(struct import *import, const char *name);
 
 #endif

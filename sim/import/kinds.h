@@ -6,23 +6,23 @@
 
 #include "sim/import/import.h"
 
-bool chaos_mesh_is(const struct yaml_node *document);
-void chaos_mesh_read(struct import *import, const struct yaml_node *document);
-bool grpc_is(const struct yaml_node *document);
-void grpc_read(struct import *import, const struct yaml_node *document);
-bool k6_is(const struct yaml_node *document);
-void k6_read(struct import *import, const struct yaml_node *document);
-bool k6_is_script(const char *text);
-void k6_read_script(struct import *import);
-bool envoy_is(const struct yaml_node *document);
-void envoy_read(struct import *import, const struct yaml_node *document);
-bool resilience4j_is(const struct yaml_node *document);
-void resilience4j_read(struct import *import, const struct yaml_node *document);
-bool toxiproxy_is(const struct yaml_node *document);
-void toxiproxy_read(struct import *import, const struct yaml_node *document);
-bool outages_is(const char *text);
+bool chaos_mesh_fits(const struct yaml_node *document);
+void chaos_mesh_read(struct import *import, const struct yaml_node *documents);
+bool grpc_fits(const struct yaml_node *document);
+void grpc_read(struct import *import, const struct yaml_node *documents);
+bool k6_fits(const struct yaml_node *document);
+void k6_read(struct import *import, const struct yaml_node *documents);
+bool envoy_fits(const struct yaml_node *document);
+void envoy_read(struct import *import, const struct yaml_node *documents);
+bool istio_fits(const struct yaml_node *document);
+void istio_read(struct import *import, const struct yaml_node *documents);
+bool resilience4j_fits(const struct yaml_node *document);
+void resilience4j_read(struct import *import, const struct yaml_node *documents);
+bool toxiproxy_fits(const struct yaml_node *document);
+void toxiproxy_read(struct import *import, const struct yaml_node *documents);
+bool outages_fits(const char *text);
 void outages_read(struct import *import);
-bool latencies_is(const char *text);
-void latencies_read(struct import *import);
+bool measured_fits(const char *text);
+void measured_read(struct import *import);
 
 #endif

@@ -1,200 +1,199 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Imports Toxiproxy proxies from its config file or its API. Each proxy fronts one server, which
- * becomes a node: the first proxy fronts n1. Toxics have no schedule, since they are switched on
- * and off by command, so they are active for a period in the middle of the run. */
+ * becomes a node: the first proxy fronts n1. A toxic affects only the links between that node and
+ * its clients. Toxics have no schedule, so they are active in the middle of the run. */
 #include "sim/import/kinds.h"
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
-#define BEGIN_NS    (10 * NS_PER_S)
-#define DURATION_NS (30 * NS_PER_S)
+#define END_NS (40 * NS_PER_S)
+
+enum type { LATENCY, BANDWIDTH, TIMEOUT, RESET_PEER };
 
 static bool is_proxy(const struct yaml_node *node)
 {
-    return import_find(node, "upstream") != NULL || import_find(node, "toxics") != NULL;
+    const struct yaml_node *toxics = import_find(node, "toxics");
+    return (*import_peek(node, "upstream") != '\0' && *import_peek(node, "listen") != '\0') ||
+           (toxics != NULL && toxics->kind == YAML_SEQUENCE);
 }
 
 static bool is_toxic(const struct yaml_node *node)
 {
-    return import_find(node, "type") != NULL && import_find(node, "attributes") != NULL;
+    const struct yaml_node *attributes = import_find(node, "attributes");
+    static const char types[] =
+        "|latency|bandwidth|timeout|reset_peer|slicer|slow_close|limit_data|";
+    char type[64];
+    snprintf(type, sizeof(type), "|%s|", import_peek(node, "type"));
+    return attributes != NULL && attributes->kind == YAML_MAPPING &&
+           strcasestr(types, type) != NULL;
 }
 
-bool toxiproxy_is(const struct yaml_node *document)
+/* The API answers POST /populate with {"proxies": [...]}. */
+static const struct yaml_node *top_of(const struct yaml_node *document)
 {
-    const struct yaml_node *first =
-        document->kind != YAML_SCALAR && document->count > 0 ? document->items[0] : NULL;
-    return is_proxy(document) || is_toxic(document) ||
-           (first != NULL && (is_proxy(first) || is_toxic(first)));
+    const struct yaml_node *proxies = import_find(document, "proxies");
+    return proxies != NULL && !is_proxy(proxies) ? proxies : document;
 }
 
+bool toxiproxy_fits(const struct yaml_node *document)
+{
+    const struct yaml_node *top = top_of(document);
+    const struct yaml_node *first = top->count > 0 ? top->items[0] : NULL;
+    return is_proxy(top) || is_toxic(top) || is_proxy(first) || is_toxic(first);
+}
+
+/* A toxic, or a disabled proxy. */
 struct toxic {
     struct import *import;
     const struct yaml_node *from;
-    const struct yaml_node *attributes;
     const char *name;
-    uint32_t node; /* 0: all */
+    const char *node;
 };
 
 static struct outline *begin(const struct toxic *toxic, const char *action)
 {
     struct import *import = toxic->import;
     struct outline *fault = outline_item(outline_list(import->draft, "faults"));
+    const bool is_network = strcmp(action, "connections") != 0;
+    fault->origin = toxic->from;
     outline_put(fault, "name", import_name(import, toxic->name, action), NULL);
-    outline_put(fault, "kind", strcmp(action, "kill") == 0 ? "NodeChaos" : "NetworkChaos", NULL);
+    outline_put(fault, "kind", is_network ? "NetworkChaos" : "StressChaos", NULL);
     outline_put(fault, "action", action, NULL);
-    if (toxic->node == 0) {
-        outline_put(fault, "mode", "all", NULL);
-    } else {
-        outline_put(outline_at(fault, "selector"), "node",
-                    arena_printf(import->arena, "n%" PRIu32, toxic->node), NULL);
+    outline_put(outline_at(fault, "selector"), "node", toxic->node, NULL);
+    if (is_network) {
+        outline_put(outline_at(fault, "target"), "node", toxic->node, NULL);
+        outline_at(fault, "target")->remark = "no other node: only the links to clients";
+        outline_put(fault, "clients", "true", NULL);
     }
-    if (strcmp(action, "reset") == 0) { /* of each new connection: again and again */
-        outline_put(fault, "every", "1s", "placeholder");
-        outline_put(fault, "between", "[10s, 40s]", "placeholder");
-    } else {
-        outline_put(fault, "at", "10s", "placeholder");
-        outline_put(fault, "duration", "30s", "placeholder");
-    }
-    import_until(import, BEGIN_NS + DURATION_NS);
+    import_until(import, END_NS);
     return fault;
 }
 
-/* From the server to the client is "downstream", the default. */
-static void put_stream(const struct toxic *toxic, struct outline *fault)
+/* "downstream", the default, is from the server to the client. */
+static struct outline *begin_stream(const struct toxic *toxic, const char *action)
 {
-    const char *stream = import_take_text(toxic->import, toxic->from, "stream");
-    const bool is_up = stream != NULL && strcmp(stream, "upstream") == 0;
-    outline_put(fault, "clients", "true", NULL);
-    outline_put(fault, "direction", is_up ? "from" : "to", NULL);
+    struct outline *fault = begin(toxic, action);
+    const int32_t stream =
+        import_choice(toxic->import, import_find(toxic->from, "stream"), "downstream|upstream");
+    outline_put(fault, "direction", stream == 1 ? "from" : "to",
+                stream < 0 ? "Toxiproxy's default: responses only (README, Toxic fields)" : NULL);
+    outline_put(fault, "at", "10s", "placeholder");
+    outline_put(fault, "duration", "30s", "placeholder");
+    return fault;
 }
 
-static void read_latency(const struct toxic *toxic)
+static void read_attributes(const struct toxic *toxic, enum type type)
 {
-    static const struct import_field fields[] = {{"latency", "latency", IMPORT_MS},
+    static const struct import_field delays[] = {{"latency", "latency", IMPORT_MS},
                                                  {"jitter", "jitter", IMPORT_MS}};
-    struct outline *fault = begin(toxic, "delay");
-    put_stream(toxic, fault);
-    import_fields(toxic->import, toxic->attributes, outline_at(fault, "delay"), fields,
-                  ARRAY_COUNT(fields));
-}
-
-static void read_bandwidth(const struct toxic *toxic)
-{
-    struct outline *fault = begin(toxic, "bandwidth");
-    put_stream(toxic, fault);
-    const struct yaml_node *rate = import_take(toxic->import, toxic->attributes, "rate");
-    const char *value = rate == NULL ? NULL : import_value(toxic->import, rate, IMPORT_COUNT, NULL);
-    outline_put(outline_at(fault, "bandwidth"), "rate",
-                arena_printf(toxic->import->arena, "%sKB/s", value == NULL ? "1" : value),
-                value == NULL ? "placeholder" : NULL);
-}
-
-static void name_timeout(const struct toxic *toxic)
-{
-    const struct yaml_node *timeout = import_take(toxic->import, toxic->attributes, "timeout");
-    if (timeout != NULL && timeout->kind == YAML_SCALAR && strcmp(timeout->text, "0") != 0) {
-        import_miss(toxic->import, timeout, "the connection is closed after %s ms", timeout->text);
+    struct import *import = toxic->import;
+    const struct yaml_node *attributes = import_mapping(import, toxic->from, "attributes");
+    const struct yaml_node *timeout = import_find(attributes, "timeout");
+    const struct yaml_node *rate = import_find(attributes, "rate");
+    if (type == LATENCY) {
+        struct outline *delay = outline_at(begin_stream(toxic, "delay"), "delay");
+        outline_put(delay, "latency", "0s", "Toxiproxy's default (toxics/latency.go)");
+        import_fields(import, attributes, delay, delays, ARRAY_COUNT(delays));
+    } else if (type == BANDWIDTH) {
+        const int64_t kilobytes = import_number(import, rate, IMPORT_COUNT);
+        if (kilobytes <= 0) {
+            import_miss(import, toxic->from, "a bandwidth toxic without a rate has no effect");
+            return;
+        }
+        import_put(import, outline_at(begin_stream(toxic, "bandwidth"), "bandwidth"), "rate",
+                   arena_printf(import->arena, "%" PRId64 "KB/s", kilobytes), rate);
+    } else if (type == TIMEOUT) {
+        (void)begin_stream(toxic, "partition");
+    } else {
+        struct outline *fault = begin(toxic, "reset");
+        outline_put(fault, "every", "1s", "placeholder: Toxiproxy resets each new connection");
+        outline_put(fault, "between", "[10s, 40s]", "placeholder");
+        import_copy(import, fault, "percent", import_find(toxic->from, "toxicity"), IMPORT_SHARE);
+        import_ignore(import, toxic->from, "stream");
     }
-}
-
-static void read_timeout(const struct toxic *toxic)
-{
-    struct outline *fault = begin(toxic, "partition");
-    outline_put(fault, "clients", "true", NULL);
-    import_skip(toxic->import, toxic->from, "stream");
-    name_timeout(toxic);
-}
-
-static void read_reset(const struct toxic *toxic)
-{
-    static const struct import_field shares[] = {{"toxicity", "percent", IMPORT_SHARE}};
-    struct outline *fault = begin(toxic, "reset");
-    outline_put(fault, "clients", "true", NULL);
-    import_skip(toxic->import, toxic->from, "stream");
-    import_fields(toxic->import, toxic->from, fault, shares, ARRAY_COUNT(shares));
-    name_timeout(toxic);
+    if (type >= TIMEOUT && import_number(import, timeout, IMPORT_MS) > 0) {
+        import_miss(import, timeout, "the connection is closed after %s ms", timeout->text);
+    }
 }
 
 static void read_toxic(struct import *import, const struct yaml_node *from, const char *proxy,
-                       uint32_t node)
+                       const char *node)
 {
-    static const struct {
-        const char *type;
-        void (*read)(const struct toxic *toxic);
-    } types[] = {{"latency", read_latency},
-                 {"bandwidth", read_bandwidth},
-                 {"timeout", read_timeout},
-                 {"reset_peer", read_reset}};
-    const char *type = import_take_text(import, from, "type");
-    const char *name = import_take_text(import, from, "name");
-    type = type == NULL ? "" : type;
-    name = name == NULL ? type : name;
-    const struct toxic toxic = {
-        .import = import,
-        .from = from,
-        .attributes = import_take(import, from, "attributes"),
-        .name = proxy == NULL ? name : arena_printf(import->arena, "%s-%s", proxy, name),
-        .node = node};
-    uint32_t row = 0;
-    while (row < ARRAY_COUNT(types) && strcmp(types[row].type, type) != 0) {
-        row++;
-    }
-    if (row == ARRAY_COUNT(types)) {
-        import_miss(import, from, "the toxic %s", type);
-        import_skip(import, from, "attributes|stream|toxicity");
-        return;
-    }
-    types[row].read(&toxic);
     const struct yaml_node *toxicity = import_find(from, "toxicity");
-    if (toxicity != NULL && toxicity->kind == YAML_SCALAR &&
-        strtol(toxicity->text, NULL, 10) == 1) {
-        import_skip(import, from, "toxicity");
-    }
-}
-
-static void read_proxy(struct import *import, const struct yaml_node *proxy, const char *key,
-                       uint32_t node)
-{
-    const char *name = import_take_text(import, proxy, "name");
-    const char *enabled = import_take_text(import, proxy, "enabled");
-    const struct yaml_node *toxics = import_take(import, proxy, "toxics");
-    name = name == NULL ? key : name;
-    import_skip(import, proxy, "listen|upstream|logger");
-    for (uint32_t i = 0; toxics != NULL && i < toxics->count; i++) {
-        read_toxic(import, toxics->items[i], name, node);
-    }
-    if (enabled != NULL && strcasecmp(enabled, "false") == 0) {
-        const struct toxic down = {.import = import, .from = proxy, .name = name, .node = node};
-        (void)begin(&down, "kill");
-    }
-}
-
-void toxiproxy_read(struct import *import, const struct yaml_node *document)
-{
-    import_watch(import, document);
-    if (is_proxy(document)) {
-        read_proxy(import, document, NULL, 0);
+    const int32_t type =
+        import_choice(import, import_find(from, "type"), "latency|bandwidth|timeout|reset_peer");
+    const char *name = import_peek(from, *import_peek(from, "name") != '\0' ? "name" : "type");
+    const struct toxic toxic = {import, from, arena_printf(import->arena, "%s-%s", proxy, name),
+                                node};
+    import_ignore(import, from, "name");
+    if (type < 0) {
+        import_miss(import, from, "the toxic '%s' is left out", import_peek(from, "type"));
         return;
     }
-    if (is_toxic(document)) {
-        read_toxic(import, document, NULL, 0);
+    const char *share = import_value(import, toxicity, IMPORT_SHARE);
+    int64_t millionths = 1000000;
+    if (share != NULL && units_ratio(share, &millionths, NULL) && millionths == 0) {
+        import_miss(import, from, "a toxic with toxicity 0 has no effect");
         return;
     }
-    for (uint32_t i = 0; i < document->count; i++) {
-        const struct yaml_node *item = document->items[i];
-        const char *key = document->kind == YAML_MAPPING ? document->keys[i]->text : NULL;
-        map_put(&import->taken, (uintptr_t)item, 1);
-        if (is_toxic(item)) {
-            read_toxic(import, item, NULL, 0);
+    if (millionths != 1000000 && type != RESET_PEER) {
+        import_miss(import, toxicity, "the fault affects all connections, not %s of them", share);
+    }
+    read_attributes(&toxic, (enum type)type);
+}
+
+/* A disabled proxy closes its listener and its connections. The server runs on (proxy.go, stop). */
+static void put_disabled(const struct toxic *proxy)
+{
+    struct import *import = proxy->import;
+    struct outline *refusal = begin(proxy, "connections");
+    outline_put(refusal, "limit", "0", "a disabled proxy refuses new connections");
+    outline_put(refusal, "at", "10s", "placeholder");
+    outline_put(refusal, "duration", "30s", "placeholder");
+    outline_put(begin(proxy, "reset"), "at", "10s", "and closes the open ones");
+    outline_put(outline_at(outline_at(import->draft, "client"), "connection"), "enabled", "true",
+                NULL);
+}
+
+static void read_proxy(struct import *import, const struct yaml_node *from, const char *key)
+{
+    const struct yaml_node *toxics = import_list(import, from, "toxics");
+    const struct yaml_node *enabled = import_find(from, "enabled");
+    const char *name = *import_peek(from, "name") != '\0' ? import_peek(from, "name") : key;
+    const struct toxic proxy = {import, enabled, name,
+                                arena_printf(import->arena, "n%" PRIu32, ++import->nodes)};
+    for (uint32_t i = 0; i < import_length(toxics); i++) {
+        read_toxic(import, toxics->items[i], name, proxy.node);
+    }
+    if (import_number(import, enabled, IMPORT_FLAG) == 0) {
+        put_disabled(&proxy);
+    } else if (import_length(toxics) == 0) {
+        import_miss(import, import_find(from, "upstream"), "the proxy '%s' has no toxics", name);
+    }
+    import_ignore(import, from, "name|listen|upstream|logger");
+}
+
+void toxiproxy_read(struct import *import, const struct yaml_node *documents)
+{
+    const struct yaml_node *top = top_of(documents->items[0]);
+    const bool is_one = is_proxy(top) || is_toxic(top);
+    for (uint32_t i = 0; i < (is_one ? 1 : top->count); i++) {
+        const struct yaml_node *item = is_one ? top : top->items[i];
+        if (import_find(item, "type") != NULL) {
+            read_toxic(import, item, "", "n1");
         } else {
-            read_proxy(import, item, key, document->count == 1 ? 0 : i + 1);
+            read_proxy(import, item, is_one || top->kind != YAML_MAPPING ? "" : top->keys[i]->text);
         }
     }
-    import->nodes = document->count;
+    import->is_stateless = true;
+    import->nodes = import->nodes > 0 ? import->nodes : 1;
+    if (import->nodes > 1) {
+        outline_put(outline_at(import->draft, "client"), "route", "round-robin",
+                    "placeholder: the clients use all proxies");
+    }
 }

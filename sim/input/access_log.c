@@ -13,8 +13,9 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/base/vec.h"
+#include "sim/input/cell.h"
 #include "sim/input/source.h"
-#include "sim/input/table.h"
+#include "sim/input/sheet.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -22,7 +23,6 @@
 #include <string.h>
 
 #define FILE_BYTES_MAX ((size_t)1 << 30)
-#define COLUMNS_MAX    64
 
 enum column {
     COLUMN_TIME,
@@ -35,10 +35,8 @@ enum column {
 struct log {
     struct spec_place place; /* of the row */
     struct diag *diag;
-    bool is_server; /* no table */
-    char separator;
-    uint32_t columns[COLUMN_COUNT]; /* COLUMNS_MAX: it has none */
-    int64_t unit_ns;                /* of bare times */
+    uint32_t columns[COLUMN_COUNT]; /* of a table */
+    struct cell_style style;        /* of its times */
     struct map keys;                /* hash of a key -> its number */
     struct map sizes;               /* number of a key -> bytes that a read got */
     struct vec requests;            /* struct spec_access; at_ns as the log has it */
@@ -49,11 +47,11 @@ struct log {
 /* 0: no such word. */
 static uint32_t kind_of(const char *word, size_t length)
 {
-    if (table_is_among("get|read|head|options|query|select|scan|r", word, length)) {
+    if (cell_is_among("get|read|head|options|query|select|scan|r", word, length)) {
         return SQ_KV_READ;
     }
-    return table_is_among("put|post|patch|delete|write|update|insert|set|add|replace|w|u", word,
-                          length)
+    return cell_is_among("put|post|patch|delete|write|update|insert|set|add|replace|w|u", word,
+                         length)
                ? SQ_KV_UPDATE
                : 0;
 }
@@ -116,7 +114,7 @@ static bool read_server_row(struct log *log, char *row)
                           "HTTP/1.1\" 200 2326'");
     }
     *end = '\0';
-    struct spec_access request = {.at_ns = table_read_instant(time + 1, 0, ' ')};
+    struct spec_access request = {.at_ns = cell_instant(time + 1, &log->style)};
     if (request.at_ns < 0) {
         return diag_error(log->diag, log->place, 1,
                           "'%s' is not a timestamp such as '31/May/2024:12:00:00 +0200'", time + 1);
@@ -141,8 +139,43 @@ static bool read_server_row(struct log *log, char *row)
     return add_request(log, &request);
 }
 
-/* Which columns there are; false after a report. */
-static bool read_header(struct log *log, char *row)
+static bool read_table_row(struct log *log, struct sheet *table, const struct sheet_row *row)
+{
+    const char *time = sheet_cell(row, log->columns[COLUMN_TIME]);
+    const char *kind = sheet_cell(row, log->columns[COLUMN_KIND]);
+    const char *key = sheet_cell(row, log->columns[COLUMN_KEY]);
+    struct spec_access request = {.at_ns = cell_instant(time, &log->style),
+                                  .kind = kind_of(kind, strlen(kind))};
+    log->place.line = row->line;
+    if (request.at_ns == CELL_AMBIGUOUS && strpbrk(time, "/-") == NULL) {
+        diag_warn(log->diag, log->place, 1, "%s",
+                  cell_explain(&table->arena, time, request.at_ns, ""));
+        log->style.point = strchr(time, ',') != NULL ? ',' : '.';
+        log->style.is_comma_alone = false;
+        request.at_ns = cell_instant(time, &log->style);
+    }
+    if (request.at_ns < 0 && cell_has_word(row->cells[0], "total|totals|sum")) {
+        diag_warn(log->diag, log->place, 1, "this line is a total, and is left out");
+        return true;
+    }
+    if (request.at_ns == CELL_NO_UNIT) {
+        return diag_error(log->diag, log->place, 1,
+                          "the times have no unit: add it to the header, as in 'time_ms'");
+    }
+    if (request.at_ns < 0) {
+        return diag_error(log->diag, log->place, 1, "%s",
+                          cell_explain(&table->arena, time, request.at_ns,
+                                       "a time such as '2024-05-31T12:00:00.5' or '12.5ms'"));
+    }
+    if (request.kind == 0 && *kind != '\0') {
+        return diag_error(log->diag, log->place, 1, "'%s' is neither a read nor an update", kind);
+    }
+    request.key = *key == '\0' ? SPEC_ACCESS_ANY : key_of(log, key, strlen(key));
+    return read_size(log, sheet_cell(row, log->columns[COLUMN_SIZE]), &request.size) &&
+           add_request(log, &request);
+}
+
+static bool read_table(struct log *log, const char *content)
 {
     static const char *const names[COLUMN_COUNT] = {
         [COLUMN_TIME] = "time|timestamp|date|datetime|at|ts|start|start time|arrival",
@@ -150,78 +183,42 @@ static bool read_header(struct log *log, char *row)
         [COLUMN_KIND] = "kind|method|operation|op|type|verb|command|action",
         [COLUMN_SIZE] = "size|bytes|length|value size|object size",
     };
-    log->separator = table_separator(row);
+    struct sheet table;
+    sheet_init(&table, content, names[COLUMN_TIME]);
     for (uint32_t column = 0; column < COLUMN_COUNT; column++) {
-        log->columns[column] = COLUMNS_MAX;
+        log->columns[column] = sheet_column(&table, names[column]);
     }
-    for (uint32_t index = 0; index < COLUMNS_MAX && *row != '\0'; index++) {
-        const char *name = table_next_field(&row, log->separator);
-        size_t length = 0;
-        const int64_t unit_ns = table_unit_of(name, &length);
-        for (uint32_t column = 0; column < COLUMN_COUNT; column++) {
-            if (log->columns[column] == COLUMNS_MAX &&
-                table_is_among(names[column], name, length)) {
-                log->columns[column] = index;
-                log->unit_ns = column == COLUMN_TIME ? unit_ns : log->unit_ns;
-                break;
-            }
-        }
+    log->place.line = table.header.count > 0 ? table.header.line : log->place.line;
+    log->style = cell_style_of(&table, log->columns[COLUMN_TIME]);
+    bool is_fine =
+        log->columns[COLUMN_TIME] != SHEET_NO_COLUMN ||
+        diag_error(log->diag, log->place, 1,
+                   "the header has no column 'time': write a header such as 'time,key,kind,size'");
+    for (uint32_t i = 0; i < table.rows.count && is_fine; i++) {
+        is_fine = read_table_row(log, &table, sheet_row(&table, i));
     }
-    return log->columns[COLUMN_TIME] != COLUMNS_MAX ||
-           diag_error(
-               log->diag, log->place, 1,
-               "the header has no column 'time': write a header such as 'time,key,kind,size'");
+    for (uint32_t i = 0; is_fine && sheet_omissions(&table, i) != NULL; i++) {
+        diag_warn(log->diag, (struct spec_place){log->place.file, 0, 0}, 1, "%s",
+                  sheet_omissions(&table, i));
+    }
+    sheet_release(&table);
+    return is_fine;
 }
 
-static bool read_table_row(struct log *log, char *row)
+static bool read_rows(struct log *log, const char *content)
 {
-    const char *fields[COLUMN_COUNT] = {"", "", "", ""};
-    for (uint32_t index = 0; index < COLUMNS_MAX && *row != '\0'; index++) {
-        const char *field = table_next_field(&row, log->separator);
-        for (uint32_t column = 0; column < COLUMN_COUNT; column++) {
-            fields[column] = log->columns[column] == index ? field : fields[column];
-        }
+    struct text lines;
+    text_init(&lines);
+    text_printf(&lines, "%s\n", content);
+    char *rest = lines.data;
+    char *row = sheet_next_line(&rest, &log->place.line);
+    const char *time = row != NULL ? strchr(row, '[') : NULL;
+    const bool is_server = time != NULL && strstr(time, "] \"") != NULL;
+    bool is_fine = is_server || row == NULL || read_table(log, content);
+    for (; is_server && row != NULL && is_fine; row = sheet_next_line(&rest, &log->place.line)) {
+        is_fine = read_server_row(log, row);
     }
-    const char *kind = fields[COLUMN_KIND];
-    const char *key = fields[COLUMN_KEY];
-    struct spec_access request = {
-        .at_ns = table_read_instant(fields[COLUMN_TIME], log->unit_ns, log->separator),
-        .key = *key == '\0' ? SPEC_ACCESS_ANY : key_of(log, key, strlen(key)),
-        .kind = kind_of(kind, strlen(kind)),
-    };
-    if (request.at_ns == TABLE_NO_UNIT) {
-        return diag_error(log->diag, log->place, 1,
-                          "the times have no unit: add it to the header, as in 'time_ms'");
-    }
-    if (request.at_ns < 0) {
-        return diag_error(log->diag, log->place, 1,
-                          "'%s' is not a time such as '2024-05-31T12:00:00.5' or '12.5ms'",
-                          fields[COLUMN_TIME]);
-    }
-    if (request.kind == 0 && *kind != '\0') {
-        return diag_error(log->diag, log->place, 1, "'%s' is neither a read nor an update", kind);
-    }
-    return read_size(log, fields[COLUMN_SIZE], &request.size) && add_request(log, &request);
-}
-
-static bool read_rows(struct log *log, char *content)
-{
-    bool is_first = true;
-    bool is_fine = true;
-    char *row = table_next_row(&content, &log->place.line);
-    while (row != NULL && is_fine) {
-        if (is_first) {
-            const char *time = strchr(row, '[');
-            log->is_server = time != NULL && strstr(time, "] \"") != NULL;
-        }
-        if (log->is_server) {
-            is_fine = read_server_row(log, row);
-        } else {
-            is_fine = is_first ? read_header(log, row) : read_table_row(log, row);
-        }
-        is_first = false;
-        row = table_next_row(&content, &log->place.line);
-    }
+    text_release(&lines);
     return is_fine && (log->requests.count > 0 ||
                        diag_error(log->diag, log->place, 1, "the file has no requests"));
 }
@@ -290,7 +287,6 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     const bool is_plain = name->text[0] == '/' || strcmp(folder, ".") == 0;
     const char *path = is_plain ? name->text : arena_printf(arena, "%s/%s", folder, name->text);
     struct log log = {.place = {path, 0, 1}, .diag = diag};
-    char nothing = '\0';
     struct text content;
     struct text requests;
     text_init(&content);
@@ -303,7 +299,7 @@ static const struct yaml_node *load(const struct yaml_node *name, const char *fo
     if (is_fine && strlen(text_of(&content)) != content.length) {
         is_fine = diag_error(diag, log.place, 1, "the file is not text: it contains a NUL byte");
     }
-    if (is_fine && read_rows(&log, content.data != NULL ? content.data : &nothing)) {
+    if (is_fine && read_rows(&log, text_of(&content))) {
         text_clear(&requests);
         print_requests(&log, &requests);
     } else {

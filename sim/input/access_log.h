@@ -3,7 +3,7 @@
  * Access logs as load. `replay: {file: access.csv}` is expanded to `replay: {requests: "..."}`, so
  * that the scenario's text fully determines its runs, and a changed file gives different runs.
  *
- * The file is a table (table.h) with a header line, or a web server log in the Common or Combined
+ * The file is a table (sheet.h) with a header line, or a web server log in the Common or Combined
  * Log Format. Requests are sorted by time. If no time is finer than a second, the requests of each
  * second are spread over it.
  *

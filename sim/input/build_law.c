@@ -94,7 +94,7 @@ static const struct schema_key law_keys[] = {
      .description = "CSV file of measured durations that define an empirical distribution, as an "
                     "alternative to listing quantiles under 'points'. The path is relative to the "
                     "scenario file. In the CSV file, give the time unit after each value or in the "
-                    "column header, as in 'rtt_ms'"},
+                    "column header, as in 'rtt_ms'. The CSV results of JMeter and k6 need no unit"},
     {.name = "roundTrip",
      .type = SCHEMA_BOOLEAN,
      .example = "true",

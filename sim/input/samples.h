@@ -4,9 +4,7 @@
  * quantiles, {points: [...]}. The scenario's text then fully determines its runs, and a changed
  * file gives different runs.
  *
- * The file is a CSV table with a column of times. Commas, semicolons or tabs separate the columns.
- * A first line without a number is the header. '#' begins a comment. The unit (ns, us, ms, s)
- * follows each time or is in the column name, "rtt_ms" or "RTT (ms)". */
+ * The file is a CSV table with a column of times (latencies.h). */
 #ifndef SQUALL_INPUT_SAMPLES_H
 #define SQUALL_INPUT_SAMPLES_H
 

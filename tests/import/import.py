@@ -1,8 +1,16 @@
 #!/usr/bin/env python3
 """Tests `squall import` on files of other tools, shaped like public ones.
 
-A case is "=== NAME", the file, "--- expect", and lines "PATH: VALUE" about the scenario, "missed: TEXT" about its
-remarks, or "error: TEXT". Every scenario must be valid, and every omission must be expected."""
+A case is "=== NAME", the file, "--- expect", and these lines:
+
+  PATH: VALUE        a key of the scenario, or "absent"
+  missed: TEXT       part of an entry in the list of settings that were not imported
+  note: TEXT         any other part of the output
+  run: STATUS [--set PATH=VALUE]...   the exit status of one run of the scenario
+  error: TEXT        part of the message with which the file is refused
+  kind: KIND         passed to the command
+
+Every scenario must be valid, and every omission must be expected. tests/unit/test_import.c mutates the same files."""
 
 import os
 import re
@@ -36,34 +44,58 @@ def at(tree: Any, path: str) -> Any:
     return tree
 
 
-def problems(squall: str, name: str, expected: list[str]) -> Iterator[str]:
-    """What is wrong with the scenario that the file becomes."""
-    result = subprocess.run([squall, 'import', name], capture_output=True, text=True, check=False)
-    errors = [line[len('error: '):] for line in expected if line.startswith('error: ')]
-    if errors:
-        if result.returncode != 2 or errors[0] not in result.stderr:
-            yield f'exit {result.returncode}: {result.stderr}'
-        return
-    if result.returncode != 0:
-        yield f'exit {result.returncode}: {result.stderr}'
-        return
-    with open('out.yaml', 'w', encoding='utf-8') as file:
-        file.write(result.stdout)
-    check = subprocess.run([squall, 'check', 'out.yaml'], capture_output=True, text=True, check=False)
-    if check.returncode != 0:
-        yield check.stderr + result.stdout
-    tree = yaml.safe_load(result.stdout)
-    missed = [line for line in result.stdout.split('\n') if line.startswith('#   line ')]
-    for line in expected:
-        path, value = line.split(': ', 1)
+def call(*command: str) -> 'subprocess.CompletedProcess[str]':
+    """Runs a command and captures its output."""
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+def mismatches(squall: str, output: str, expected: list[tuple[str, str]]) -> Iterator[str]:
+    """The expectations that the scenario in out.yaml does not meet."""
+    tree = yaml.safe_load(output)
+    missed = [line for line in output.split('# Not needed for')[0].split('\n') if line.startswith('#   line')]
+    for path, value in expected:
         if path == 'missed':
             if not any(value in remark for remark in missed):
                 yield f'not named: {value}; but {missed}'
             missed = [remark for remark in missed if value not in remark]
-        elif at(tree, path) != yaml.safe_load(value):
+        elif path == 'note':
+            if value not in output:
+                yield f'no comment "{value}" in\n{output}'
+        elif path == 'run':
+            status, *sets = value.split(' --set ')
+            run = call(squall, 'run', 'out.yaml', '--seed=1', '-j1', '--restart', *(f'--set={one}' for one in sets))
+            if run.returncode != int(status):
+                yield f'run: exit {run.returncode}: {run.stdout}{run.stderr}'
+        elif path != 'kind' and at(tree, path) != yaml.safe_load(value):
             yield f'{path} is {at(tree, path)}, not {value}'
     if missed:
         yield f'not expected: {missed}'
+
+
+def problems(squall: str, name: str, lines: list[str]) -> Iterator[str]:
+    """What is wrong with the scenario that the file becomes."""
+    expected = [(line.split(': ', 1)[0], line.split(': ', 1)[1]) for line in lines]
+    result = call(squall, 'import', *(value for path, value in expected if path == 'kind'), name)
+    errors = [value for path, value in expected if path == 'error']
+    if result.returncode != (2 if errors else 0) or any(error not in result.stderr for error in errors):
+        yield f'exit {result.returncode}: {result.stderr}'
+    elif not errors:
+        with open('out.yaml', 'w', encoding='utf-8') as file:
+            file.write(result.stdout)
+        check = call(squall, 'check', 'out.yaml')
+        if check.returncode != 0 or 'out.yaml' in check.stderr:
+            yield check.stderr + result.stdout
+        yield from mismatches(squall, result.stdout, expected)
+
+
+def encoding_problems(squall: str, name: str, content: str) -> Iterator[str]:
+    """The encodings in which the file gives another scenario."""
+    wanted = call(squall, 'import', name).stdout
+    for encoding in ('utf-8-sig', 'utf-16', 'utf-16-be'):
+        with open(name, 'w', encoding=encoding, newline='\r\n') as file:
+            file.write(content)
+        if call(squall, 'import', name).stdout != wanted:
+            yield f'another result in {encoding}'
 
 
 def main() -> int:
@@ -74,10 +106,12 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as room:
         os.chdir(room)
         for kind in sorted(os.listdir(folder)):
-            for name, content, expected in cases(os.path.join(folder, kind)) if kind.endswith('.txt') else ():
+            samples = cases(os.path.join(folder, kind)) if kind.endswith('.txt') else ()
+            for index, (name, content, expected) in enumerate(samples):
                 with open(name, 'w', encoding='utf-8') as file:
                     file.write(content)
                 wrong = list(problems(squall, name, expected))
+                wrong += encoding_problems(squall, name, content) if index == 0 else ()
                 passed += not wrong
                 failed += bool(wrong)
                 for text in wrong:

@@ -102,6 +102,17 @@ TEST(access_log, logs_of_web_servers_are_read)
     release();
 }
 
+TEST(access_log, titles_totals_and_quoted_line_breaks_are_not_requests)
+{
+    static const char text[] = "Requests of May\ntime,key,2024\n31/05/2024 12:00:00+01,\"a\nb\"\n"
+                               "31/05/2024 11:00:02,c\nTotal,2\n";
+    REQUIRE(compile_log(text, strlen(text), ""));
+    REQUIRE(spec.loads[0].access_count == 2);
+    CHECK_EQUAL(spec.loads[0].accesses[1].at_ns, 2 * NS_PER_S);
+    CHECK_EQUAL(diag.warning_count, 2);
+    release();
+}
+
 TEST(access_log, what_cannot_be_understood_says_why)
 {
     static const struct {
@@ -110,7 +121,8 @@ TEST(access_log, what_cannot_be_understood_says_why)
     } rows[] = {
         {"a,b\n1,2\n", "has no column 'time'"},
         {"time,key\n1,2\n", "the times have no unit"},
-        {"time_s,key\n31/05/2024 12:00,2\n", "'31/05/2024 12:00' is not a time"},
+        {"time_s,key\n01/05/2024 12:00,2\n", "may begin with the day or with the month"},
+        {"time_s,key\n31/13/2024 12:00,2\n", "'31/13/2024 12:00' is not a time"},
         {"time\n2024-13-01T00:00:00\n", "'2024-13-01T00:00:00' is not a time"},
         {"time\n9999-01-01T00:00:00\n", "'9999-01-01T00:00:00' is not a time"},
         {"time_s,kind\n1,fly\n", "'fly' is neither a read nor an update"},

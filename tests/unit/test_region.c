@@ -269,6 +269,29 @@ TEST(region, samples_mean_the_same_however_they_are_written)
     }
 }
 
+/* `squall import` refuses a table with two readings, but a scenario that uses it still runs. */
+TEST(region, samples_that_are_left_out_or_doubtful_give_a_warning)
+{
+    static const struct {
+        const char *text;
+        const char *wanted;
+    } rows[] = {
+        {"host,rtt_ms\na,70\nb,70\nTotal,140\n", "line 4 is left out: a total"},
+        {"host,rtt_ms\na,\nb,70\n", "line 2 is left out: the time is missing"},
+        {"added (ms),latency\n70,200\n", "column 'latency' is named like a latency"},
+        {"delay_ms,elapsed (seconds)\n70,200\n", "only 'delay_ms' has a unit symbol"},
+        {"host;rtt_ms\na;70,000\n", "'70,000' may have a decimal separator"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        REQUIRE(compile_samples(rows[i].text));
+        REQUIRE(diag.warning_count == 1);
+        CHECK(strstr(diag.warnings[0].text, rows[i].wanted) != NULL);
+        CHECK(is_near(quantile_of(&spec.link_rules[spec.link_rule_count - 1].link, 99),
+                      35 * NS_PER_MS));
+        release();
+    }
+}
+
 TEST(region, samples_that_cannot_be_understood_say_why)
 {
     static const struct {

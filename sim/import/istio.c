@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Imports Istio's traffic management. Each HTTP route of a VirtualService becomes the client of one
+ * load, with the DestinationRule of its first destination. A rule that no route uses becomes a load
+ * too, and so does an EnvoyFilter that patches clusters. A single load's policy applies to all
+ * loads. Source files in the comments are in Istio's pilot/pkg/networking/core. */
+#include "sim/import/kinds.h"
+
+#include "sim/base/base.h"
+#include "sim/import/proxy.h"
+
+#include <string.h>
+
+/* What applies to one load; each part may be NULL. */
+struct caller {
+    const char *name;
+    const struct yaml_node *route;
+    const struct yaml_node *rule;   /* the spec of a DestinationRule */
+    const struct yaml_node *subset; /* of that rule */
+    const struct yaml_node *patch;  /* an Envoy cluster */
+};
+
+bool istio_fits(const struct yaml_node *document)
+{
+    static const char group[] = "networking.istio.io/";
+    return strncmp(import_peek(document, "apiVersion"), group, sizeof(group) - 1) == 0;
+}
+
+static const struct yaml_node *spec_of(const struct yaml_node *document, const char *kind)
+{
+    return istio_fits(document) && strcmp(import_peek(document, "kind"), kind) == 0
+               ? import_find(document, "spec")
+               : NULL;
+}
+
+/* ------------------------------------------------------------------------------------ policies */
+
+static void put_defaults(struct outline *client)
+{
+    outline_put(client, "deadline", "none", "Istio's default (virtual_service.proto)");
+    outline_put(client, "timeout", "none", "Istio's default per try (route/retry/retry.go)");
+    outline_put(client, "route", "least-requests", "Istio's default (cluster_traffic_policy.go)");
+    outline_put(outline_at(client, "retry"), "preset", "istio",
+                "Istio's default is 2 retries (route/retry/retry.go)");
+}
+
+static void put_route(struct import *import, struct outline *client, const struct yaml_node *route)
+{
+    const struct yaml_node *retries = import_mapping(import, route, "retries");
+    const struct yaml_node *attempts = import_find(retries, "attempts");
+    struct outline *retry = outline_at(client, "retry");
+    proxy_put_timeout(import, client, "deadline", import_find(route, "timeout"));
+    import_miss(import, import_find(route, "fault"), "squall does not import Istio's faults");
+    if (retries == NULL) {
+        return;
+    }
+    if (attempts == NULL || import_number(import, attempts, IMPORT_COUNT) == 0) {
+        import_put(import, retry, "maxAttempts", "1", retries)->remark = "attempts is 0";
+        import_miss(import, retries, "Istio ignores a retry policy without attempts (retry.go)");
+        return;
+    }
+    proxy_put_attempts(import, retry, attempts);
+    proxy_put_timeout(import, client, "timeout", import_find(retries, "perTryTimeout"));
+    proxy_put_backoff(import, retry, import_find(retries, "backoff"));
+    import_copy(import, retry, "elsewhere", import_find(retries, "retryIgnorePreviousHosts"),
+                IMPORT_FLAG);
+    proxy_put_conditions(import, retry, import_find(retries, "retryOn"), NULL);
+    if (import_find(retries, "retryOn") != NULL && outline_find(retry, "retryOn") == NULL) {
+        import_put(import, retry, "maxAttempts", "1", import_find(retries, "retryOn"))->remark =
+            "no condition in retryOn applies";
+    }
+}
+
+/* A section of a subset's trafficPolicy replaces that of the whole rule. */
+static const struct yaml_node *section_of(struct import *import, const struct caller *caller,
+                                          const char *key)
+{
+    const struct yaml_node *own =
+        import_mapping(import, import_find(caller->subset, "trafficPolicy"), key);
+    return own != NULL ? own
+                       : import_mapping(import, import_find(caller->rule, "trafficPolicy"), key);
+}
+
+static void put_pool(struct import *import, struct outline *client, const struct yaml_node *pool)
+{
+    static const char *const limits[][3] = {
+        {"tcp", "maxConnections", "maxConnections"},
+        {"http", "http1MaxPendingRequests", "maxPendingRequests"},
+        {"http", "http2MaxRequests", "maxRequests"},
+        {"http", "maxRetries", "maxRetries"}};
+    for (uint32_t i = 0; i < ARRAY_COUNT(limits); i++) {
+        const struct yaml_node *node = import_find(import_find(pool, limits[i][0]), limits[i][1]);
+        if (import_number(import, node, IMPORT_COUNT) > 0) { /* 0 is the default: no limit */
+            proxy_put_limit(import, client, limits[i][2], node);
+        }
+    }
+}
+
+static void put_outliers(struct import *import, struct outline *client,
+                         const struct yaml_node *outliers)
+{
+    static const struct import_field fields[] = {
+        {"interval", "interval", IMPORT_DURATION},
+        {"baseEjectionTime", "baseEjectionTime", IMPORT_DURATION},
+        {"maxEjectionPercent", "maxEjectionPercent", IMPORT_PERCENT},
+        {"minHealthPercent", "panicThreshold", IMPORT_PERCENT}};
+    const struct yaml_node *errors = import_find(outliers, "consecutive5xxErrors");
+    const struct yaml_node *gateway = import_find(outliers, "consecutiveGatewayErrors");
+    struct outline *detection = outline_at(client, "outlierDetection");
+    const bool is_off = import_number(import, errors, IMPORT_COUNT) == 0;
+    if (is_off && import_number(import, gateway, IMPORT_COUNT) <= 0) {
+        import_miss(import, outliers, "ejection after consecutive errors is off");
+        return;
+    }
+    import_put(import, detection, "enabled", "true", outliers);
+    outline_put(detection, "consecutiveErrors", "5", "Istio's default (destination_rule.proto)");
+    outline_put(detection, "panicThreshold", "0%", "Istio's default (cluster_traffic_policy.go)");
+    import_copy(import, detection, "consecutiveErrors", is_off ? gateway : errors, IMPORT_COUNT);
+    if (is_off) {
+        outline_put(detection, "failureOn",
+                    "[timeout, temporarily-unavailable, overloaded, connection-refused]",
+                    "gateway errors");
+    }
+    import_fields(import, outliers, detection, fields, ARRAY_COUNT(fields));
+    import_miss(import, import_find(outliers, "consecutiveErrors"),
+                "Istio no longer reads this key (cluster_traffic_policy.go)");
+}
+
+static void put_rule(struct import *import, struct outline *client, const struct caller *caller)
+{
+    static const char *const routes[] = {"round-robin", "least-requests", "least-requests",
+                                         "random"};
+    const struct yaml_node *simple =
+        import_find(section_of(import, caller, "loadBalancer"), "simple");
+    const struct yaml_node *outliers = section_of(import, caller, "outlierDetection");
+    const struct yaml_node *budget = section_of(import, caller, "retryBudget");
+    const int32_t choice =
+        import_choice(import, simple, "ROUND_ROBIN|LEAST_REQUEST|LEAST_CONN|RANDOM");
+    if (choice >= 0) {
+        import_put(import, client, "route", routes[choice], simple);
+    }
+    put_pool(import, client, section_of(import, caller, "connectionPool"));
+    if (outliers != NULL) {
+        put_outliers(import, client, outliers);
+    }
+    if (budget != NULL) {
+        struct outline *own = outline_at(outline_at(client, "retry"), "budget");
+        import_put(import, own, "type", "concurrency", budget);
+        import_copy(import, own, "percent", import_find(budget, "percent"), IMPORT_PERCENT);
+        import_copy(import, own, "minRetryConcurrency", import_find(budget, "minRetryConcurrency"),
+                    IMPORT_COUNT);
+    }
+}
+
+/* ------------------------------------------------------------------------------------- callers */
+
+/* "orders" names the same service as "orders.shop.svc.cluster.local". */
+static bool is_same_host(const char *rule, const char *host)
+{
+    const size_t length = strlen(rule) < strlen(host) ? strlen(rule) : strlen(host);
+    return length > 0 && (text_glob(rule, host) || (strncmp(rule, host, length) == 0 &&
+                                                    (rule[length] == '.' || host[length] == '.')));
+}
+
+static void add_route(struct vec *callers, const struct yaml_node *documents,
+                      const struct yaml_node *route)
+{
+    const struct yaml_node *targets = import_find(route, "route");
+    if (import_length(targets) == 0) {
+        return; /* a redirect or a direct response calls no server */
+    }
+    const struct yaml_node *target = import_find(targets->items[0], "destination");
+    struct caller caller = {.name = import_peek(target, "host"), .route = route};
+    for (uint32_t i = 0; i < documents->count && caller.rule == NULL; i++) {
+        const struct yaml_node *rule = spec_of(documents->items[i], "DestinationRule");
+        caller.rule = is_same_host(import_peek(rule, "host"), caller.name) ? rule : NULL;
+    }
+    const struct yaml_node *subsets = import_find(caller.rule, "subsets");
+    for (uint32_t i = 0; i < import_length(subsets); i++) {
+        if (strcmp(import_peek(subsets->items[i], "name"), import_peek(target, "subset")) == 0) {
+            caller.subset = subsets->items[i];
+        }
+    }
+    vec_append(callers, &caller);
+}
+
+static void add_rule(struct import *import, struct vec *callers, const struct yaml_node *rule)
+{
+    const struct yaml_node *subsets = import_find(rule, "subsets");
+    const char *host = import_peek(rule, "host");
+    for (uint32_t i = 0; i < callers->count; i++) {
+        if (((const struct caller *)vec_at(callers, i))->rule == rule) {
+            return;
+        }
+    }
+    if (import_find(rule, "trafficPolicy") != NULL) {
+        vec_append(callers, &(struct caller){.name = host, .rule = rule});
+    }
+    for (uint32_t i = 0; i < import_length(subsets); i++) {
+        const struct caller caller = {.name = arena_printf(import->arena, "%.*s-%s",
+                                                           (int)strcspn(host, "."), host,
+                                                           import_peek(subsets->items[i], "name")),
+                                      .rule = rule,
+                                      .subset = subsets->items[i]};
+        if (import_find(caller.subset, "trafficPolicy") != NULL) {
+            vec_append(callers, &caller);
+        }
+    }
+}
+
+static void add_patches(struct import *import, struct vec *callers, const struct yaml_node *filter)
+{
+    const struct yaml_node *patches = import_find(filter, "configPatches");
+    for (uint32_t i = 0; i < import_length(patches); i++) {
+        const struct yaml_node *item = patches->items[i];
+        const struct yaml_node *patch = import_find(item, "patch");
+        const struct caller caller = {
+            .name = import_peek(import_find(import_find(item, "match"), "cluster"), "service"),
+            .patch = import_find(patch, "value")};
+        if (caller.patch != NULL &&
+            import_choice(import, import_find(item, "applyTo"), "CLUSTER") == 0 &&
+            import_choice(import, import_find(patch, "operation"), "MERGE") == 0) {
+            vec_append(callers, &caller);
+        }
+    }
+}
+
+static void find_callers(struct import *import, const struct yaml_node *documents,
+                         struct vec *callers)
+{
+    for (uint32_t i = 0; i < documents->count; i++) {
+        const struct yaml_node *routes =
+            import_find(spec_of(documents->items[i], "VirtualService"), "http");
+        for (uint32_t j = 0; j < import_length(routes); j++) {
+            const struct yaml_node *targets = import_find(routes->items[j], "route");
+            add_route(callers, documents, routes->items[j]);
+            if (import_length(targets) > 1) {
+                import_miss(import, targets, "the load has the rule of the first destination only");
+            }
+        }
+    }
+    for (uint32_t i = 0; i < documents->count; i++) {
+        const struct yaml_node *document = documents->items[i];
+        const struct yaml_node *rule = spec_of(document, "DestinationRule");
+        if (rule != NULL) {
+            add_rule(import, callers, rule);
+        } else if (spec_of(document, "EnvoyFilter") != NULL) {
+            add_patches(import, callers, spec_of(document, "EnvoyFilter"));
+        } else if (spec_of(document, "VirtualService") == NULL) {
+            import_miss(import, document, "a manifest of the kind '%s'",
+                        import_peek(document, "kind"));
+        }
+    }
+}
+
+void istio_read(struct import *import, const struct yaml_node *documents)
+{
+    struct vec callers;
+    vec_init(&callers, sizeof(struct caller), UINT32_MAX);
+    find_callers(import, documents, &callers);
+    for (uint32_t i = 0; i < callers.count; i++) {
+        const struct caller *caller = vec_at(&callers, i);
+        const char *name = arena_strndup(import->arena, caller->name, strcspn(caller->name, "."));
+        struct outline *client = import_client(import, callers.count == 1 ? NULL : name);
+        put_defaults(client);
+        put_route(import, client, caller->route);
+        put_rule(import, client, caller);
+        if (caller->patch != NULL) {
+            proxy_put_cluster(import, client, caller->patch);
+        }
+    }
+    import_ignore_below(
+        import, documents,
+        "apiVersion|kind|metadata|status|name|host|hosts|gateways|match|destination|"
+        "weight|labels|tls|exportTo|workloadSelector");
+    vec_release(&callers);
+}
