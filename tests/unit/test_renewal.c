@@ -3,6 +3,7 @@
  * Reseeding at an instant: nothing before it changes, and everything after it may. */
 #include "sim/base/units.h"
 #include "sim/run.h"
+#include "squall_check.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
 
@@ -83,4 +84,48 @@ TEST(renewal, reaches_loads_links_disks_and_faults)
         CHECK(as_ever[1] != one[1]);
         planned_close(&planned);
     }
+}
+
+static void keep_first_fault(void *context, const struct sq_fault_event *fault)
+{
+    if (fault->id == 0) {
+        *(struct sq_fault_event *)context = *fault;
+    }
+}
+
+static struct sq_fault_event first_fault(const struct run_spec *spec, struct spec_renewal renewal)
+{
+    struct sq_fault_event first = {.start = INT64_MAX};
+    struct run_spec derived = *spec;
+    derived.renewal = renewal;
+    struct world *world = world_new();
+    world_reset(world, &derived, 7,
+                &(struct sq_observer){.context = &first, .on_fault = keep_first_fault});
+    world_run(world, INT64_MAX, UINT64_MAX);
+    world_free(world);
+    return first;
+}
+
+/* The times are uniform, so a new draw that ignored the elapsed time would leave their ranges. */
+TEST(renewal, draws_the_pending_start_and_end_of_a_fault_again)
+{
+    struct planned planned;
+    REQUIRE(planned_open(&planned,
+                         "squall: 2\nname: one\ntime: {warmup: 0s, limit: 5s}\n"
+                         "system: {model: sqlite-single, nodes: 1}\nload: {all: {rate: 1/s}}\n"
+                         "faults: [{name: kill, kind: NodeChaos, action: kill, "
+                         "every: {min: 1s, max: 2s}, duration: {min: 1s, max: 2s}}]\n",
+                         NULL, &planned_catalog));
+    const struct run_spec *spec = &planned.plan.cells[0].spec;
+    const struct sq_fault_event own = first_fault(spec, (struct spec_renewal){0});
+    for (uint64_t chance = 1; chance <= 8; chance++) {
+        const struct sq_fault_event start =
+            first_fault(spec, (struct spec_renewal){own.start - 1, chance});
+        const struct sq_fault_event end =
+            first_fault(spec, (struct spec_renewal){own.end - 1, chance});
+        CHECK(start.start > own.start && start.start <= 2 * NS_PER_S);
+        CHECK_EQUAL(end.start, own.start);
+        CHECK(end.end > own.end && end.end <= own.start + 2 * NS_PER_S);
+    }
+    planned_close(&planned);
 }
