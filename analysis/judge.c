@@ -18,6 +18,7 @@
  * being asked. */
 #include "analysis/judge.h"
 
+#include "analysis/check/activity.h"
 #include "analysis/check/check.h"
 #include "analysis/check/check_plugin.h"
 #include "analysis/check/known.h"
@@ -72,6 +73,7 @@ struct judge {
     bool is_series_only;   /* judge_series_only */
     struct vec violations; /* struct result_violation */
     struct probes probes;
+    struct activity activity;
     struct plugins plugins;  /* the active ones */
     struct vec last_attempt; /* sq_time by operation id */
     struct group_leader leaders[NODE_SET_MAX];
@@ -216,6 +218,7 @@ static void on_seen(void *context, const struct sq_seen *seen)
         struct check *check = judge->seers[seen->what][i];
         check->ops->on_seen(check, seen);
     }
+    activity_on_seen(&judge->activity, seen);
     measures_on_seen(&judge->measures, seen);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_SEEN,
                                                         .thing = seen,
@@ -241,6 +244,7 @@ static void on_life(void *context, const struct sq_life_event *life)
             check->ops->on_life(check, life);
         }
     }
+    activity_on_life(&judge->activity, life);
     evidence_on_life(&judge->evidence, life);
     measures_on_life(&judge->measures, life);
     plugins_tell(&judge->plugins, (struct plugin_event){.kind = PLUGIN_LIFE,
@@ -363,6 +367,7 @@ static void on_held(void *context, sq_node node, sq_time time, const char *name)
 static void on_role(void *context, sq_node node, sq_time time, enum sq_role role)
 {
     struct judge *judge = context;
+    activity_on_role(&judge->activity, node, role);
     plugins_tell(&judge->plugins,
                  (struct plugin_event){PLUGIN_ROLE, &role, time, 0, node, 0, NULL, NULL});
     for (uint32_t i = 0; i < judge->active_count; i++) {
@@ -379,6 +384,11 @@ static void on_sometimes(void *context, sq_node node, sq_time time, const char *
         &judge->plugins,
         (struct plugin_event){.kind = PLUGIN_SOMETIMES, .time = time, .node = node, .name = name});
     probes_hit(&judge->probes, name);
+}
+
+static void on_declared(void *context, const char *name)
+{
+    probes_declare(&((struct judge *)context)->probes, name);
 }
 
 static void on_look(void *context, const struct sq_look *look)
@@ -572,6 +582,7 @@ static struct sq_observer observer_of_all(struct judge *judge)
         .on_look = on_look,
         .on_held = on_held,
         .on_role = on_role,
+        .on_declared = on_declared,
     };
 }
 
@@ -683,6 +694,7 @@ void judge_begin(struct judge *judge, const struct run_spec *spec, uint64_t seed
     judge->run.look_at = INT64_MAX;
     judge->run.seed = seed;
     judge->run.last_look = NULL;
+    activity_begin(&judge->activity, &judge->run, &judge->probes);
     raft_view_begin(&judge->run.raft, judge->nodes, spec->node_count);
     kv_history_begin(&judge->run.history, spec);
     op_history_clear(&judge->run.op_history);

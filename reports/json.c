@@ -6,6 +6,7 @@
 
 #include "analysis/outcome/downtime.h"
 #include "analysis/outcome/findings.h"
+#include "analysis/outcome/reach.h"
 #include "sim/base/base.h"
 
 #include <math.h>
@@ -296,6 +297,30 @@ static void add_findings(struct text *out, const struct outcome_findings *findin
     text_add(out, "]");
 }
 
+static void add_reach(struct text *out, const struct outcome_reach *reach)
+{
+    text_add(out, reach == NULL ? ",\n\"coverage\":null" : ",\n\"coverage\":{\"probes\":[");
+    if (reach == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < reach->probe_count; i++) {
+        begin(out, NULL);
+        text_add(out, "\n{");
+        add_string(out, "name", reach->probes[i].name);
+        add_integer(out, "runs", reach->probes[i].runs);
+        text_add(out, "}");
+    }
+    text_add(out, "],\n\"functions_missed\":[");
+    for (uint32_t i = 0; i < reach->functions_missed_count; i++) {
+        add_string(out, NULL, reach->functions_missed[i]);
+    }
+    text_add(out, "]");
+    add_integer(out, "functions", reach->function_count);
+    add_number(out, "novelty", reach->novelty);
+    add_string(out, "warning", reach->warning);
+    text_add(out, "}");
+}
+
 static void add_answer(struct text *out, const struct outcome_answer *answer)
 {
     begin(out, "answer");
@@ -368,6 +393,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_bool(out, "estimate", outcome->is_estimate);
     add_answer(out, &outcome->answer);
     add_findings(out, outcome->findings);
+    add_reach(out, outcome->reach);
     text_add(out, ",\n\"cells\":[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);

@@ -52,4 +52,5 @@ static void count_named(struct check *check, const char *invariant)
 }
 
 const struct check_ops check_model_always = {.on_life = start_any, .on_held = count_any};
+const struct check_ops check_antithesis = {.on_held = count_named};
 const struct check_ops check_invariant = {.on_life = start_named, .on_held = count_named};

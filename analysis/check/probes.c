@@ -61,6 +61,11 @@ void probes_ask(struct probes *probes, const char *name)
     row->is_asked = true;
 }
 
+void probes_declare(struct probes *probes, const char *name)
+{
+    (void)row_of(probes, name);
+}
+
 void probes_hit(struct probes *probes, const char *name)
 {
     struct result_probe *row = row_of(probes, name);

@@ -18,6 +18,8 @@ void probes_release(struct probes *probes);
 void probes_begin(struct probes *probes);
 /* Registers a required probe, so that it has a row even if it is never hit. */
 void probes_ask(struct probes *probes, const char *name);
+/* Gives the probe a row even if it is never hit. */
+void probes_declare(struct probes *probes, const char *name);
 /* Names are cut to RESULT_NAME_SIZE; hits of more than RESULT_PROBES_MAX probes are not counted. */
 void probes_hit(struct probes *probes, const char *name);
 /* Appends all rows to the result, in order of name. */

@@ -223,8 +223,7 @@ void signature_of(const char *check, const char *message, char signature[SIGNATU
     } else if (is_program) {
         add_program(&out, span);
     } else { /* An assertion's message is a constant, so its numbers stay. */
-        skip(&span, "the assertion '");
-        split(&span, "' failed");
+        split(&span, skip(&span, "the assertion '") ? "' failed" : " (the line: ");
         text_printf(&out, " %.*s", (int)(span.end - span.at), span.at);
     }
     while (out.data[out.length - 1] == ' ') {

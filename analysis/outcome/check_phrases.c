@@ -11,6 +11,7 @@
 #define PHRASES(symbol, passed, failed)                                                            \
     static const struct check_phrases phrases_##symbol = {passed, failed}
 
+PHRASES(antithesis, "the assertions in the code held", "an assertion in the code failed");
 PHRASES(bank, "the account balances stayed valid", "the account balances were wrong");
 PHRASES(causal, "reads were causally consistent", "a read violated causal consistency");
 PHRASES(causal_convergence, "clients saw writes in one causal order",

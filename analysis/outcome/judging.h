@@ -62,6 +62,7 @@ struct judging {
     bool is_fine;                     /* false: `err` is set, and no more queries run */
     bool has_enough;                  /* skip the remaining rows of this query */
     struct outcome_table *table;      /* the one being loaded */
+    struct outcome_reach *reach;      /* outcome->reach */
     void *context;                    /* of the part whose query is running */
     struct cell_place *places;        /* in the order of the ids */
     struct vec claims;                /* struct outcome_claim */
@@ -107,6 +108,9 @@ const char *judging_drawn(struct judging *judging, uint32_t cell, uint64_t seed)
 
 /* findings.c: failures grouped by signature. It needs the rows of the checks. */
 void judge_findings(struct judging *judging);
+/* reach.c: what the runs reached. It needs the findings. The warning needs the final status. */
+void judge_reach(struct judging *judging);
+void judge_weak_pass(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
 /* The counts of a check in a cell; NULL: no run has it. */

@@ -735,12 +735,14 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_baseline(&judging);
     judge_explored(&judging);
     judge_findings(&judging);
+    judge_reach(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);
     load_failures(&judging);
     excuse_idle(&judging);
     conclude(&judging);
+    judge_weak_pass(&judging);
     judge_answer(&judging);
     discount_passes(&judging);
     map_release(&judging.effective);

@@ -160,9 +160,14 @@ bool sums_add(struct results *results, int64_t cell_id, const struct run_result 
         sum->unknown += check->is_unknown;
         sum->comparisons += check->comparisons;
     }
-    for (uint32_t i = 0; i < result->probes.count; i++) {
+    /* Instrumented code has thousands of probes, in much the same order in each run. */
+    for (uint32_t i = 0, next = 0; i < result->probes.count; i++) {
         const struct result_probe *probe = vec_at(&result->probes, i);
-        struct pending_name *sum = pending_named(&cell->probes, probe->name);
+        struct pending_name *sum = next < cell->probes.count ? vec_at(&cell->probes, next) : NULL;
+        if (sum == NULL || strcmp(sum->name, probe->name) != 0) {
+            sum = pending_named(&cell->probes, probe->name);
+        }
+        next = (uint32_t)(sum - (struct pending_name *)cell->probes.items) + 1;
         sum->comparisons += probe->hits > 0;
         if (probe->hits > 0 && (sum->comparisons == 1 || result->seed < sum->first_seed)) {
             sum->first_seed = result->seed;

@@ -3,7 +3,7 @@
  * Among recent lines, the first with the highest rank wins, because later ones report consequences.
  * Servers also log FATAL for a single refused session, so of those lines the latest wins. */
 #include "fatal_line.h"
-#include "protocol/json.h"
+#include "../../sim/base/json.h"
 
 #include <stdio.h>
 

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "log.h"
 #include "fatal_line.h"
+#include "log_checks.h"
 #include "operate.h"
 #include "ready.h"
 #include "roles.h"
+#include "../../sim/base/json.h"
+#include "../../sim/host/assertions.h"
 #include "../../sim/host/program.h"
 
 #include <stdio.h>
@@ -119,12 +122,30 @@ static void on_line(struct process *process, void *context, const char *line)
     ready_see_line(process, line);
     roles_read_line(process, line);
     operate_read_line(process, line);
+    log_checks_read_line(process, line);
+}
+
+static void on_assertion(struct process *process, void *context, const char *line)
+{
+    (void)context;
+    assertions_read_line(process->env, line);
+}
+
+/* A process that is killed may leave half a line, which is not its fault. */
+static void on_last_assertion(struct process *process, void *context, const char *line)
+{
+    if (json_is_valid(line)) {
+        on_assertion(process, context, line);
+    }
 }
 
 static void remove_source(struct process *process, struct source **link)
 {
     struct source *source = *link;
     *link = source->next;
+    if ((source->key & LOG_ASSERTIONS) != 0) {
+        source->splitter.on_line = on_last_assertion;
+    }
     log_split_end(process, &source->splitter);
     process->env->mem->free(process->env, source);
 }
@@ -141,7 +162,9 @@ void log_write(struct process *process, uint64_t source, const char *data, size_
     }
     if (*link == NULL) {
         *link = env->mem->alloc(env, sizeof(struct source));
-        **link = (struct source){.key = source, .splitter = {.on_line = on_line}};
+        **link = (struct source){
+            .key = source,
+            .splitter = {.on_line = (source & LOG_ASSERTIONS) != 0 ? on_assertion : on_line}};
     }
     log_split(process, &(*link)->splitter, data, size);
     if ((*link)->splitter.size == 0) {

@@ -27,6 +27,8 @@ void log_split_end(struct process *process, struct log_splitter *splitter);
 
 /* The source for a process's description of an open file. */
 #define LOG_SOURCE(pid, description) ((uint64_t)(description) << 32 | (uint32_t)(pid))
+/* In a source: its lines are assertions (sim/host/assertions.h), and not part of the log. */
+#define LOG_ASSERTIONS (UINT64_C(1) << 63)
 
 /* Adds output to the log. The low 32 bits of `source` are the pid of the writer. */
 void log_write(struct process *process, uint64_t source, const char *data, size_t size);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later */
 #include "operate.h"
 #include "log.h"
+#include "log_checks.h"
 #include "pattern.h"
 #include "ready.h"
 #include "roles.h"
@@ -108,6 +109,7 @@ const char *models_check_program_options(const struct sq_value *values)
         return reason;
     }
     const char *wrong = roles_refuse(values);
+    wrong = wrong != NULL ? wrong : log_checks_refuse(values);
     return wrong != NULL ? wrong : ready_refuse(&values[OPTION_READY]);
 }
 
@@ -226,6 +228,7 @@ static void finish(struct sq_env *env)
 void operate_begin(struct process *process)
 {
     static const struct operator_ops ops = {.stop = stop, .run = run_job, .finish = finish};
+    log_checks_begin(process);
     process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
 }
 

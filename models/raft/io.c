@@ -659,6 +659,9 @@ static int io_snapshot_put(struct raft_io *raft_io, unsigned trailing,
         if (!is_own && io->next_kept > snapshot->index + 1) {
             io->env->trace->see(io->env, SQ_SEE_TRUNCATE, snapshot->index + 1, 0, 0, NULL);
         }
+        if (!is_own) {
+            io->env->trace->sometimes(io->env, "snapshot.installed");
+        }
         io->next_index = snapshot->index + 1;
         io->next_kept = is_own ? io->next_kept : io->next_index;
         submit_write(io, job);

@@ -186,6 +186,7 @@ static const struct {
     {.name = "plots", .write = section_plots},
     {.name = "differences", .write = section_differences},
     {.name = "faults", .write = section_faults},
+    {.name = "coverage", .write = section_reach},
     {.name = "timelines", .write = section_timelines},
 };
 

@@ -14,6 +14,7 @@
 #include "reports/text/findings.h"
 #include "reports/text/grid.h"
 #include "reports/text/layout.h"
+#include "reports/text/reach.h"
 #include "reports/text/recovery.h"
 #include "reports/text/same.h"
 #include "reports/text/tables.h"
@@ -649,6 +650,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
     print_baseline(page);
+    text_reach(outcome, is_quiet, out);
     text_findings(asked, outcome, is_quiet, out);
     if (!is_quiet) {
         fputc('\n', out);

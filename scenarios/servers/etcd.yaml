@@ -24,6 +24,9 @@ system:
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://${{name}}:2380
       ETCD_INITIAL_CLUSTER: ${{nodes "{name}=http://{name}:2380"}}
     ready: {log: ready to serve client requests}
+    probes:
+      snapshot.installed: finished applying incoming snapshot|applied snapshot
+      log.truncated: found conflict at index
     reads: primary  # `any` makes reads serializable
     commands:
       defragment: etcdctl defrag

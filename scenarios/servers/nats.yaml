@@ -32,6 +32,7 @@ system:
             grep -v ^cluster nats.conf >/tmp/nats.conf
             exec nats-server --config /tmp/nats.conf
         ready: {log: Server is ready}
+        probes: {snapshot.installed: Catchup for stream .* completed, log.truncated: Truncating and repairing WAL}
         roles:  # in the stream's Raft group, whose name starts with S-
           leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'

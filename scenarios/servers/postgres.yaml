@@ -63,6 +63,7 @@ system:
             fi
             exec postgres
         ready: {log: ready to accept connections|started streaming WAL}
+        probes: {postgres.crash-recovery: automatic recovery in progress, postgres.promoted: selected new timeline}
         roles: {leader: ready to accept connections, follower: ready to accept read-only}
         commands:
           promote: pg_ctl promote

@@ -29,6 +29,7 @@ system:
             [ ${{index}} = 1 ] || grep -q REWRITE redis.conf || set -- --replicaof redis-1 6379
             exec redis-server redis.conf "$@"
         ready: {port: 6379}
+        probes: {snapshot.installed: 'REPLICA sync: Finished with success'}
         roles: {leader: [':M .* Ready to accept', MASTER MODE enabled], follower: '^[0-9]+:S '}
       faultModel: {timeout: 1s}  # for `faultMix: true`; down-after-milliseconds
 

@@ -25,6 +25,39 @@ static void add(struct names *names, enum sq_name_kind kind, const struct sq_nam
     }
 }
 
+/* The keys of the options in which a scenario gives names to patterns of a program's log. */
+static void add_log_names(struct names *names, enum sq_name_kind kind,
+                          const struct spec_group *group)
+{
+    const char *option = kind == SQ_NAME_PROBE       ? "probes"
+                         : kind == SQ_NAME_INVARIANT ? "forbiddenLog"
+                                                     : "";
+    for (uint32_t i = 0; group->options != NULL && i < group->model->option_count; i++) {
+        const struct sq_option *declared = &group->model->options[i];
+        if (declared->type != SQ_OPTION_MAP || strcmp(declared->name, option) != 0) {
+            continue;
+        }
+        const char *text = group->options[i].text;
+        for (int64_t k = 0; k < group->options[i].number; k++, text += strlen(text) + 1) {
+            if (k % 2 == 0) {
+                add(names, kind, &(struct sq_name){kind, text, ""});
+            }
+        }
+    }
+}
+
+/* Probes that the code under test names while it runs. */
+static bool is_dynamic_probe(const char *name)
+{
+    static const char *const prefixes[] = {SPEC_ANTITHESIS_PREFIX, "buggify:"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(prefixes); i++) {
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What the nodes of the scenario and squall itself show; false: a model does not say. */
 static bool collect(const struct build *build, enum sq_name_kind kind, struct names *names)
 {
@@ -39,6 +72,9 @@ static bool collect(const struct build *build, enum sq_name_kind kind, struct na
         for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
             add(names, kind, &model->names[i]);
         }
+        if (model != NULL && strcmp(model->name, "process") == 0) {
+            add_log_names(names, kind, &build->spec->groups[group]);
+        }
     }
     return is_said;
 }
@@ -50,7 +86,7 @@ static void check_shown(struct build *build, const struct yaml_node *node, enum 
         [SQ_NAME_GAUGE] = "gauge", [SQ_NAME_COUNTER] = "counter", [SQ_NAME_PROBE] = "probe"};
     struct names names;
     ASSERT((unsigned)kind < ARRAY_COUNT(words));
-    if (!collect(build, kind, &names)) {
+    if (!collect(build, kind, &names) || (kind == SQ_NAME_PROBE && is_dynamic_probe(name))) {
         return;
     }
     for (uint32_t i = 0; i < names.count; i++) {

@@ -77,8 +77,8 @@ struct spec_known {
     uint32_t consequence_count;
 };
 
-/* The check that evaluates the assertions of the Antithesis SDKs. As a probe, it requires all of
- * their sites. The probe of one site is the prefix and its message. */
+/* The check that evaluates the assertions of the Antithesis SDKs. The probe of one assertion is
+ * the prefix and its message. */
 #define SPEC_ANTITHESIS        "antithesis"
 #define SPEC_ANTITHESIS_PREFIX "antithesis:"
 

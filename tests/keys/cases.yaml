@@ -715,6 +715,9 @@ contexts:
   - keys: model.process.commands
     with: {system.options.commands: {ask: "true"}, faults: [{name: ask, kind: AppChaos, signal: ask, at: 250ms}]}
     values: [{ask: echo more}]
+  - keys: "model.process.{probes,forbiddenLog}"
+    with: {system.options.commands: {ask: echo marker}, faults: [{name: ask, kind: AppChaos, signal: ask, at: 250ms}]}
+    values: [{seen: marker}]
   - {keys: model.process.compare, values: [echo same]}
   - {keys: model.process.commandTimeout, with: {system.options.compare: "false"}, values: [1s]}
   - {keys: model.process.expectedExit, with: {load.*.workload.type: compare-and-set}, values: [{status: 1}]}

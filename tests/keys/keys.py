@@ -211,7 +211,9 @@ def prepare(directory: Path, programs: Path) -> None:
     """Writes the files that scenarios refer to. Programs stay outside, since /dev/shm may forbid execution."""
     root = HERE.parent.parent
     checker = ['-shared', '-fPIC', f'-I{root}/sim/include', f'{root}/models/example/late.c']
-    for name, flags in {'node': [f'{HERE}/node.c'], 'late.so': checker, 'copy.so': checker}.items():
+    plugin = [*checker[:-1], f'{root}/tests/plugins/two_bugs.c']
+    sources = {'node': [f'{HERE}/node.c'], 'late.so': checker, 'copy.so': checker, 'two_bugs.so': plugin}
+    for name, flags in sources.items():
         subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-o', str(programs / name), *flags], check=True)
         (directory / name).symlink_to(programs / name)
     for name, text in CASES['files'].items():

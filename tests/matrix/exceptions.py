@@ -92,6 +92,8 @@ INAPPLICABLE = [
          'causal-islands', 'compare-and-set counter queue bank members text mixed unique-ids'),
     Rule('The only model that reports causal delivery does not support these workloads.',
          'causal-delivery', 'unique-ids text mixed'),
+    Rule('These stores report no assertions, so the run is unknown. tests/cli/assertions.sh has stores that do.',
+         'antithesis'),
     Rule('Generated IDs have no final state.', 'sound-by-type', 'unique-ids'),
     Rule('A program does not report the commands that it applies.', 'state-machine-agreement',
          stores='program client'),

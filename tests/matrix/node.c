@@ -7,7 +7,7 @@
  */
 #include "breakage.h"
 
-#include "../../models/process/protocol/json.h"
+#include "../../sim/base/json.h"
 
 #include <inttypes.h>
 #include <stdio.h>

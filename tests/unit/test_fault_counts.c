@@ -26,6 +26,7 @@ static void timer_does_all(struct sq_env *env, uint64_t tag)
         env->disk->close(env, file);
     }
     env->mem->free(env, env->mem->try_alloc(env, 100));
+    env->trace->buggify(env, "site");
     env->cpu->work(env, MS);
     env->clock->realtime(env);
     env->clock->start(env, 10 * MS, tag + 1);
@@ -54,6 +55,7 @@ static struct spec_fault whole_fault(enum spec_fault_kind kind, enum spec_fault_
     fault.factor = action == SPEC_ACTION_SCALE ? 2000000 : 500000;
     fault.signal = "flush";
     fault.probability = RNG_ALWAYS;
+    fault.buggify_sites = RNG_ALWAYS;
     fault.loads = chosen;
     fault.groups = nobody;
     return fault;

@@ -2,7 +2,7 @@
  *
  * The parts of model `process` that need no program: message parsing and scheduling. The scenarios
  * of tests/process run real programs. */
-#include "models/process/protocol/json.h"
+#include "sim/base/json.h"
 #include "models/process/protocol/protocol.h"
 #include "models/process/shm.h"
 #include "tests/unit/harness.h"

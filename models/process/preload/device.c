@@ -2,7 +2,8 @@
  *
  * Descriptions without an object: /dev/null, /dev/zero, /dev/urandom, the program's log output,
  * and consoles, which connect standard streams to squall. The `object` of an input is its socket.
- * The `state` of a spawned process's output is its pid and the number of the stream. */
+ * The `state` of a spawned process's output is its pid and the number of the stream. A log whose
+ * state[1] is 1 is the file of assertions. */
 #include "kernel.h"
 #include "queue.h"
 
@@ -13,6 +14,7 @@
 
 #define RECORD_MAX   65536 /* bytes of data in one outbox record */
 #define MEMORY_MAJOR 1     /* device numbers of Linux */
+#define PTY_MAJOR    136
 #define NULL_MINOR   3
 #define ZERO_MINOR   5
 #define RANDOM_MINOR 9
@@ -95,6 +97,18 @@ static long stat_pipe(struct shm_description *description, struct stat *status)
     return 0;
 }
 
+/* The C library flushes each line that it writes to a terminal. The SDK for C++ never flushes, so
+ * a crash would otherwise lose its assertions. */
+static long stat_log(struct shm_description *description, struct stat *status)
+{
+    if (description->state[1] == 0) {
+        return stat_pipe(description, status);
+    }
+    stat_device(description, status);
+    status->st_rdev = makedev(PTY_MAJOR, 0);
+    return 0;
+}
+
 const struct fd_ops empty_ops = {
     .read = read_nothing, .write = discard, .seek = fd_seek_nowhere, .stat = stat_device};
 const struct fd_ops zero_ops = {
@@ -105,7 +119,7 @@ const struct fd_ops random_device_ops = {.read = read_endless,
                                          .poll = always_ready,
                                          .stat = stat_device};
 const struct fd_ops log_ops = {
-    .read = read_nothing, .write = write_records, .poll = always_ready, .stat = stat_pipe};
+    .read = read_nothing, .write = write_records, .poll = always_ready, .stat = stat_log};
 
 /* ------------------------------------------------------------------------------------- console */
 

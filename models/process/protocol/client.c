@@ -10,7 +10,7 @@
  * A request waits for a free copy during the first half of its caller's timeout. After that it is
  * rejected, early enough for the caller to learn that it had no effect. */
 #include "client_operations.h"
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "protocol.h"
 #include "../log.h"
 #include "../spawn.h"

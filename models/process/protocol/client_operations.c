@@ -4,7 +4,7 @@
  * one client can serve several workloads. Only `txn` reads depend on the workload. */
 #include "client_operations.h"
 
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "../../../sim/host/program_load.h"
 
 #include <inttypes.h>

@@ -10,7 +10,7 @@
 #define SQUALL_MODELS_PROCESS_PROTOCOL_ETCD_H
 
 #include "http.h"
-#include "json.h"
+#include "../../../sim/base/json.h"
 
 #include <inttypes.h>
 

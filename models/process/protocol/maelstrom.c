@@ -9,7 +9,7 @@
  * All requests to a process come from one client, whose name is unique across the nodes and
  * boots of the group. A node may forward a request to another, such as the leader, which then
  * replies to the client. That reply is routed back through the node that received the request. */
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "maelstrom.h"
 #include "../../../sim/host/program.h"
 

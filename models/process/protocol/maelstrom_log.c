@@ -8,7 +8,7 @@
  * The position of a new record is its offset if every lower offset is known to hold a record.
  * Otherwise the send has no result for the checkers, and only a poll reveals the position. This
  * file therefore compares the offset of each send with the later polls through the same process. */
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "maelstrom.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
  *
  * Checks that a Maelstrom reply belongs to its request: the type, the members that carry the
  * result, and each step of a transaction. The checkers decide whether the result is correct. */
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "maelstrom.h"
 
 #include <stdio.h>

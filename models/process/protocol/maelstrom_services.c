@@ -8,7 +8,7 @@
  * Stores hold integers, but nodes store any JSON. An integer n is encoded as 2n + 2, and any
  * other value as the odd hash of its canonical text. A table maps hashes back to texts. A hash has
  * the same text in every run, so the table carries no information between runs. */
-#include "json.h"
+#include "../../../sim/base/json.h"
 #include "maelstrom.h"
 
 #include <inttypes.h>

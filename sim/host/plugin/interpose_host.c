@@ -4,6 +4,7 @@
  * the environment is empty, the time zone is UTC, and the CPU count comes from the scenario.
  * std::random_device reads entropy from the CPU, which only interposing its own symbol prevents. */
 #include "sim/base/units.h"
+#include "sim/host/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
 
@@ -36,6 +37,13 @@ ALSO(secure_getenv, getenv);
 char *call_getenv(const char *name)
 {
     const size_t length = strlen(name);
+    const struct sq_env *env = node_hosted();
+    for (const char *const *at = env != NULL ? assertions_variables(env) : NULL;
+         at != NULL && *at != NULL; at += 2) {
+        if (strcmp(at[0], name) == 0) {
+            return (char *)(uintptr_t)at[1];
+        }
+    }
     for (char **at = node_hosted() == NULL ? environ : NULL; at != NULL && *at != NULL; at++) {
         if (strncmp(*at, name, length) == 0 && (*at)[length] == '=') {
             return *at + length + 1;

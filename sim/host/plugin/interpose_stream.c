@@ -8,6 +8,7 @@
  * close it at any time. So each stream has a unique number, and each process lists its own streams.
  * Output to a stream that the running process does not list is discarded. */
 #include "sim/base/base.h"
+#include "sim/host/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/interpose.h"
 #include "sim/host/plugin/posix_files.h"
@@ -158,7 +159,11 @@ FILE *call_fopen(const char *restrict path, const char *restrict mode)
         return NULL;
     }
     const int descriptor = open(path, flags, 0666);
-    return descriptor < 0 ? NULL : make_stream(env, descriptor, mode);
+    FILE *file = descriptor < 0 ? NULL : make_stream(env, descriptor, mode);
+    if (file != NULL && strcmp(path, ASSERTIONS_PATH) == 0) {
+        setvbuf(file, NULL, _IONBF, 0); /* the SDK for C++ never flushes */
+    }
+    return file;
 }
 
 FILE *call_fdopen(int descriptor, const char *mode)

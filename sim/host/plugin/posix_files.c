@@ -4,6 +4,7 @@
 #include "sim/host/plugin/posix_files.h"
 
 #include "sim/base/base.h"
+#include "sim/host/assertions.h"
 #include "sim/host/node.h"
 #include "sim/host/plugin/wait_queue.h"
 
@@ -21,6 +22,7 @@ enum kind {
     KIND_NULL,
     KIND_ZERO,
     KIND_RANDOM,
+    KIND_ASSERTIONS,
 };
 
 /* What open(2) creates and dup(2) shares. */
@@ -29,6 +31,8 @@ struct open_file {
     uint32_t descriptors;
     uint32_t file; /* the description in the file system */
     int flags;
+    char *line; /* KIND_ASSERTIONS: the incomplete line, or NULL */
+    size_t line_size;
 };
 
 struct files {
@@ -71,12 +75,13 @@ long posix_files_result(int64_t result)
 
 static enum kind kind_of(const char *path)
 {
-    return path == NULL                        ? KIND_DISK
-           : strcmp(path, "/dev/null") == 0    ? KIND_NULL
-           : strcmp(path, "/dev/zero") == 0    ? KIND_ZERO
-           : strcmp(path, "/dev/random") == 0  ? KIND_RANDOM
-           : strcmp(path, "/dev/urandom") == 0 ? KIND_RANDOM
-                                               : KIND_DISK;
+    return path == NULL                         ? KIND_DISK
+           : strcmp(path, "/dev/null") == 0     ? KIND_NULL
+           : strcmp(path, "/dev/zero") == 0     ? KIND_ZERO
+           : strcmp(path, "/dev/random") == 0   ? KIND_RANDOM
+           : strcmp(path, "/dev/urandom") == 0  ? KIND_RANDOM
+           : strcmp(path, ASSERTIONS_PATH) == 0 ? KIND_ASSERTIONS
+                                                : KIND_DISK;
 }
 
 /* Finds the description in which a path starts. Returns 0, 1 for a device, or -errno. */
@@ -116,7 +121,12 @@ int64_t posix_files_call_both(struct sq_env *env, const int at[2], struct fs_cal
         error = resolve(env, at[1], call.other_path, &call.other_file);
     }
     if (error != 0) {
-        return error < 0 ? error : call_device(&call);
+        /* The SDKs truncate their file or set its mode, and give up if that fails. */
+        const struct open_file *file = find(env, at[0]);
+        const bool is_ignored =
+            file != NULL && file->kind == KIND_ASSERTIONS &&
+            (call.op == FS_CHMOD || call.op == FS_TRUNCATE || call.op == FS_SYNC);
+        return error < 0 ? error : is_ignored ? 0 : call_device(&call);
     }
     if (call.op == FS_OPEN || (call.op == FS_MAKE && !S_ISLNK(call.mode))) {
         call.mode &= ~files_of(env)->umask;
@@ -173,6 +183,10 @@ static int add_descriptor(struct sq_env *env, struct open_file *file)
 
 static void release(struct sq_env *env, struct open_file *file)
 {
+    if (file->line_size > 0) {
+        assertions_read_line(env, file->line);
+    }
+    env->mem->free(env, file->line);
     fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = file->file});
     env->mem->free(env, file);
 }
@@ -277,7 +291,27 @@ int posix_files_control(struct sq_env *env, int descriptor, int command, uintptr
 
 /* -------------------------------------------------------------------------------------- content */
 
-static ssize_t transfer(struct sq_env *env, const struct open_file *file, struct fs_call *call)
+static void write_assertions(struct sq_env *env, struct open_file *file, const char *data,
+                             size_t size)
+{
+    while (size > 0) {
+        const char *end = memchr(data, '\n', size);
+        const size_t length = end != NULL ? (size_t)(end - data) : size;
+        file->line = env->mem->realloc(env, file->line, file->line_size + length + 1);
+        memcpy(file->line + file->line_size, data, length);
+        file->line_size += length;
+        file->line[file->line_size] = '\0';
+        if (end == NULL) {
+            return;
+        }
+        file->line_size = 0;
+        assertions_read_line(env, file->line);
+        data += length + 1;
+        size -= length + 1;
+    }
+}
+
+static ssize_t transfer(struct sq_env *env, struct open_file *file, struct fs_call *call)
 {
     if (file->kind == KIND_DISK) {
         call->file = file->file;
@@ -286,6 +320,11 @@ static ssize_t transfer(struct sq_env *env, const struct open_file *file, struct
     }
     if ((file->flags & O_ACCMODE) == (call->op == FS_READ ? O_WRONLY : O_RDONLY)) {
         return -EBADF;
+    }
+    if (file->kind == KIND_ASSERTIONS) {
+        const int64_t size = call->op == FS_WRITE ? call->size : 0;
+        write_assertions(env, file, call->data, (size_t)size);
+        return size;
     }
     if (call->op == FS_READ && file->kind == KIND_RANDOM) {
         env->rand->fill(env, call->data, (size_t)call->size);
@@ -299,7 +338,7 @@ static ssize_t transfer(struct sq_env *env, const struct open_file *file, struct
 ssize_t posix_files_transfer(struct sq_env *env, int descriptor, const struct iovec *parts,
                              int count, struct fs_call call)
 {
-    const struct open_file *file = find(env, descriptor);
+    struct open_file *file = find(env, descriptor);
     env_step(env);
     if (file == NULL || count < 0 || count > IOV_MAX) {
         return file == NULL ? -EBADF : -EINVAL;

@@ -3,8 +3,8 @@
  * A minimal JSON reader for the messages of programs: it locates values and converts numbers. The
  * input is one NUL-terminated value. Invalid JSON has no values, and nothing is read past the
  * NUL. */
-#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_JSON_H
-#define SQUALL_MODELS_PROCESS_PROTOCOL_JSON_H
+#ifndef SQUALL_BASE_JSON_H
+#define SQUALL_BASE_JSON_H
 
 #include <stdbool.h>
 #include <stddef.h>

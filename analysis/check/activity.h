@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Probes that squall derives from the events of any model: leader changes, restarts and log
+ * truncations. Each is declared as soon as a run shows that it could be hit. */
+#ifndef SQUALL_ANALYSIS_ACTIVITY_H
+#define SQUALL_ANALYSIS_ACTIVITY_H
+
+#include "analysis/check/check.h"
+#include "analysis/check/probes.h"
+
+struct activity {
+    struct probes *probes;
+    const struct check_run *run;
+    sq_node leaders[NODE_SET_MAX]; /* by group: the latest one, or SQ_NODE_NONE */
+};
+
+void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);
+void activity_on_role(struct activity *activity, sq_node node, enum sq_role role);
+void activity_on_life(struct activity *activity, const struct sq_life_event *life);
+
+static inline void activity_on_seen(struct activity *activity, const struct sq_seen *seen)
+{
+    if (seen->what == SQ_SEE_TRUNCATE) {
+        probes_hit(activity->probes, "log.truncated");
+    } else if (seen->what == SQ_SEE_LOADED) {
+        probes_declare(activity->probes, "log.truncated");
+        probes_declare(activity->probes, "snapshot.installed"); /* the model hits it */
+    }
+}
+
+#endif

@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Everything comes from the table `probe`, which counts the runs that hit each probe.
+ *
+ * A run that alone shows some feature would have been new after all the others. The fraction of
+ * such runs therefore estimates the probability that one more run is new (Good, "The population
+ * frequencies of species", Biometrika 40, 1953). */
+#include "analysis/outcome/reach.h"
+
+#include "analysis/outcome/findings.h"
+#include "analysis/outcome/judging.h"
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/probe_name.h"
+#include "sim/base/text.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/model.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define RARE_RUNS      10 /* an event in under 1 of so many runs was hardly tested */
+#define RARE_SUCCESSES 20 /* likewise for a success among so many requests */
+
+struct entry {
+    struct reach_probe probe;
+    uint64_t run; /* identifies a run that hit it */
+};
+
+struct tally {
+    struct vec entries; /* struct entry */
+    struct map index;   /* hash of the name -> index in `entries` */
+};
+
+static bool has_prefix(const char *name, const char *prefix)
+{
+    return strncmp(name, prefix, strlen(prefix)) == 0;
+}
+
+static struct entry *entry_for(struct judging *judging, const char *name)
+{
+    struct tally *tally = judging->context;
+    const uint64_t *index = map_find(&tally->index, hash_text(name));
+    if (index != NULL) {
+        return vec_at(&tally->entries, (uint32_t)*index);
+    }
+    map_put(&tally->index, hash_text(name), tally->entries.count);
+    struct entry *entry = vec_push(&tally->entries);
+    *entry = (struct entry){.probe = {.name = judging_text(judging, name), .description = ""}};
+    return entry;
+}
+
+/* cell, name, hits, first seed */
+static void take_probe(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct entry *entry = entry_for(judging, row->values[1].text);
+    entry->probe.runs += row->values[2].integer;
+    if (row->values[2].integer > 0) {
+        entry->run = hash_mix(cell, strtoull(row->values[3].text, NULL, 16));
+    }
+}
+
+static void add_declared(struct judging *judging, const struct run_spec *spec)
+{
+    for (uint32_t group = 0; group < spec->group_count; group++) {
+        const struct sq_model *model = spec->groups[group].model;
+        const bool is_repeated = group > 0 && spec->groups[group - 1].model == model;
+        for (uint32_t i = 0; model != NULL && !is_repeated && i < spec_name_count(model); i++) {
+            const struct sq_name *name = &model->names[i];
+            if (name->kind != SQ_NAME_PROBE || name->description == NULL) {
+                continue;
+            }
+            struct reach_probe *probe = &entry_for(judging, name->name)->probe;
+            if (probe->description[0] == '\0') {
+                probe->description = judging_text(judging, name->description);
+            }
+        }
+    }
+}
+
+static const char *built_in_description(const char *name)
+{
+    static const char *const rows[][2] = {
+#define PROBE(name, description) {name, description},
+#include "analysis/check/probe.def"
+#undef PROBE
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        if (strcmp(rows[i][0], name) == 0) {
+            return rows[i][1];
+        }
+    }
+    return "";
+}
+
+static bool requires_assertions(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].word == SPEC_SOMETIMES &&
+            strcmp(spec->checks[i].name, PROBE_NAME_ASSERTIONS) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+    return strcmp(((const struct entry *)left)->probe.name,
+                  ((const struct entry *)right)->probe.name);
+}
+
+static void list_entries(struct judging *judging, struct vec *entries, struct outcome_reach *reach)
+{
+    struct arena *arena = &judging->outcome->arena;
+    const bool is_required = requires_assertions(judging->asked->cells[0].spec);
+    vec_sort(entries, compare_entries);
+    reach->probes = arena_alloc_array(arena, entries->count + 1, sizeof(*reach->probes));
+    reach->functions_missed =
+        (const char **)arena_alloc_array(arena, entries->count + 1, sizeof(const char *));
+    for (uint32_t i = 0; i < entries->count; i++) {
+        struct reach_probe probe = ((const struct entry *)vec_at(entries, i))->probe;
+        if (has_prefix(probe.name, PROBE_NAME_FUNCTION)) {
+            reach->functions_missed[reach->functions_missed_count] =
+                probe.name + strlen(PROBE_NAME_FUNCTION);
+            reach->functions_missed_count += probe.runs == 0;
+            reach->function_count++;
+            continue;
+        }
+        const bool is_assertion = has_prefix(probe.name, SPEC_ANTITHESIS_PREFIX);
+        probe.is_required = is_required && is_assertion;
+        probe.description =
+            probe.description[0] != '\0' ? probe.description : built_in_description(probe.name);
+        reach->probes[reach->probe_count++] = probe;
+        reach->missed_count += probe.runs == 0;
+        reach->is_search |= is_assertion;
+    }
+    reach->is_search |= reach->function_count > 0;
+}
+
+static void claim_assertions(struct judging *judging, const struct outcome_reach *reach)
+{
+    for (uint32_t i = 0; i < reach->probe_count; i++) {
+        const struct reach_probe *probe = &reach->probes[i];
+        if (probe->is_required && probe->runs == 0) {
+            judging_claim(judging, (struct outcome_claim){.kind = OUTCOME_PROBE,
+                                                          .cell = OUTCOME_WHOLE,
+                                                          .topic = "sometimes",
+                                                          .name = probe->name,
+                                                          .observed = "never hit",
+                                                          .status = EXIT_UNKNOWN});
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------------ sentences */
+
+static uint32_t count_unique_runs(const struct judging *judging, const struct vec *entries)
+{
+    const struct outcome_findings *findings = judging->outcome->findings;
+    struct map runs;
+    map_init(&runs);
+    for (uint32_t i = 0; i < entries->count; i++) {
+        const struct entry *entry = vec_at(entries, i);
+        if (entry->probe.runs == 1) {
+            map_put(&runs, entry->run, 0);
+        }
+    }
+    for (uint32_t i = 0; i < findings->count; i++) {
+        const struct outcome_finding *finding = &findings->items[i];
+        if (finding->runs == 1) {
+            map_put(&runs, hash_mix(finding->example.cell, finding->example.seed), 0);
+        }
+    }
+    const uint32_t count = (uint32_t)runs.count;
+    map_release(&runs);
+    return count;
+}
+
+static void estimate_novelty(struct judging *judging, const struct vec *entries,
+                             struct outcome_reach *reach)
+{
+    const long long runs = judging->outcome->runs;
+    const uint32_t unique = count_unique_runs(judging, entries);
+    const char *what = reach->function_count > 0
+                           ? "shows a new failure, hits a new probe or enters a new function"
+                           : "shows a new failure or hits a new probe";
+    struct arena *arena = &judging->outcome->arena;
+    reach->novelty = (double)unique / (double)runs;
+    reach->novelty_text =
+        unique == 0
+            ? arena_printf(arena,
+                           "The estimated probability that one more run %s is below 1 in "
+                           "%lld.",
+                           what, runs)
+            : arena_printf(arena, "The estimated probability that one more run %s is %u in %lld.",
+                           what, unique, runs);
+}
+
+/* -1: no run knew the probe. */
+static int64_t runs_of(const struct outcome_reach *reach, const char *name)
+{
+    for (uint32_t i = 0; i < reach->probe_count; i++) {
+        if (strcmp(reach->probes[i].name, name) == 0) {
+            return reach->probes[i].runs;
+        }
+    }
+    return -1;
+}
+
+/* An event that nothing can detect is left out, so 0 means that it did not occur. */
+static const char *describe_events(struct judging *judging, const struct outcome_reach *reach)
+{
+    static const char *const events[][2] = {{"leader.changed", "a leader change"},
+                                            {"node.restarted", "a node restart"},
+                                            {"snapshot.installed", "a snapshot installation"},
+                                            {"log.truncated", "a log truncation"}};
+    struct arena *arena = &judging->outcome->arena;
+    const char *list = "";
+    for (uint32_t i = 0; i < ARRAY_COUNT(events); i++) {
+        const long long runs = runs_of(reach, events[i][0]);
+        if (runs >= 0) {
+            list = arena_printf(arena, "%s%s%lld had %s", list, *list == '\0' ? "" : ", ", runs,
+                                events[i][1]);
+        }
+    }
+    const long long all = judging->outcome->runs;
+    return *list == '\0'
+               ? ""
+               : arena_printf(arena, "Of %lld run%s, %s.", all, all == 1 ? "" : "s", list);
+}
+
+static bool chooses_faults(const struct run_spec *spec)
+{
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (spec->faults[i].is_swarm) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A scenario with fixed faults aims at one behavior, so only failed requests count against it. */
+static const char *find_weakness(struct judging *judging, const struct outcome_reach *reach)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct run_spec *spec = judging->asked->cells[0].spec;
+    const long long runs = outcome->runs;
+    const long long changes = runs_of(reach, "leader.changed");
+    long long offered = 0;
+    long long ok = 0;
+    long long struck = 0;
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        offered += outcome->cells[i].offered;
+        ok += outcome->cells[i].ok;
+        struck += outcome->cells[i].struck;
+    }
+    if (ok * RARE_SUCCESSES < offered) {
+        return arena_printf(&outcome->arena,
+                            "only %lld of %lld requests succeeded, so the checks saw little. "
+                            "Lower the load, or weaken the faults.",
+                            ok, offered);
+    }
+    if (chooses_faults(spec) && struck * RARE_RUNS < runs) {
+        return arena_printf(&outcome->arena,
+                            "only %lld of %lld runs had a fault. Inject faults more often, for "
+                            "example with `faultMix: true`.",
+                            struck, runs);
+    }
+    if (chooses_faults(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
+        return arena_printf(&outcome->arena,
+                            "the leader changed in %lld of %lld runs, so failover was hardly "
+                            "tested. %s",
+                            changes, runs,
+                            spec->mix != NULL
+                                ? "Lengthen the runs, or raise faultMix.timeout."
+                                : "Inject denser faults, for example with `faultMix: true`.");
+    }
+    return NULL;
+}
+
+void judge_weak_pass(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    const bool has_checks = judging->asked->cells[0].spec->check_count > 0;
+    if (judging->reach == NULL || outcome->status != EXIT_HELD || outcome->failing > 0 ||
+        !has_checks) {
+        return;
+    }
+    const char *weakness = find_weakness(judging, judging->reach);
+    if (weakness != NULL) {
+        judging->reach->warning =
+            arena_printf(&outcome->arena, "this PASS says little: %s", weakness);
+    }
+}
+
+void judge_reach(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct run_spec *spec = judging->asked->cells[0].spec;
+    if (outcome->is_estimate || outcome->runs == 0) {
+        return;
+    }
+    struct outcome_reach *reach = arena_alloc_array(&outcome->arena, 1, sizeof(*reach));
+    *reach = (struct outcome_reach){.novelty = NAN,
+                                    .functions = "",
+                                    .novelty_text = "",
+                                    .warning = "",
+                                    .is_search = chooses_faults(spec)};
+    struct tally tally;
+    vec_init(&tally.entries, sizeof(struct entry), UINT32_MAX);
+    map_init(&tally.index);
+    judging->context = &tally;
+    judging_ask(judging, "SELECT cell_id, name, hits, coalesce(first_seed, '0') FROM probe",
+                take_probe);
+    for (uint32_t i = 0; i < outcome->cell_count; i++) {
+        add_declared(judging, judging->asked->cells[i].spec);
+    }
+    judging->context = NULL;
+    list_entries(judging, &tally.entries, reach);
+    if (!asked_has_crashes(spec) && outcome->runs > 1) {
+        estimate_novelty(judging, &tally.entries, reach);
+    }
+    map_release(&tally.index);
+    vec_release(&tally.entries);
+    reach->events = describe_events(judging, reach);
+    if (reach->function_count > 0) {
+        reach->functions = arena_printf(
+            &outcome->arena, "The runs entered %u of %u instrumented functions.",
+            reach->function_count - reach->functions_missed_count, reach->function_count);
+    }
+    claim_assertions(judging, reach);
+    judging->reach = reach;
+    outcome->reach = reach;
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What the runs of a campaign reached: the evidence of how much a PASS is worth. */
+#ifndef SQUALL_ANALYSIS_REACH_H
+#define SQUALL_ANALYSIS_REACH_H
+
+#include "analysis/outcome/outcome.h"
+
+struct reach_probe {
+    const char *name;
+    const char *description; /* "": none */
+    int64_t runs;            /* that hit it, in all configurations */
+    bool is_required;        /* an assertion that the probe antithesis.all requires */
+};
+
+struct outcome_reach {
+    struct reach_probe *probes; /* by name; also those that the code declares and no run hit */
+    uint32_t probe_count;
+    uint32_t missed_count;         /* probes that no run hit */
+    const char **functions_missed; /* instrumented functions that no run entered, by name */
+    uint32_t functions_missed_count;
+    uint32_t function_count; /* 0: the code is not instrumented */
+    /* The estimated probability that one more run hits a new probe, enters a new function or shows
+     * a new finding. NaN: the runs are not random samples. */
+    double novelty;
+    /* Sentences; "": there is nothing to say. */
+    const char *events;    /* leader changes, restarts, ... */
+    const char *functions; /* how many were entered */
+    const char *novelty_text;
+    const char *warning; /* the campaign passed, but little happened in it */
+    bool is_search; /* seeds choose the faults, or the code is instrumented: worth the terminal */
+};
+
+#endif

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * An SDK writes {"antithesis_assert": {...}} for the first true and the first false evaluation of a
+ * site. A line with "hit": false only announces the site. The message identifies a site. */
+#include "sim/host/assertions.h"
+
+#include "sim/base/json.h"
+#include "sim/base/probe_name.h"
+#include "sim/host/node.h"
+#include "sim/host/program.h"
+#include "sim/spec/judging.h"
+
+#include <stdio.h>
+
+#define MESSAGE_SIZE 240
+#define DETAILS_SIZE 200
+#define TEXT_SIZE    (MESSAGE_SIZE + 2 * DETAILS_SIZE + 64)
+
+static bool is_asked(const struct sq_env *env)
+{
+    const struct run_spec *spec = ((const struct node *)env)->world->spec;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        const char *name = spec->checks[i].name;
+        if (strcmp(name, SPEC_ANTITHESIS) == 0 || strcmp(name, PROBE_NAME_ASSERTIONS) == 0 ||
+            strncmp(name, SPEC_ANTITHESIS_PREFIX, strlen(SPEC_ANTITHESIS_PREFIX)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *const *assertions_variables(const struct sq_env *env)
+{
+    static const char *const variables[] = {"ANTITHESIS_SDK_LOCAL_OUTPUT", ASSERTIONS_PATH,
+                                            "ANTITHESIS_OUTPUT_DIR", "/dev", NULL};
+    return is_asked(env) ? variables : &variables[4];
+}
+
+void assertions_declare_probe(struct sq_env *env, const char *name)
+{
+    const struct sq_observer *observer = node_of(env)->world->observer;
+    if (observer->on_declared != NULL) {
+        observer->on_declared(observer->context, name);
+    }
+}
+
+static void violate(struct sq_env *env, const char *text)
+{
+    char escaped[PROGRAM_ESCAPED_SIZE(TEXT_SIZE)];
+    program_escape(text, strnlen(text, TEXT_SIZE), escaped);
+    env->trace->always(env, false, SPEC_ANTITHESIS, escaped);
+}
+
+static void display(const char *value, char *text, size_t room)
+{
+    text[0] = '\0';
+    if (value != NULL && *value != 'n' && strncmp(value, "{}", 2) != 0) {
+        json_display(value, text, room);
+    }
+}
+
+static void report_failure(struct sq_env *env, const char *assertion, const char *message)
+{
+    const char *location = json_find(assertion, "location");
+    char file[DETAILS_SIZE];
+    char line[24];
+    char details[DETAILS_SIZE];
+    char text[TEXT_SIZE];
+    display(location != NULL ? json_find(location, "file") : NULL, file, sizeof(file));
+    display(location != NULL ? json_find(location, "begin_line") : NULL, line, sizeof(line));
+    display(json_find(assertion, "details"), details, sizeof(details));
+    const bool has_file = file[0] != '\0';
+    (void)snprintf(text, sizeof(text), "the assertion '%s' failed%s%s%s%s%s%s", message,
+                   has_file ? " at " : "", file, has_file && line[0] != '\0' ? ":" : "",
+                   has_file ? line : "", details[0] != '\0' ? ": " : "", details);
+    violate(env, text);
+}
+
+static bool is_boolean(const char *value)
+{
+    return value != NULL && (*value == 't' || *value == 'f');
+}
+
+/* Returns what is wrong with the assertion, or NULL. */
+static const char *evaluate(struct sq_env *env, const char *assertion)
+{
+    const char *hit = json_find(assertion, "hit");
+    const char *must_hit = json_find(assertion, "must_hit");
+    const char *condition = json_find(assertion, "condition");
+    const char *type = json_find(assertion, "assert_type");
+    const char *name = json_find(assertion, "message");
+    if (!is_boolean(hit) || !is_boolean(must_hit) || !is_boolean(condition)) {
+        return "'hit', 'must_hit' and 'condition' must be true or false";
+    }
+    if (name == NULL || *name != '"') {
+        return "'message' must be a string";
+    }
+    const bool is_always = type != NULL && json_is(type, "always");
+    const bool is_sometimes = type != NULL && json_is(type, "sometimes");
+    if (!is_always && !is_sometimes && (type == NULL || !json_is(type, "reachability"))) {
+        return "'assert_type' must be always, sometimes or reachability";
+    }
+    char message[MESSAGE_SIZE];
+    char escaped[PROGRAM_ESCAPED_SIZE(MESSAGE_SIZE)];
+    char probe[PROBE_NAME_SIZE];
+    json_display(name, message, sizeof(message));
+    program_escape(message, strlen(message), escaped);
+    probe_name_make(SPEC_ANTITHESIS_PREFIX, escaped, probe);
+    const bool is_probe = is_sometimes || json_is_true(must_hit);
+    if (is_probe) {
+        assertions_declare_probe(env, probe);
+    }
+    if (is_probe && json_is_true(hit) && (!is_sometimes || json_is_true(condition))) {
+        env->trace->sometimes(env, probe);
+    }
+    env->trace->sometimes(env, PROBE_NAME_ASSERTIONS);
+    /* An Unreachable holds as long as it is only announced. */
+    const bool is_unreachable = !is_always && !is_probe;
+    if (json_is_true(hit) && (is_unreachable || (is_always && !json_is_true(condition)))) {
+        report_failure(env, assertion, message);
+    } else if (is_unreachable || (is_always && json_is_true(hit))) {
+        env->trace->always(env, true, SPEC_ANTITHESIS, NULL);
+    }
+    return NULL;
+}
+
+void assertions_read_line(struct sq_env *env, const char *line)
+{
+    line += strspn(line, " \t\r");
+    if (*line == '\0' || !is_asked(env)) {
+        return;
+    }
+    const bool is_object = *line == '{' && json_is_valid(line);
+    const char *assertion = is_object ? json_find(line, "antithesis_assert") : NULL;
+    const char *error = !is_object          ? "it is not a JSON object"
+                        : assertion != NULL ? evaluate(env, assertion)
+                                            : NULL;
+    if (error != NULL) {
+        char text[TEXT_SIZE];
+        (void)snprintf(text, sizeof(text), "malformed assertion line: %s (the line: %.300s)", error,
+                       line);
+        violate(env, text);
+    }
+}
