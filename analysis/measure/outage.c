@@ -5,7 +5,8 @@
  * with the next success, so idle time after a success never counts.
  *
  * The value is infinite if the run ends in its longest outage. Operations that are merely in
- * flight at the end do not cause this, unless they have waited twice as long as any outage. */
+ * flight at the end do not cause this, unless they have waited twice as long as any outage.
+ * Their wait so far still counts as an outage. */
 #include "analysis/measure/measure.h"
 
 #include <math.h>
@@ -66,9 +67,9 @@ static void finish(struct measure *measure, sq_time now, struct run_result *resu
     const int64_t end_ns = now < limit_ns ? now : limit_ns;
     const int64_t last_ns = outage->since_ns == NO_OUTAGE ? 0 : end_ns - outage->since_ns;
     const bool is_unfinished = last_ns > outage->longest_ns * (outage->has_failure ? 1 : 2);
+    const int64_t seen_ns = last_ns > outage->longest_ns ? last_ns : outage->longest_ns;
     if (outage->has_operation) {
-        result_add_metric(result, "outage_ns",
-                          is_unfinished ? (double)INFINITY : (double)outage->longest_ns);
+        result_add_metric(result, "outage_ns", is_unfinished ? (double)INFINITY : (double)seen_ns);
     }
 }
 

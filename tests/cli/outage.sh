@@ -36,6 +36,12 @@ expect 99 'outage.*never' -- squall gate forever
 run 'max < 1h, avg < 1h @ 95%' --set faults.long.duration=forever --out forever --format=json=forever.json >"$log"
 expect 0 -- python3 -c 'import json; json.load(open("forever.json"), parse_constant=lambda name: 1 / 0)'
 
+# Operations that still hang at the end have waited for 5.5 s, which is longer than the first outage.
+expect 99 'outage.* 5\.(4[0-9]|5)s' -- run 'max < 4s' --out hung \
+    --set 'client={timeout: 1h, deadline: none, retry: {maxAttempts: 1}}' --set 'faults=[
+        {name: first, kind: NodeChaos, action: pause, at: 2s, duration: 3s},
+        {name: last, kind: NodeChaos, action: pause, at: 6500ms, duration: forever}]'
+
 # Idle time is no outage.
 expect 0 -- run 'max < 100ms' --set 'faults=[]' --set load.steady.rate=0.5/s --out idle
 finish
