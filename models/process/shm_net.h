@@ -21,7 +21,7 @@
 enum shm_net_record {
     RECORD_CONNECT = SHM_RECORDS_NET, /* address, port */
     RECORD_LISTEN,                    /* port */
-    RECORD_SEND,                      /* data */
+    RECORD_SEND,                      /* data; word: 1 if it continues a write to a TCP socket */
     RECORD_TAKEN,                     /* window update; word: bytes */
     RECORD_END,                       /* shutdown for writing */
     RECORD_OPTIONS,                   /* an option that affects a timer has changed */

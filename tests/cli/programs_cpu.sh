@@ -37,6 +37,12 @@ probe 'bytes=0 sockets=0 sleeps=100 forks=1 ' $set.cpuPerRequest=1ms
 probe 'calls=300 ' $set.cpuPerSystemCall=100us \
     --set 'faults=[{name: slow, kind: StressChaos, action: cpu, slowdown: 3x, at: 0s, duration: 9s}]'
 
+# A write is one request, however many parts it has. Ten of them cost 1,000 ms.
+probe 'requests=10[0-9][0-9] ' --set 'system={groups: [
+    {name: db, model: process, nodes: 1,
+     options: {protocol: none, command: [./costs, serve, 0], cpuPerRequest: 100ms}},
+    {name: app, model: process, nodes: 1, options: {protocol: none, command: [./costs, ask]}}]}'
+
 # 1 ms per request is a capacity of 1,000 requests per second.
 cat >server.yaml <<'END'
 squall: 2

@@ -3,6 +3,7 @@
  * Programs for tests/cli/programs_cpu.sh.
  *
  *   costs probe          prints how many milliseconds of its clock each kind of work took
+ *   costs ask            does the same for requests to the first node, each sent in three parts
  *   costs serve N        answers Redis's SET, and runs N rounds of a loop for each
  *   costs fork N         the same, with one process for each connection */
 #include <err.h>
@@ -14,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -22,6 +24,7 @@
 #define THREADS    4
 #define REDIS_PORT 6379
 #define EVENTS     64
+#define FIRST_NODE 0x0a000001
 
 static struct sockaddr_in address = {.sin_family = AF_INET};
 static int listener;
@@ -102,6 +105,19 @@ static void forks(void)
     }
 }
 
+static void requests(void)
+{
+    char data[8] = "*";
+    const struct iovec parts[] = {{data + 1, 1}, {data + 2, 1}, {data, 1}};
+    const int client = (int)require(socket(AF_INET, SOCK_STREAM, 0));
+    address.sin_addr.s_addr = htonl(FIRST_NODE);
+    require(connect(client, (struct sockaddr *)&address, sizeof(address)));
+    for (int i = 0; i < TIMES / 10; i++) {
+        require(writev(client, parts, 3));
+        require(read(client, data + 3, sizeof(data) - 3));
+    }
+}
+
 static long microseconds(clockid_t clock)
 {
     struct timespec now;
@@ -133,14 +149,14 @@ static void probe(void)
 /* Each request starts with the only asterisk in it. False: the connection has ended. */
 static bool answer(int connection, long rounds)
 {
-    static char requests[1 << 16];
-    static char responses[sizeof(requests)];
+    static char input[1 << 16];
+    static char responses[sizeof(input)];
     static int deepest;
     char *end = responses;
     int count = 0;
-    const long size = read(connection, requests, sizeof(requests));
+    const long size = read(connection, input, sizeof(input));
     for (long i = 0; i < size; i++) {
-        if (requests[i] == '*') {
+        if (input[i] == '*') {
             for (volatile long round = 0; round < rounds; round++) {
             }
             end = stpcpy(end, "+OK\r\n");
@@ -192,13 +208,19 @@ static _Noreturn void serve_with_processes(long rounds)
 int main(int argc, char **argv)
 {
     address.sin_port = htons(REDIS_PORT);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     listener = (int)require(socket(AF_INET, SOCK_STREAM, 0));
     require(bind(listener, (struct sockaddr *)&address, sizeof(address)));
     require(listen(listener, EVENTS));
     if (argc == 3) {
         (strcmp(argv[1], "fork") == 0 ? serve_with_processes : serve)(strtol(argv[2], NULL, 10));
     }
+    if (strcmp(argv[1], "ask") == 0) {
+        sleep(1); /* the server starts at the same time */
+        report("requests", requests, CLOCK_MONOTONIC);
+        puts("done");
+        return 0;
+    }
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     probe();
     return 0;
 }

@@ -339,8 +339,10 @@ static uint32_t send_part(struct shm_socket *socket, const struct fd_io *io, siz
     size = size < PART_MAX ? size : PART_MAX;
     size = size < socket->tcp.window ? size : socket->tcp.window;
     socket->tcp.window -= (uint32_t)size;
-    const struct shm_record record = {
-        .kind = RECORD_SEND, .socket = socket_index(socket), .size = (uint32_t)size};
+    const struct shm_record record = {.kind = RECORD_SEND,
+                                      .socket = socket_index(socket),
+                                      .word = done > 0 ? 1 : 0,
+                                      .size = (uint32_t)size};
     outbox_add(&record, (const char *)part->iov_base + skip);
     if (socket->tcp.is_local && (done + size == io->size || socket->tcp.window == 0)) {
         scheduler_flush_outbox(); /* not earlier: a reset must not split the parts of a vector */
