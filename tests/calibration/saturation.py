@@ -25,7 +25,8 @@ import subprocess
 import sys
 import tempfile
 
-from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority
+sys.dont_write_bytecode = True
+from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa: E402
 
 HERE = f'{os.path.dirname(os.path.abspath(__file__))}/saturation'
 PREDICTED = f'{HERE}/predicted.csv'
@@ -127,24 +128,25 @@ def measure():
 
 
 def check(squall):
-    """A trial in which the server had idle time, or lost its CPU, did not measure saturation."""
+    """Compares with all trials, and again without those in which the server was idle or lost its CPU."""
     results = []
     for row in load(PREDICTED)[-len(PROGRAMS):]:
         server = row['server']
         if shutil.which(PROGRAMS[server]) is None:
             print(f'not run: {PROGRAMS[server]} is not installed')
             continue
-        trials = [int(trial['requests_per_s']) for trial in load(MEASURED)
-                  if (trial['prediction'], trial['server']) == (row['prediction'], server)
-                  and float(trial['server_cpu_share']) >= BUSY_MIN]
-        assert len(trials) >= 3, f'{server} has too few saturated trials; run `saturation.py measure`'
-        real = statistics.median(trials)
+        trials = [trial for trial in load(MEASURED)
+                  if (trial['prediction'], trial['server']) == (row['prediction'], server)]
+        saturated = [trial for trial in trials if float(trial['server_cpu_share']) >= BUSY_MIN]
+        assert len(saturated) >= 3, f'{server} has too few saturated trials; run `saturation.py measure`'
         simulated = simulate(squall, server, row['costs'])
-        results.append(abs(simulated / real - 1) <= TOLERANCE)
-        print(f'{"ok" if results[-1] else "FAILED"}: {server} serves {simulated} requests/s in simulation and '
-              f'{real:.0f}/s in reality, the median of {len(trials)} trials ({simulated / real - 1:+.0%})')
+        for name, chosen in (('trials', trials), ('saturated trials', saturated)):
+            real = statistics.median(int(trial['requests_per_s']) for trial in chosen)
+            results.append(abs(simulated / real - 1) <= TOLERANCE)
+            print(f'{"ok" if results[-1] else "FAILED"}: {server} serves {simulated} requests/s in simulation and '
+                  f'{real:.0f}/s in reality, the median of {len(chosen)} {name} ({simulated / real - 1:+.0%})')
     print(f'{sum(results)} passed, {len(results) - sum(results)} failed')
-    return 0 if all(results) else 1
+    return 0 if results and all(results) else 1
 
 
 def main(words):
