@@ -139,14 +139,15 @@ typedef const char *say_fn(struct arena *arena, const struct systems_curve *curv
 static void add_assumption(struct systems *systems, say_fn *say)
 {
     const char *texts[SYSTEMS_CURVES_MAX];
-    for (uint32_t i = 0; i < systems->curve_count; i++) {
+    const uint32_t curve_count = systems->curve_count;
+    for (uint32_t i = 0; i < curve_count; i++) {
         texts[i] = say(&systems->arena, &systems->curves[i]);
     }
-    for (uint32_t i = 0; i < systems->curve_count; i++) {
+    for (uint32_t i = 0; i < curve_count; i++) {
         const char *text = texts[i];
         const char *names = "";
         uint32_t count = 0;
-        for (uint32_t k = i; k < systems->curve_count && *text != '\0'; k++) {
+        for (uint32_t k = i; k < curve_count && *text != '\0'; k++) {
             if (strcmp(texts[k], text) == 0) {
                 names = arena_printf(&systems->arena, "%s%s%s", names, count++ == 0 ? "" : ", ",
                                      systems->curves[k].name);
@@ -154,9 +155,8 @@ static void add_assumption(struct systems *systems, say_fn *say)
             }
         }
         if (count > 0) {
-            text = count == systems->curve_count
-                       ? text
-                       : arena_printf(&systems->arena, "%s: %s", names, text);
+            text =
+                count == curve_count ? text : arena_printf(&systems->arena, "%s: %s", names, text);
             vec_append(&systems->assumptions, &text);
         }
     }

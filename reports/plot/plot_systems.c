@@ -14,10 +14,11 @@
 
 #define WIDTH       860u
 #define LINE_HEIGHT 19u
-#define LINE_BYTES  118 /* of the assumptions */
+#define LINE_BYTES  132 /* of the assumptions */
 #define LINES_MAX   128
 #define KEY_ROW     22.0
-#define KEY_FROM    0.3  /* the legend covers the x axis from this fraction on */
+#define KEY_SAMPLE  50.0 /* the width of an entry without its title */
+#define LETTER      6.4  /* the mean width of a letter */
 #define IDEAL_DEPTH 1e-4 /* ideal curves are drawn down to this fraction of the lowest estimate */
 #define SHIFT       0.01 /* between the points of two curves, as a fraction of the x axis */
 
@@ -33,6 +34,8 @@ struct chart {
     struct plot_panel panel;
     struct ideal ideals[SYSTEMS_CURVES_MAX];
     uint32_t ideal_count;
+    const char *titles[2 * SYSTEMS_CURVES_MAX]; /* of the curves, then of the ideal curves */
+    double key_from; /* the legend covers the x axis from this fraction on */
     bool has_count[SYSTEMS_POINTS_MAX + 1];
     double left; /* the ends of the axes */
     double right;
@@ -64,6 +67,38 @@ static void find_ideals(struct chart *chart)
                                                                ideal->names, curve->name);
         }
     }
+}
+
+static const char *ideal_title(const struct chart *chart, const struct ideal *ideal)
+{
+    struct arena *arena = &chart->systems->arena;
+    bool is_ambiguous = false;
+    for (const struct ideal *other = chart->ideals; other < chart->ideals + chart->ideal_count;
+         other++) {
+        is_ambiguous |= other != ideal && strcmp(other->first->quorum, ideal->first->quorum) == 0;
+    }
+    return arena_printf(arena, "ideal: instant failover, needs %s%s", ideal->first->quorum,
+                        is_ambiguous ? arena_printf(arena, " (%s)", ideal->names) : "");
+}
+
+static void find_titles(struct chart *chart)
+{
+    struct systems *systems = chart->systems;
+    struct plot_key key = {0};
+    for (uint32_t i = 0; i < systems->curve_count; i++) {
+        const struct systems_curve *curve = &systems->curves[i];
+        const struct outcome_downtime *last = curve->points[curve->point_count - 1].row;
+        chart->titles[i] = arena_printf(&systems->arena, "%s: %s with %u replica%s", curve->name,
+                                        systems_downtime_text(systems, last), last->replicas,
+                                        last->replicas == 1 ? "" : "s");
+        plot_key_count(&key, chart->titles[i]);
+    }
+    for (uint32_t i = 0; i < chart->ideal_count; i++) {
+        chart->titles[systems->curve_count + i] = ideal_title(chart, &chart->ideals[i]);
+        plot_key_count(&key, chart->titles[systems->curve_count + i]);
+    }
+    const double width = KEY_SAMPLE + LETTER * key.longest;
+    chart->key_from = fmax(0, 1 - width / (chart->panel.right - chart->panel.left));
 }
 
 /* The highest value that a point needs on the axis. An unbounded error bar leaves the chart. */
@@ -105,7 +140,7 @@ static void make_room(struct chart *chart)
     for (uint32_t i = 0; i < systems->curve_count; i++) {
         for (uint32_t k = 0; k < systems->curves[i].point_count; k++) {
             const struct outcome_downtime *row = systems->curves[i].points[k].row;
-            if (row->replicas > chart->left + KEY_FROM * (chart->right - chart->left)) {
+            if (row->replicas > chart->left + chart->key_from * (chart->right - chart->left)) {
                 const double height = reach_of(row) / chart->bottom_s;
                 chart->top_s = fmax(chart->top_s, chart->bottom_s * pow(height, 1 / (1 - key)));
             }
@@ -193,22 +228,21 @@ static void add_axes(struct chart *chart)
     plot_label_add(figure, (panel->left + panel->right) / 2, panel->bottom + 42, 13, "center",
                    "replicas");
     text_printf(&figure->script,
-                "set xrange [%.9g:%.9g]\nset clip two\n"
-                "set key top right Left reverse samplen 3 spacing 1.15 noenhanced\n",
-                chart->left, chart->right);
+                "set xrange [%.9g:%.9g]\nset clip two\nset pointintervalbox 0\n"
+                "set key at graph %.3f, graph 1 top left Left reverse samplen 3 spacing 1.15 "
+                "noenhanced\n",
+                chart->left, chart->right, chart->key_from);
 }
 
-static void add_title(struct chart *chart, const char *title)
+static void add_title(struct chart *chart, uint32_t index)
 {
     text_add(&chart->figure.script, " title ");
-    gnuplot_quote(&chart->figure.script, title, PLOT_KEY_TITLE_MAX);
+    gnuplot_quote(&chart->figure.script, chart->titles[index], PLOT_KEY_TITLE_MAX);
 }
 
 static void add_curve(struct chart *chart, uint32_t index)
 {
     struct systems *systems = chart->systems;
-    const struct systems_curve *curve = &systems->curves[index];
-    const struct outcome_downtime *last = curve->points[curve->point_count - 1].row;
     const double shift =
         (index - (systems->curve_count - 1) / 2.0) * SHIFT * (chart->right - chart->left);
     const char *data = arena_printf(
@@ -219,29 +253,18 @@ static void add_curve(struct chart *chart, uint32_t index)
                 "linewidth 1.4 pointsize 0 notitle"
                 ", \\\n%s with linespoints linestyle %u dashtype 1 linewidth 2.4 pointsize 0.8",
                 data, chart->bottom_s, chart->bottom_s, index + 1, data, index + 1);
-    add_title(chart, arena_printf(&systems->arena, "%s: %s with %u replica%s", curve->name,
-                                  systems_downtime_text(systems, last), last->replicas,
-                                  last->replicas == 1 ? "" : "s"));
+    add_title(chart, index);
 }
 
 static void add_ideal(struct chart *chart, uint32_t index)
 {
     static const char *const dashes[] = {"(7,4)", "(2,3)", "(10,3,2,3)", "(4,7)"};
-    const struct ideal *ideal = &chart->ideals[index];
-    struct arena *arena = &chart->systems->arena;
-    bool is_ambiguous = false;
-    for (uint32_t i = 0; i < chart->ideal_count; i++) {
-        is_ambiguous |=
-            i != index && strcmp(chart->ideals[i].first->quorum, ideal->first->quorum) == 0;
-    }
     text_printf(&chart->figure.script,
                 ", \\\n'data/" SYSTEMS_CHART "-ideal.csv' using 2:($1 == %u ? $3 : NaN) with "
                 "linespoints linecolor rgb '#666666' linewidth 1.4 dashtype %s pointtype 6 "
                 "pointsize 0.4",
                 index + 1, dashes[index % ARRAY_COUNT(dashes)]);
-    add_title(chart,
-              arena_printf(arena, "ideal: instant failover, needs %s%s", ideal->first->quorum,
-                           is_ambiguous ? arena_printf(arena, " (%s)", ideal->names) : ""));
+    add_title(chart, chart->systems->curve_count + index);
 }
 
 bool systems_plot(struct systems *systems, const struct report_options *options, struct err *err)
@@ -254,6 +277,7 @@ bool systems_plot(struct systems *systems, const struct report_options *options,
     const uint32_t entries = systems->curve_count + chart->ideal_count;
     const uint32_t height = entries > 6 ? 60 * entries : 360;
     chart->panel = (struct plot_panel){92, 48, WIDTH - 64, 48 + height};
+    find_titles(chart);
     find_ranges(chart);
     make_room(chart);
     const uint32_t text_top = chart->panel.bottom + 72;

@@ -10,7 +10,7 @@ network:
 client: {timeout: 200ms, deadline: 200ms, retry: {maxAttempts: 1}}
 
 # The episodes inject the failures, so the scenario's own run needs none.
-time: {warmup: 0s, limit: 1s}
+time: {warmup: 0s, limit: 1100ms}
 faults: []
 checks: []
 seeds: 1

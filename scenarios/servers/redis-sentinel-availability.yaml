@@ -67,7 +67,7 @@ availability:
   episodes: {settle: 48s, window: 48s}
 sweep:
   system.groups.redis.nodes: [1, 2, 3]
-  episodes=availability.episodes.count: [4, 20, 32]
+  episodes=availability.episodes.count: [4, 16, 28]
 zip: {size: [system.groups.redis.nodes, availability.episodes.count]}
 
 # The primary fails 4 times per year, and a failover takes about 31 s.

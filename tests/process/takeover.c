@@ -3,7 +3,6 @@
  * A service with a known availability. `takeover` is a server that accepts TCP connections, and
  * `takeover DELAY_MS HOST...` is its client (`protocol: client`). The client uses the first host
  * until that fails, and switches to another host exactly DELAY_MS later. */
-#define _GNU_SOURCE
 #include <netdb.h>
 #include <stdbool.h>
 #include <stdio.h>
