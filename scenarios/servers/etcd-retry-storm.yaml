@@ -11,11 +11,11 @@ description: >
 labels: {class: metastable, tier: server}
 time: {limit: 7s, window: 500ms}
 system:
-  options: {cpuPerRequest: 20ms, connections: 500}
+  options: {cpuPerRequest: 36ms, connections: 500}
 load:
-  clients: {rate: 35/s, workload: {type: register, recordCount: 100, updateProportion: 20%}}
+  clients: {rate: 30/s, workload: {type: register, recordCount: 100, updateProportion: 20%}}
 # squall retries only the reads, because a write that timed out may have been applied.
-client: {timeout: 500ms, deadline: 3s, retry: {maxAttempts: 6, retryOn: [timeout]}}
+client: {route: round-robin, timeout: 500ms, deadline: 3s, retry: {maxAttempts: 6, retryOn: [timeout]}}
 faults:
   - {name: stall, kind: IOChaos, action: latency, methods: [fsync], delay: 2s, selector: {role: leader}, at: 1s, duration: 2s}
 checks: []

@@ -2,7 +2,7 @@ squall: 2
 name: redis-resync-loop
 summary: A Redis replica loops in full resyncs after a 4 s partition
 description: >
-  Does a Redis replica come back after a 4 s partition? Not with small buffers. The replica needs a
+  Does a Redis replica recover from a 4 s partition? Not with small buffers. The replica needs a
   full resync, which takes 4 s. Meanwhile new writes overflow its output buffer on the primary, so
   the resync starts again, until the load is reduced. The replica rejects all reads during this
   loop. A larger client-output-buffer-limit lets the resync finish, and a larger repl-backlog-size
