@@ -638,8 +638,8 @@ static void add_probe(struct text *out, const struct run_spec *spec,
     if (probe == NULL) {
         text_add(out, spec->metastability.probe == SPEC_PROBE_NONE
                           ? "Set metastability.probe to tell metastable from permanent"
-                          : "The mitigation 'retries-off' cannot affect programs. Set "
-                            "metastability.probe to 'shed'");
+                          : "The simulated clients made no retries, so the mitigation "
+                            "'retries-off' would change nothing. Set metastability.probe to 'shed'");
         return;
     }
     if (probe->outcome == ARM_RECOVERED) {

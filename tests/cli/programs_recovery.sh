@@ -48,7 +48,7 @@ expect 1 'all runs +unstable +1 of 1' -- storm run --set load.users.rate=12/s --
 expect 1 'recovered after a restart' -- storm run --set metastability.probe=restart --out restart
 expect 1 'recovered after .* without retries' -- storm run --set metastability.probe=retries-off --out off
 # Without simulated retries, that mitigation changes nothing, so it cannot show that a failure is permanent.
-expect 1 did-not-recover "'retries-off' cannot affect programs. Set metastability.probe to 'shed'" '!permanent +1' -- \
+expect 1 did-not-recover "'retries-off' would change nothing. Set metastability.probe to 'shed'" '!permanent +1' -- \
     storm run --set metastability.probe=retries-off --set client.retry.maxAttempts=1 --set load.users.rate=9.9/s --out idle
 
 # This client program hides a backlog: requests fail at once until the load has been low for as long as its argument.
@@ -118,14 +118,15 @@ for verb in $(squall --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p'); do
     [ "$verb" != explain ] || continue # it only prints the description
     count=$((count + 1))
     expect 0 '--allow-processes' -- squall "$verb" --help
-    case $verb in
-    corpus | doctor) continue ;; # corpus needs stored results, and doctor is slow
-    esac
+    [ "$verb" != corpus ] || continue # it needs stored results
     # shellcheck disable=SC2046 # several words
     set -- "$verb" app/short.yaml $(options_of "$verb")
     rm -rf out "$XDG_CACHE_HOME"
     squall "$@" >"$log" 2>&1
     holds "$verb runs no program without --allow-processes" [ ! -e "$XDG_CACHE_HOME/squall/setup" ]
+    case $verb in
+    calibrate | doctor) continue ;; # they are slow, and other topics run them on programs
+    esac
     squall "$@" --allow-processes >said 2>&1
     status=$?
     holds "$verb: exit status $status" [ $status -le 3 ]
