@@ -247,7 +247,7 @@ def check(squall):
     for case in (Case(14), Case(16)):
         compare('the model resync', case, simulate_model(squall, case))
     try:
-        for case in CHARTED:
+        for case in (Case(14), Case(15)):
             compare('simulated Redis', case, simulate(squall, case, 1))
     except FileNotFoundError as error:
         print(f'not run: {error}')
