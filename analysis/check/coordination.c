@@ -8,10 +8,19 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 struct period {
     sq_time from;
     sq_time until;
+};
+
+struct violation {
+    uint64_t order;  /* of the response that made it evident */
+    uint64_t number; /* breaks ties: the pass that found it first wins */
+    struct check_place place;
+    uint32_t ids[2];
+    char message[RESULT_MESSAGE_SIZE];
 };
 
 static bool has_duplicates(const struct run_spec *spec)
@@ -31,6 +40,7 @@ void coordination_release(struct check *check)
     struct coordination *state = check->state;
     vec_release(&state->operations);
     vec_release(&state->clock_faults);
+    vec_release(&state->violations);
 }
 
 void coordination_begin(struct check *check)
@@ -40,6 +50,7 @@ void coordination_begin(struct check *check)
     *state = (struct coordination){.has_duplicates = has_duplicates(check->run->spec)};
     vec_init(&state->operations, sizeof(struct sq_operation), UINT32_MAX);
     vec_init(&state->clock_faults, sizeof(struct period), UINT32_MAX);
+    vec_init(&state->violations, sizeof(struct violation), UINT32_MAX);
 }
 
 /* A clock that slews runs fast for an unknown time after the fault. */
@@ -125,30 +136,50 @@ void coordination_violate(struct check *check, const struct sq_operation *operat
     const bool has_other = other != NULL && other != operation;
     const struct sq_operation *last =
         has_other && other->complete_order > operation->complete_order ? other : operation;
-    if (state->has_violation && state->violation_order <= last->complete_order) {
-        return;
-    }
-    state->has_violation = true;
-    state->violation_order = last->complete_order;
-    state->ids[0] = (uint32_t)(has_other ? other : operation)->id;
-    state->ids[1] = (uint32_t)operation->id;
-    state->place = (struct check_place){.time = last->completed,
-                                        .event = RESULT_EVENT_NONE,
-                                        .node = operation->replied_by,
-                                        .operations = state->ids,
-                                        .operation_count = has_other ? 2 : 1};
+    struct violation found = {
+        .order = last->complete_order,
+        .number = state->reported++,
+        .place = {.time = last->completed,
+                  .event = RESULT_EVENT_NONE,
+                  .node = operation->replied_by,
+                  .operation_count = has_other ? 2 : 1},
+        .ids = {(uint32_t)(has_other ? other : operation)->id, (uint32_t)operation->id}};
     va_list arguments;
     va_start(arguments, format);
-    const int length = vsnprintf(state->message, sizeof(state->message), format, arguments);
+    const int length = vsnprintf(found.message, sizeof(found.message), format, arguments);
     va_end(arguments);
-    ASSERT(length >= 0);
+    const size_t anomaly = strcspn(found.message, ": ");
+    ASSERT(length >= 0 && found.message[anomaly] == ':');
+    for (uint32_t i = 0; i < state->violations.count; i++) {
+        struct violation *kept = vec_at(&state->violations, i);
+        if (strncmp(kept->message, found.message, anomaly + 1) == 0) {
+            *kept = found.order < kept->order ? found : *kept;
+            return;
+        }
+    }
+    vec_append(&state->violations, &found);
+}
+
+static int compare_violations(const void *left, const void *right)
+{
+    const struct violation *a = left;
+    const struct violation *b = right;
+    return a->order != b->order ? compare_u64(&a->order, &b->order)
+                                : compare_u64(&a->number, &b->number);
 }
 
 void coordination_conclude(struct check *check)
 {
-    const struct coordination *state = check->state;
-    if (state->has_violation) {
-        check_violate(check, &state->place, "%s", state->message);
+    struct coordination *state = check->state;
+    if (state->violations.count > 0) {
+        vec_sort(&state->violations, compare_violations);
+        const uint32_t count = check->run->spec->known_count > 0 ? state->violations.count : 1;
+        for (uint32_t i = 0; i < count; i++) {
+            struct violation *violation = vec_at(&state->violations, i);
+            violation->place.operations = violation->ids;
+            check->is_violated = false; /* or check_violate would ignore it */
+            check_violate(check, &violation->place, "%s", violation->message);
+        }
         return;
     }
     for (uint32_t i = 0; i < state->operations.count; i++) {

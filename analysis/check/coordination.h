@@ -2,7 +2,8 @@
  *
  * The state of the checks `revisions`, `watch`, `lease` and `lock`. They record the operations of
  * their workload, and examine them at the end of the run. A check makes several passes, and reports
- * the violation that became evident first, because later ones are often its consequences. */
+ * the violation that became evident first, because later ones are often its consequences. Each
+ * message starts with the name of an anomaly and a colon. */
 #ifndef SQUALL_ANALYSIS_CHECK_COORDINATION_H
 #define SQUALL_ANALYSIS_CHECK_COORDINATION_H
 
@@ -12,12 +13,9 @@
 struct coordination {
     struct vec operations;   /* struct sq_operation, in order of completion */
     struct vec clock_faults; /* the periods in which a fault could affect a clock */
+    struct vec violations;   /* the earliest one of each anomaly */
     bool has_duplicates;     /* the network may deliver a request twice */
-    bool has_violation;
-    uint64_t violation_order;
-    struct check_place place;
-    uint32_t ids[2];
-    char message[RESULT_MESSAGE_SIZE];
+    uint64_t reported;       /* calls of coordination_violate */
 };
 
 /* A phrase for a message. */
@@ -54,7 +52,9 @@ struct coordination_text coordination_name(const struct check *check,
 void coordination_violate(struct check *check, const struct sq_operation *operation,
                           const struct sq_operation *other, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
-/* Reports the earliest violation. Without one, a malformed response makes the check unknown. */
+/* Reports the earliest violation. If the scenario accepts known bugs, it reports the earliest one
+ * of each anomaly, so that an accepted anomaly hides no other. Without a violation, a malformed
+ * response makes the check unknown. */
 void coordination_conclude(struct check *check);
 
 #endif

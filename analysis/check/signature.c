@@ -206,12 +206,21 @@ static void add_program(struct text *out, struct span ending)
     }
 }
 
+/* These checks start each message with the name of an anomaly and a colon. */
+static bool names_anomalies(const char *check)
+{
+    return strcmp(check, "watch") == 0 || strcmp(check, "revisions") == 0 ||
+           strcmp(check, "lease") == 0 || strcmp(check, "lock") == 0;
+}
+
 void signature_of(const char *check, const char *message, char signature[SIGNATURE_SIZE])
 {
     const bool is_crash = strncmp(check, "crash:SIG", 9) == 0 || strncmp(check, "exit:", 5) == 0;
     const bool is_program = strcmp(check, "process.runs") == 0;
     struct span span = span_of(message);
-    if (*message == '\0' || (!is_crash && !is_program && strcmp(check, SPEC_ANTITHESIS) != 0)) {
+    const bool has_anomaly = names_anomalies(check) && message[strcspn(message, ": ")] == ':';
+    if (*message == '\0' ||
+        (!is_crash && !is_program && !has_anomaly && strcmp(check, SPEC_ANTITHESIS) != 0)) {
         result_copy_text(signature, SIGNATURE_SIZE, check);
         return;
     }
@@ -222,6 +231,8 @@ void signature_of(const char *check, const char *message, char signature[SIGNATU
         add_crash(&out, span);
     } else if (is_program) {
         add_program(&out, span);
+    } else if (has_anomaly) {
+        text_printf(&out, " %.*s", (int)strcspn(message, ":"), message);
     } else { /* An assertion's message is a constant, so its numbers stay. */
         split(&span, skip(&span, "the assertion '") ? "' failed" : " (the line: ");
         text_printf(&out, " %.*s", (int)(span.end - span.at), span.at);

@@ -4,6 +4,7 @@
  * a function of the check's name and the message, so stored results have signatures too.
  *
  *     a failed check   raft.log-matching
+ *     an anomaly       watch missed-event
  *     a crash          crash:SIGABRT assertion index > N in termOf (libraft.so) from replicate
  *     a program        process.runs exited with status 2: panic: index N is out of range
  *     an SDK assertion antithesis balances add up

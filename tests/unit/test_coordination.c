@@ -303,6 +303,37 @@ TEST(coordination, each_wrong_event_is_named)
     }
 }
 
+/* The first poll reports progress too early, and a second watch misses a put. */
+static enum verdict judge_two_anomalies(struct spec_known *known, uint32_t known_count)
+{
+    prepare("watch");
+    f.spec.known = known;
+    f.spec.known_count = known_count;
+    fixture_begin(&f);
+    put(1, 10, 2);
+    put(1, 11, 3);
+    watch(1, 2, 3);
+    respond(invoke(SQ_STEP_POLL, 0, 1, WATCH_ID), WORDS(PROGRESS_EVENT(3)));
+    respond(invoke(SQ_STEP_WATCH, 1, 2, WATCH_ID + 1), WORDS(3));
+    respond(invoke(SQ_STEP_POLL, 0, 1, WATCH_ID + 1), WORDS(PUT_EVENT(3, 1, 11)));
+    return fixture_finish(&f);
+}
+
+TEST(coordination, an_accepted_anomaly_hides_no_other)
+{
+    struct spec_known known[] = {{.signature = "watch early-progress", .reason = ""},
+                                 {.signature = "watch missed-event", .reason = ""}};
+    CHECK_EQUAL(judge_two_anomalies(NULL, 0), VERDICT_FAIL);
+    CHECK_EQUAL(f.result.violations.count, 1);
+    CHECK(strstr(fixture_message(&f), "early-progress") != NULL);
+    fixture_release(&f);
+    CHECK_EQUAL(judge_two_anomalies(known, 1), VERDICT_FAIL);
+    CHECK(strstr(fixture_message(&f), "missed-event") != NULL);
+    fixture_release(&f);
+    CHECK_EQUAL(judge_two_anomalies(known, 2), VERDICT_PASS);
+    fixture_release(&f);
+}
+
 TEST(coordination, a_watch_that_is_behind_or_broken_at_the_end_is_no_pass)
 {
     start_with_changes("watch");

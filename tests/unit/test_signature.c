@@ -25,6 +25,14 @@ TEST(signature, a_check_is_its_own_signature)
     CHECK_TEXT(of("crash:SIGSEGV", ""), "crash:SIGSEGV");
 }
 
+TEST(signature, a_coordination_check_adds_its_anomaly)
+{
+    CHECK_TEXT(of("watch", "missed-event: watch #3 on n2: key 1"), "watch missed-event");
+    CHECK_TEXT(of("revisions", "revision-reused: #4 on n1"), "revisions revision-reused");
+    CHECK_TEXT(of("lock", "key 1: a model's own invariant"), "lock");
+    CHECK_TEXT(of("kv.own", "store-a: a node's name"), "kv.own");
+}
+
 TEST(signature, a_crash_names_its_assertion_and_two_functions)
 {
     CHECK_TEXT(of("crash:SIGABRT", "store-2 failed an assertion, i > 0 ? f(a) : b (src/log.c:71): "
