@@ -639,7 +639,8 @@ static void add_probe(struct text *out, const struct run_spec *spec,
         text_add(out, spec->metastability.probe == SPEC_PROBE_NONE
                           ? "Set metastability.probe to tell metastable from permanent"
                           : "The simulated clients made no retries, so the mitigation "
-                            "'retries-off' would change nothing. Set metastability.probe to 'shed'");
+                            "'retries-off' would change nothing. Set metastability.probe to "
+                            "'shed'");
         return;
     }
     if (probe->outcome == ARM_RECOVERED) {
