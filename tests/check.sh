@@ -138,9 +138,11 @@ for suite in "$@"; do
         ;;
     extra)
         build_release planted build/release/bench
-        step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 all build/debug/unit build/debug/fuzz
-        step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 all
-        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 all
+        # Full debug information takes a fifth of the build time. The sanitizers need only line numbers.
+        step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 CFLAGS=-g1 \
+            all build/debug/unit build/debug/fuzz
+        step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 CFLAGS=-g0 all
+        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 CFLAGS=-g0 all
         in_parallel extra_first extra_second
         ;;
     *) step "unknown suite '$suite'" false ;;
