@@ -1,14 +1,19 @@
 #!/bin/sh
 # Provides the servers of scenarios/servers/ without starting or enabling a service.
 # Debian's server packages are unpacked into DIRECTORY, not installed. Their programs are linked in DIRECTORY/bin.
-#   servers.sh DIRECTORY
+#   servers.sh DIRECTORY [redis]     with `redis`, only that server
 set -eu
 deps=$(cd "$(dirname "$0")" && pwd)/deps.sh
 mkdir -p "$1/bin"
 cd "$1"
 
+"$deps" redis-tools
+# redis-tools contains the server under another name.
+[ -e /usr/bin/redis-server ] || ln -sf /usr/bin/redis-check-rdb bin/redis-server
+[ "${2:-}" != redis ] || exit 0
+
 # None of these packages has a daemon.
-"$deps" redis-tools etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata \
+"$deps" etcd-client libzookeeper-java default-jre-headless libnats-dev openssl tzdata \
     python3 python3-redis python3-psycopg2 python3-kazoo \
     python3-cdiff python3-click python3-dateutil python3-etcd python3-pkg-resources python3-prettytable python3-psutil python3-yaml
 
@@ -46,8 +51,6 @@ PYTHONPATH=$root/usr/lib/python3/dist-packages exec "$root/usr/bin/patroni" "$@"
 END
     chmod +x bin/patroni
 fi
-# redis-tools contains the server under another name.
-[ -e /usr/bin/redis-server ] || ln -sf /usr/bin/redis-check-rdb bin/redis-server
 
 # Two scenarios need an etcd that is older than Debian's.
 if [ ! -e bin/etcd-3.4.16 ]; then

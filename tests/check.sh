@@ -120,6 +120,9 @@ extra_second()
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
     counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light
     counted 'as long away after a cut as real nodes' python3 tests/calibration/check.py $squall
+    counted 'failover times match real clusters' tests/calibration/failover.py check $squall
+    counted 'saturation matches real servers' tests/calibration/saturation.py check $squall
+    counted 'the resync loop matches real Redis' tests/calibration/resync.py check $squall
     counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh $squall
     step 'parser under mutation' build/debug/fuzz 1500 1 scenarios
 }

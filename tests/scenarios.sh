@@ -26,7 +26,8 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
     case $scenario in
     scenarios/metastable/roblox-s*) seeds='' ;; # each seed elects somebody else
     scenarios/metastable/* | tests/released/hotos-retries.yaml) seeds=1 ;; # four arms each
-    scenarios/availability/pbs-ssd.yaml) seeds=1 ;;
+    scenarios/availability/pbs-ssd.yaml | scenarios/availability/pbs-strict.yaml) seeds=1 ;;
+    scenarios/availability/decomposition-validation.yaml | scenarios/consistency/write-skew.yaml) seeds=1..2 ;;
     # Percentiles of long tails need a million trials, and shares of split votes a thousand seeds: `make soak` has them.
     scenarios/availability/downtime-by-replica-count.yaml | scenarios/availability/pbs-disk.yaml | scenarios/availability/pbs-ymmr.yaml | scenarios/availability/pbs-wan.yaml | \
         scenarios/availability/election-timeouts.yaml) continue ;;
@@ -37,7 +38,8 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
     scenarios/availability/weibull-lifetimes.yaml) seeds=1..5 ;;
     scenarios/availability/maintenance.yaml) seeds=1..100 ;;
     scenarios/availability/*) seeds='' ;;
-    scenarios/defects/wal-reset.yaml) seeds=1..10 ;;
+    scenarios/defects/wal-reset.yaml | scenarios/defects/lazy-fsync.yaml) seeds=1..10 ;;
+    scenarios/defects/false-acknowledgement.yaml | scenarios/defects/disk-error.yaml) seeds=1..30 ;;
     scenarios/replication/redis-loses-writes.yaml | scenarios/storage/redis-appendfsync.yaml) seeds=1..4 ;;
     scenarios/merging/mergeable-types-under-faults.yaml) seeds=1..4 ;; # of seven types
     tests/process/* | scenarios/merging/* | scenarios/defects/* | scenarios/storage/failed-fsync.yaml | scenarios/storage/every-crash*.yaml | tests/released/rack-and-power.yaml) seeds='' ;;

@@ -198,7 +198,7 @@ expect 0 'one/index.html' -- squall report gate6 --single-file --out one
 holds 'report: pictures are inside the one file' grep -q 'src="data:image/svg+xml;base64,' one/index.html
 expect 1 '!img/' -- grep -o 'src="img/[^"]*' one/index.html
 expect 2 'cannot embed PDF charts' -- squall report gate6 --single-file --format pdfcairo --out one
-expect 0 'decide the verdict, set metastability.gate' '!not needed' -- \
+expect 0 'fail this command, set metastability.gate' '!not needed' -- \
     squall run clock.yaml --set load.web.rate=140/s --seed 1..2 --out gate7
 expect 0 '2 triggers .*, 12 seeds each' '!not needed' -- \
     squall map clock.yaml --set metastability.gate={} --load 100/s,200/s --trigger 0.5s..2s/2 --seeds 1..12 --out gate8
