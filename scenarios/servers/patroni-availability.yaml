@@ -1,7 +1,7 @@
 squall: 2
 extends: patroni.yaml
 name: patroni-availability
-summary: Downtime per year of a Patroni primary with one standby, with asynchronous and synchronous replication
+summary: Downtime per year of two Patroni nodes in both replication modes
 description: >
   How much downtime does synchronous replication add?
 labels: {class: availability, tier: server}

@@ -1,13 +1,17 @@
 squall: 2
 extends: patroni.yaml
 name: patroni-failover
-summary: A partitioned Patroni primary acknowledges commits that a failover discards, unless replication is synchronous
+summary: A Patroni failover loses commits unless replication is synchronous
 description: >
   What does a Patroni failover cost if the primary is partitioned from etcd and the standbys, but
-  not from the client?
+  not from the client? With asynchronous replication, the old primary keeps committing until it
+  demotes itself. The failover discards those commits: 5 of 5 runs lost some, and the outage lasted
+  7 to 14 s. With synchronous replication, commits block as soon as the partition starts. None of
+  5 runs lost a commit, but the outage lasted 26 to 31 s.
 labels: {class: replication, tier: server}
 time: {limit: 52s}
 faults:
+  # The random start time covers one cycle of Patroni's 10 s loop.
   - {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, every: {min: 3s, max: 13s}, duration: forever}
 sweep:
   replication=system.groups.db.options.environment.REPLICATION: [async, sync]

@@ -4,7 +4,7 @@ name: patroni
 summary: PostgreSQL under Patroni and etcd fails over when the primary loses power
 description: >
   How long are commits unavailable when the primary of a Patroni cluster loses power? Patroni
-  promotes a standby once the leader key in etcd has expired, which takes up to 30 s by default.
+  promotes a standby once the leader key in etcd has expired, 30 s after its last renewal by default.
   This file is the recipe that the other Patroni scenarios extend.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 45s}

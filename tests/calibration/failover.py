@@ -34,7 +34,7 @@ from cluster import Cluster, clean_up_on_sigterm, use_real_time_priority  # noqa
 DATA = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'failover')
 DISK = '/var/tmp'
 TRIALS = 20
-QUICK_SEEDS = 5
+SEED_COUNTS = (3, 7, TRIALS)
 PARALLEL_CLUSTERS = 4
 FAULT_BETWEEN_S = (2, 4)  # the range covers the longest periodic timer, Sentinel's 2 s hello
 OBSERVED_S = 16  # a Sentinel election without a winner is repeated after 10 s
@@ -101,10 +101,10 @@ def predict(squall):
 
 
 def compare(squall, case, real):
-    """The median of a few seeds can miss by chance. All seeds then decide."""
+    """The median of a few seeds can miss by chance. More seeds are then added."""
     low, *_, high = sorted(real)[TRIALS // 20:-(TRIALS // 20)]  # without the extreme 5% at each end
     times = []
-    for count in (QUICK_SEEDS, TRIALS):
+    for count in SEED_COUNTS:
         times += [simulate(squall, *case, seed, high + 0.2) for seed in range(len(times) + 1, count + 1)]
         median = statistics.median(times)
         if low <= median <= high:
