@@ -24,7 +24,6 @@ static inline void activity_on_seen(struct activity *activity, const struct sq_s
         probes_hit(activity->probes, "log.truncated");
     } else if (seen->what == SQ_SEE_LOADED) {
         probes_declare(activity->probes, "log.truncated");
-        probes_declare(activity->probes, "snapshot.installed"); /* the model hits it */
     }
 }
 

@@ -26,11 +26,11 @@ static const struct {
     {"terminate called ", RANK_PANIC, true},     /* C++ */
     {"PANIC: ", RANK_PANIC, true},               /* PostgreSQL */
     {"TRAP: ", RANK_PANIC, true},                /* PostgreSQL */
-    {"Guru Meditation: ", RANK_PANIC, true},     /* Redis */
-    {"' is not true", RANK_PANIC, false},        /* Redis */
+    {"Guru Meditation: ", RANK_PANIC, true},     /* redis-server */
+    {"' is not true", RANK_PANIC, false},        /* redis-server */
     {"\"level\":\"panic\"", RANK_PANIC, false},  /* zap, logrus */
     {"\"level\":\"fatal\"", RANK_SIGNAL, false}, /* zap, logrus */
-    {"crashed by signal", RANK_SIGNAL, true},    /* Redis */
+    {"crashed by signal", RANK_SIGNAL, true},    /* redis-server */
     {"[FTL] ", RANK_SIGNAL, true},               /* NATS */
     {"FATAL", RANK_FATAL, true},
 };

@@ -55,6 +55,7 @@ enum {
         {SQ_NAME_PROBE, "raft.lease-read",                                                         \
          "a leader served a read under its lease, without contacting other nodes"},                \
         {SQ_NAME_PROBE, "raft.restored-snapshot", "a node restored a snapshot"},                   \
+        {SQ_NAME_PROBE, "snapshot.installed", "a follower installed a snapshot from the leader"},  \
         {SQ_NAME_PROBE, "raft.torn-tail",                                                          \
          "a node found a torn write at the end of its log when it started"},                       \
         {SQ_NAME_INVARIANT, "raft.applies-its-log",                                                \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Values are skipped by counting brackets, so nesting depth is unlimited. */
-#include "json.h"
+#include "sim/base/json.h"
 
 #include <stdlib.h>
 #include <string.h>
