@@ -3,7 +3,10 @@ extends: patroni.yaml
 name: patroni-availability
 summary: Downtime per year of two Patroni nodes in both replication modes
 description: >
-  How much downtime does synchronous replication add?
+  How much downtime does synchronous replication add? A failed standby then blocks commits for about
+  33 s, until Patroni stops waiting for it. The downtime grows from 3.5 minutes per year (95% CI: 3.1
+  to 6.3) to 5.8 minutes (95% CI: 5.0 to 9.8). Each PostgreSQL node loses power every 90 days on
+  average, and its repair takes 4 hours. etcd never fails.
 labels: {class: availability, tier: server}
 time: {warmup: 3s, limit: 5s}
 faults: []
@@ -14,7 +17,8 @@ availability:
   services: [{name: writes, needed: any}]
   episodes: {settle: 60s, window: 60s, phase: 10s, pilot: 0, count: 14}
 thresholds:
-  "downtime{service:writes}": ["value < 1h"]
+  "downtime{service:writes,cell:replication=async}": ["value > 3m", "value < 4.2m"]
+  "downtime{service:writes,cell:replication=sync}": ["value > 4.2m", "value < 7m"]
 sweep:
   replication=system.groups.db.options.environment.REPLICATION: [async, sync]
 seeds: 1
