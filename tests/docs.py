@@ -124,6 +124,17 @@ def check_listed(page: Path) -> Iterator[Result]:
         yield page in listed, "is missing from docs/README.md"
 
 
+def check_bugs(page: Path) -> Iterator[Result]:
+    """The page of real bugs links to each scenario that expects a bug of real code."""
+    if page != ROOT / "docs" / "real-bugs.md":
+        return
+    listed = {(page.parent / link).resolve() for link in LINK.findall(read(page))}
+    for scenario in sorted([*ROOT.glob("scenarios/defects/*.yaml"), *ROOT.glob("scenarios/servers/*.yaml")]):
+        text = read(scenario)
+        if "class: defect" in text and re.search(r"^expect:\s+\{?violated", text, re.M):
+            yield scenario.resolve() in listed, f"does not list {scenario.relative_to(ROOT)}"
+
+
 def results(arguments: list[str]) -> Iterator[tuple[Path, Result]]:
     """Every test that the command line asks for, with its page."""
     if arguments[0] == "--links":
@@ -134,7 +145,8 @@ def results(arguments: list[str]) -> Iterator[tuple[Path, Result]]:
     tracked = subprocess.run(["git", "ls-files", "*.md"], cwd=ROOT, check=True, capture_output=True, text=True)
     pages = [Path(name).resolve() for name in arguments[1:]] or [ROOT / name for name in tracked.stdout.split()]
     for page in pages:
-        for checks in (check_links(page), check_length(page), check_listed(page), check_commands(page, squall)):
+        for checks in (check_links(page), check_length(page), check_listed(page), check_bugs(page),
+                       check_commands(page, squall)):
             yield from ((page, result) for result in checks)
 
 
