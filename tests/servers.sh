@@ -2,6 +2,7 @@
 # Runs the first seed of each scenario in scenarios/servers/, or of the named ones. A scenario's own expectation is the test:
 # that seed fails in the failing configuration and passes in the control. A scenario whose server is missing is not run.
 # A file without its own `seeds` runs seed 1. Of an availability estimate, only the episode that its last comment names is run.
+# A comment "# tests/servers.sh adds: OPTION..." gives a long scenario a short form.
 #   servers.sh SQUALL [SCENARIO...]
 set -u
 cd "$(dirname "$0")/.." || exit 2
@@ -10,6 +11,7 @@ shift
 [ $# -gt 0 ] || set -- scenarios/servers/*.yaml
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
+set -f
 passed=0
 failed=0
 
@@ -17,8 +19,10 @@ failed=0
 # therefore added while the expected failure has not occurred. The control must pass in all of them.
 run_seeds()
 {
+    more=$(sed -n 's/^# tests.servers.sh adds: //p' "$1")
     for last in $(seq "$2" $(($2 + 9))); do
-        COLUMNS=1000 "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% \
+        # shellcheck disable=SC2086
+        COLUMNS=1000 "$squall" run "$1" --allow-processes --seed "$2..$last" --recheck 0% $more \
             --out "$out/$(basename "$1" .yaml)" >"$out/log" 2>&1 && return
         grep -q 'expected failure.*seen in 0 of' "$out/log" || break
     done

@@ -22,3 +22,4 @@ checks:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
+# tests/servers.sh adds: --set time.limit=3s --set expect.violated=[revisions,watch]

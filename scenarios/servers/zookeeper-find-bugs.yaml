@@ -15,3 +15,4 @@ load:
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
+# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss]
