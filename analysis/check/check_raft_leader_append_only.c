@@ -11,7 +11,8 @@
  * that puts an entry of its own term where another one was is caught at once.
  *
  * An append of the leader's term counts as its own act: followers never append to a leader of their
- * term. */
+ * term. A node that has reported another role may truncate: it may have stepped down after a failed
+ * write, and a later leader may send it the same entries again. */
 #include "analysis/check/check.h"
 
 #include "sim/base/base.h"
@@ -27,6 +28,7 @@ struct suspicion {
 
 struct append_only {
     struct suspicion suspicions[NODE_SET_MAX];
+    bool has_stepped_down[NODE_SET_MAX];
 };
 
 static void begin(struct check *check)
@@ -75,12 +77,14 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     struct suspicion *suspicion = &state->suspicions[seen->node];
     if (seen->what == SQ_SEE_LEADER) {
         suspicion->is_open = false;
+        state->has_stepped_down[seen->node] = false;
     } else if (node->leader_term == 0) {
         return;
     } else if (seen->what == SQ_SEE_APPEND) {
         on_append(check, node, seen);
     } else if (seen->what == SQ_SEE_TRUNCATE) {
-        if (seen->a < log_tail_end(&node->memory) && !suspicion->is_open) {
+        if (seen->a < log_tail_end(&node->memory) && !suspicion->is_open &&
+            !state->has_stepped_down[seen->node]) {
             *suspicion = (struct suspicion){.is_open = true,
                                             .term = node->leader_term,
                                             .index = seen->a,
@@ -89,6 +93,13 @@ static void on_seen(struct check *check, const struct sq_seen *seen)
     } else if (seen->what == SQ_SEE_COMMIT && seen->c == 1 && seen->b == node->leader_term) {
         confirm(check, suspicion);
     }
+}
+
+static void on_role(struct check *check, sq_node node, sq_time time, enum sq_role role)
+{
+    struct append_only *state = check->state;
+    (void)time;
+    state->has_stepped_down[node] = role != SQ_ROLE_LEADER;
 }
 
 static void on_life(struct check *check, const struct sq_life_event *life)
@@ -107,4 +118,5 @@ const struct check_ops check_raft_leader_append_only = {
     .begin = begin,
     .on_seen = on_seen,
     .on_life = on_life,
+    .on_role = on_role,
 };

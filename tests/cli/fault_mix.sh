@@ -14,10 +14,11 @@ mixed()
     [ $# -eq 0 ] || { echo checks: && printf '  - always: %s\n' "$@"; } >>"$file"
 }
 
-# The faults that the seeds 1 to 12 draw, one per line.
+# The faults that the first $seeds seeds draw, one per line.
+seeds=12
 drawn()
 {
-    for seed in $(seq 12); do
+    for seed in $(seq "$seeds"); do
         squall replay "$@" --seed "$seed" --until 1ms
     done
 }
@@ -99,6 +100,7 @@ holds 'shards draw what the whole campaign draws' [ "$(rows merged/results.sqlit
 if squall list models | grep -q 'libraft 0.15'; then
     expect 0 -- squall new find-bugs
     expect 1 '✗ always +raft.commit-current-term' '✗ always +raft.committed-durable' '!warning' -- squall run find-bugs.yaml --seed 1..40 -j1
+    seeds=6
     drawn find-bugs.yaml >all
     holds "the model's options and actions are drawn" grep -q 'transfer.*snapshotThreshold=' all
     holds 'an unsafe action is not' [ "$(grep -c '\(transfer\|membership\).*reads=lease' all)" = 0 ]

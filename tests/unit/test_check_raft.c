@@ -285,6 +285,18 @@ TEST(check_raft, a_leader_that_stepped_down_may_truncate)
     CHECK_SOUND(&f);
 }
 
+TEST(check_raft, a_former_leader_may_drop_its_entries_and_get_them_back)
+{
+    fixture_start(&f, 3, "raft.leader-append-only");
+    leader(0, 2);
+    append(0, 1, 2);
+    append(0, 2, 2);
+    f.observer->on_role(f.observer->context, 0, f.now, SQ_ROLE_FOLLOWER);
+    fixture_see(&f, 0, SQ_SEE_TRUNCATE, 2, 0, 0);
+    append(0, 2, 2);
+    CHECK_SOUND(&f);
+}
+
 /* --------------------------------------------------------------------------------- completeness */
 
 static void commit_two(void)
