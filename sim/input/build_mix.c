@@ -279,7 +279,7 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
             has_programs |= spec_runs_programs(group);
         }
     }
-    const bool needs_leader = row->aim == AIM_LEADER || row->aim == AIM_NEW_LEADER;
+    const bool needs_leader = row->aim == AIM_LEADER || strstr(row->keys, "event: leader") != NULL;
     if (names[0] == '\0' || (needs_leader && !is_led) ||
         (row->aim == AIM_TCP && !has_programs && !build->spec->link_default.is_tcp)) {
         return;
