@@ -378,6 +378,14 @@ contexts:
   - keys: "*.faultModel.{options,actions*}"
     with: {<<: *raft, system.faultModel: {tolerates: [pause]}}
   - {keys: "*.faultModel.options", values: [{snapshotThreshold: 2}]}
+  - {keys: "*.faultModel.actions[].{name,role,value,every,unless}", with: {system.faultModel.actions: [{signal: transfer, every: 1}]}}
+  - {keys: "*.faultModel.actions[].name", values: [first, second, third]}
+  - {keys: "*.faultModel.actions[].value", values: [node]}
+  - {keys: "*.faultModel.actions[].unless", values: [reads=log, reads=lease]}
+  - {keys: faultMix.enabled, with: {faultMix: {enabled: false}}, values: [true]}
+  - keys: "system.groups[].faultModel"
+    with: {system: {groups: [{name: store, model: quorum, nodes: 3}]}}
+    values: [{tolerates: [pause]}]
 
   # ------------------------------------------------------------------------------------------------ checks
   - {keys: "checks[].always", values: [no-lost-acked-write]}

@@ -29,7 +29,7 @@ LAYERS = {
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
-             'sim/spec/client_group.h', 'sim/spec/coordination.h',
+             'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'squall'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
     'sim/worker/': WORKER,
