@@ -4,11 +4,8 @@
  * does not apply to all curves names those to which it applies. */
 #include "reports/systems.h"
 
-#include "analysis/fleet/decompose_store.h"
-#include "analysis/fleet/estimators.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/spec/client_group.h"
 
 #include <math.h>
 #include <string.h>
@@ -21,9 +18,9 @@ const char *systems_downtime_text(struct systems *systems, const struct outcome_
     if (isnan(row->seconds.value)) {
         return "no outage observed";
     }
-    const char *bound = row->seconds.is_bound                 ? "at most "
-                        : decompose_is_lower_bound(row->sums) ? "at least "
-                                                              : "";
+    const char *bound = row->seconds.is_bound          ? "at most "
+                        : downtime_is_lower_bound(row) ? "at least "
+                                                       : "";
     return arena_printf(&systems->arena, "%s%s", bound,
                         downtime_words(&systems->arena, row->seconds.value));
 }
@@ -108,14 +105,7 @@ static const char *say_downtime(struct arena *arena, const struct systems_curve 
 
 static const char *say_spared(struct arena *arena, const struct systems_curve *curve)
 {
-    const struct run_spec *spec = last_point(curve)->spec;
-    const char *names = "";
-    for (uint32_t i = 1; i < spec->group_count; i++) {
-        if (!spec_is_client_group(&spec->groups[i])) {
-            names = arena_printf(arena, "%s%s'%s'", names, *names == '\0' ? "" : " and ",
-                                 spec->groups[i].name);
-        }
-    }
+    const char *names = downtime_spared_groups(arena, last_point(curve)->spec);
     return *names == '\0' ? "" : arena_printf(arena, "The nodes of %s never fail.", names);
 }
 
@@ -162,30 +152,15 @@ static void add_assumption(struct systems *systems, say_fn *say)
     }
 }
 
-/* The mean outage after the leader fails, with the most replicas; NaN: it was not measured. */
-static double failover_s(const struct systems_curve *curve)
-{
-    const struct outcome_downtime *row = last_point(curve)->row;
-    for (uint32_t i = 0; i < curve->outcome->decomposition_count; i++) {
-        const struct outcome_decomposition *one = &curve->outcome->decompositions[i];
-        for (uint32_t k = 0; one->cell == row->cell && k < one->report->part_count; k++) {
-            const struct decompose_part *part = &one->report->parts[k];
-            if (part->kind == DECOMPOSE_LEADER_LOST && !decompose_is_lower_bound(row->sums)) {
-                return part->outage_h * 3600;
-            }
-        }
-    }
-    return NAN;
-}
-
 static void add_failovers(struct systems *systems)
 {
     const char *list = "";
     for (uint32_t i = 0; i < systems->curve_count; i++) {
-        const double seconds = failover_s(&systems->curves[i]);
+        const struct systems_curve *curve = &systems->curves[i];
+        const double seconds = downtime_failover_s(curve->outcome, last_point(curve)->row);
         if (seconds > 0) {
             list = arena_printf(&systems->arena, "%s%s%s %s", list, *list == '\0' ? "" : ", ",
-                                systems->curves[i].name, downtime_words(&systems->arena, seconds));
+                                curve->name, downtime_words(&systems->arena, seconds));
         }
     }
     if (*list != '\0') {
@@ -203,19 +178,6 @@ static const struct spec_service *service_of(const struct systems_point *point)
         service++;
     }
     return service;
-}
-
-static double ideal_of(const struct systems_point *point)
-{
-    struct spec_service service = *service_of(point);
-    struct spec_fleet fleet = point->spec->fleet;
-    struct estimate_sums sums;
-    struct err ignored = {0};
-    service.failover_ns = 0;
-    fleet.services = &service;
-    fleet.service_count = 1;
-    return estimate_exact(&fleet, &sums, &ignored) ? downtime_s_per_year(sums.unavailability)
-                                                   : (double)NAN;
 }
 
 static const char *quorum_of(struct arena *arena, const struct systems_curve *curve)
@@ -272,7 +234,7 @@ static void add_point(struct systems_curve *curve, struct systems_point point)
     }
     ASSERT(curve->point_count < SYSTEMS_POINTS_MAX);
     memmove(&curve->points[at + 1], &curve->points[at], (curve->point_count - at) * sizeof(point));
-    point.ideal_s = ideal_of(&point);
+    point.ideal_s = downtime_ideal_s(point.spec->fleet, *service_of(&point));
     curve->points[at] = point;
     curve->point_count++;
 }

@@ -4,9 +4,12 @@
  * own intervals as a root sum of squares. It treats the estimates as independent. */
 #include "analysis/outcome/downtime.h"
 
+#include "analysis/fleet/decompose_store.h"
 #include "analysis/fleet/estimate_store.h"
+#include "analysis/fleet/estimators.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
+#include "sim/spec/client_group.h"
 
 #include <math.h>
 #include <string.h>
@@ -72,6 +75,50 @@ const char *downtime_availability_text(struct arena *arena, double unavailabilit
     return nines > 9 ? arena_printf(arena, "%.1f nines", nines)
                      : arena_printf(arena, "%.*f%%", nines < 1 ? 1 : (int)ceil(nines - 1e-9),
                                     100 * (1 - unavailability));
+}
+
+/* ---------------------------------------------------------------------------------- context */
+
+bool downtime_is_lower_bound(const struct outcome_downtime *row)
+{
+    return decompose_is_lower_bound(row->sums);
+}
+
+double downtime_ideal_s(struct spec_fleet fleet, struct spec_service service)
+{
+    struct estimate_sums sums;
+    struct err ignored = {0};
+    service.failover_ns = 0;
+    fleet.services = &service;
+    fleet.service_count = 1;
+    return estimate_exact(&fleet, &sums, &ignored) ? downtime_s_per_year(sums.unavailability)
+                                                   : (double)NAN;
+}
+
+double downtime_failover_s(const struct outcome *outcome, const struct outcome_downtime *row)
+{
+    for (uint32_t i = 0; i < outcome->decomposition_count; i++) {
+        const struct outcome_decomposition *one = &outcome->decompositions[i];
+        for (uint32_t k = 0; one->cell == row->cell && k < one->report->part_count; k++) {
+            const struct decompose_part *part = &one->report->parts[k];
+            if (part->kind == DECOMPOSE_LEADER_LOST && !downtime_is_lower_bound(row)) {
+                return part->outage_h * 3600;
+            }
+        }
+    }
+    return NAN;
+}
+
+const char *downtime_spared_groups(struct arena *arena, const struct run_spec *spec)
+{
+    const char *names = "";
+    for (uint32_t i = 1; i < spec->group_count; i++) {
+        if (!spec_is_client_group(&spec->groups[i])) {
+            names = arena_printf(arena, "%s%s'%s'", names, *names == '\0' ? "" : " and ",
+                                 spec->groups[i].name);
+        }
+    }
+    return names;
 }
 
 /* ---------------------------------------------------------------------------------- causes */

@@ -51,6 +51,15 @@ const char **downtime_cause_titles(const struct outcome *outcome, struct arena *
 /* The distinct `cause_note` and `advice` sentences of all rows, in the arena. */
 const char **downtime_notes(const struct outcome *outcome, struct arena *arena, uint32_t *count);
 
+/* True if an outage was not observed to its end, so that the downtime may be much longer. */
+bool downtime_is_lower_bound(const struct outcome_downtime *row);
+/* The service's downtime with instant failover; NaN: the fleet has no exact model. */
+double downtime_ideal_s(struct spec_fleet fleet, struct spec_service service);
+/* The mean length of the outage after the leader fails; NaN: it was not measured. */
+double downtime_failover_s(const struct outcome *outcome, const struct outcome_downtime *row);
+/* The server groups that never fail in an estimate, as "'a' and 'b'"; "": there are none. */
+const char *downtime_spared_groups(struct arena *arena, const struct run_spec *spec);
+
 /* Texts that all formats share. They are allocated in the arena. */
 /* "2.5 minutes" */
 const char *downtime_words(struct arena *arena, double seconds);

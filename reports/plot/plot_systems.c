@@ -5,7 +5,6 @@
  * assumptions are part of the chart, so that it can be shown without its page. */
 #include "reports/systems.h"
 
-#include "analysis/fleet/decompose.h"
 #include "reports/plot/fleet_curves.h"
 #include "sim/base/base.h"
 
@@ -104,8 +103,8 @@ static void find_titles(struct chart *chart)
 /* The highest value that a point needs on the axis. An unbounded error bar leaves the chart. */
 static double reach_of(const struct outcome_downtime *row)
 {
-    return decompose_is_lower_bound(row->sums) ? 3 * row->seconds.value
-                                               : fmax(row->seconds.value, row->seconds.high);
+    return downtime_is_lower_bound(row) ? 3 * row->seconds.value
+                                        : fmax(row->seconds.value, row->seconds.high);
 }
 
 static void find_ranges(struct chart *chart)
