@@ -16,10 +16,9 @@
 
 const char *outcome_kind_name(enum outcome_kind kind)
 {
-    static const char *const names[] = {"check",         "probe",       "threshold", "expectation",
-                                        "decomposition", "fault",       "load",      "runs",
-                                        "seeds",         "determinism", "baseline",  "unmet",
-                                        "finding"};
+    static const char *const names[] = {
+        "check", "probe", "threshold",   "expectation", "decomposition", "fault",  "load",
+        "runs",  "seeds", "determinism", "baseline",    "unmet",         "finding"};
     static_assert(ARRAY_COUNT(names) == OUTCOME_KIND_COUNT, "one name for each");
     ASSERT(kind < OUTCOME_KIND_COUNT);
     return names[kind];

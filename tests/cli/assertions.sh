@@ -4,8 +4,8 @@
 . "$(dirname "$0")/lib.sh"
 
 source=$root/tests/plugins/asserts.c
-plugin -finstrument-functions -o good.so "$source"
-plugin -DBROKEN -o bad.so "$source"
+plugin -D_GNU_SOURCE -finstrument-functions -o good.so "$source"
+plugin -D_GNU_SOURCE -DBROKEN -o bad.so "$source"
 ${CC:-cc} -I"$root/sim/include" -DPROGRAM -o good "$source" || exit 2
 ${CC:-cc} -I"$root/sim/include" -DPROGRAM -DBROKEN -o bad "$source" || exit 2
 scenario bank.yaml <<'END'

@@ -724,7 +724,7 @@ contexts:
     with: {system.options.commands: {ask: "true"}, faults: [{name: ask, kind: AppChaos, signal: ask, at: 250ms}]}
     values: [{ask: echo more}]
   - keys: "model.process.{probes,forbiddenLog}"
-    with: {system.options.commands: {ask: echo marker}, faults: [{name: ask, kind: AppChaos, signal: ask, at: 250ms}]}
+    with: {system.options.command: [sh, -c, 'echo marker >&2; exec "$0"', ./node]}
     values: [{seen: marker}]
   - {keys: model.process.compare, values: [echo same]}
   - {keys: model.process.commandTimeout, with: {system.options.compare: "false"}, values: [1s]}
@@ -758,6 +758,9 @@ exceptions:
   - keys: "faults[].kind client.target *.roundTrip disk.default.fsync.points[].at"
     kinds: anywhere
     reason: They cannot be changed alone at this path. squall refuses every other value.
+  - keys: "faults[].{sites,calls}"
+    kinds: programs
+    reason: Only plugins call sq_buggify. With any value, squall reports that the fault had no effect on a program.
   - keys: "model.process.{port,connections,wait,waitTimeout,reads,tell,services}"
     kinds: anywhere
     reason: They need a Redis server, or a node that calls Maelstrom's services.

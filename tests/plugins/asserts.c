@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Writes assertions as the Antithesis SDK for C++ does: to a stream that it opens from a constructor
- * and never flushes. It builds as a plugin and, with -DPROGRAM, as a program. With -DBROKEN, an
- * assertion fails and the process then crashes. */
-#define _POSIX_C_SOURCE 200809L
+ * Writes assertions as the Antithesis SDK for C++ does: to a stream that it opens from a
+ * constructor and never flushes. It builds as a plugin and, with -DPROGRAM, as a program. With
+ * -DBROKEN, an assertion fails and the process then crashes. */
 #include "squall.h"
 
 #include <stdio.h>
@@ -28,7 +27,8 @@ __attribute__((constructor)) static void open_output(void)
 {
     const char *path = getenv("ANTITHESIS_SDK_LOCAL_OUTPUT");
     output = path != NULL ? fopen(path, "w") : NULL;
-    if (output != NULL && (fchmod(fileno(output), 0644) != 0 || ftruncate(fileno(output), 0) != 0)) {
+    if (output != NULL &&
+        (fchmod(fileno(output), 0644) != 0 || ftruncate(fileno(output), 0) != 0)) {
         output = NULL;
     }
     report("always", "balances add up", false, false);
