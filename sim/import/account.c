@@ -121,7 +121,8 @@ static void summarize(const struct account *account, const struct yaml_node *tre
     }
     summary->is_mixed = state.standing != summary->state.standing ||
                         state.subject != summary->state.subject ||
-                        (state.reason != NULL && strcmp(state.reason, summary->state.reason) != 0);
+                        (state.reason != NULL && summary->state.reason != NULL &&
+                         strcmp(state.reason, summary->state.reason) != 0);
     summary->first_line = line < summary->first_line ? line : summary->first_line;
     summary->last_line = line > summary->last_line ? line : summary->last_line;
 }

@@ -231,8 +231,9 @@ static void read_manifest(struct import *import, const struct yaml_node *documen
     const char *kind = import_value(import, import_find(document, "kind"), IMPORT_TEXT);
     struct chaos_time time = {
         .name = import_peek(metadata, "name"), .at_ns = BEGIN_NS, .until_ns = CHAOS_NEVER};
-    kind = kind == NULL ? "a manifest without a kind" : kind;
-    if (strcmp(kind, "Schedule") == 0) {
+    if (kind == NULL) {
+        import_miss(import, spec, "the manifest has no 'kind'");
+    } else if (strcmp(kind, "Schedule") == 0) {
         read_schedule(import, spec, time);
     } else if (strcmp(kind, "Workflow") == 0) {
         struct workflow workflow = {import, import_list(import, spec, "templates"), 0, 0};

@@ -23,7 +23,7 @@ static const char *next_line(const char *at)
 static const char *first_content(const char *at)
 {
     at += strspn(at, " \t\n");
-    while (*at == '#') {
+    while (*at == '#' || strncmp(at, "//", 2) == 0) {
         at = next_line(at);
         at += strspn(at, " \t\n");
     }
@@ -150,7 +150,7 @@ static void adapt(char *text)
             *to++ = '$';
             at++;
         } else {
-            *to++ = is_json && *at == '\t' ? (char)' ' : *at;
+            *to++ = (char)(is_json && *at == '\t' ? ' ' : *at);
             at++;
         }
     }

@@ -60,11 +60,6 @@ const struct yaml_node *import_list(struct import *import, const struct yaml_nod
     return collection(import, import_find(mapping, key), YAML_SEQUENCE);
 }
 
-uint32_t import_length(const struct yaml_node *node)
-{
-    return node == NULL ? 0 : node->count;
-}
-
 /* ------------------------------------------------------------------------------- values */
 
 static bool is_number(const char *text)

@@ -248,7 +248,7 @@ static const char *with_plain_line_ends(struct arena *arena, const char *text)
     char *to = copy;
     for (const char *at = text; *at != '\0'; at++) {
         if (*at != '\r' || at[1] != '\n') {
-            *to++ = *at == '\r' ? (char)'\n' : *at;
+            *to++ = (char)(*at == '\r' ? '\n' : *at);
         }
     }
     *to = '\0';

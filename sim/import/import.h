@@ -71,7 +71,11 @@ const struct yaml_node *import_mapping(struct import *import, const struct yaml_
                                        const char *key);
 const struct yaml_node *import_list(struct import *import, const struct yaml_node *mapping,
                                     const char *key);
-uint32_t import_length(const struct yaml_node *node);
+
+static inline uint32_t import_length(const struct yaml_node *node)
+{
+    return node == NULL ? 0 : node->count;
+}
 
 enum import_form {
     IMPORT_TEXT,

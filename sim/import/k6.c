@@ -248,7 +248,7 @@ static void read_iterations(struct k6 *k6, struct load *load, enum executor exec
     const __int128 paced_ns = (__int128)each * load->think_ns;
     const int64_t limit_ns = import_number(import, import_find(load->from, limit_key), IMPORT_MS);
     const int64_t most_ns = limit_ns > 0 ? limit_ns : 600 * NS_PER_S;
-    const __int128 guess_ns = paced_ns > 0 ? paced_ns : USUAL_DURATION_NS;
+    const __int128 guess_ns = paced_ns > 0 ? paced_ns : (__int128)USUAL_DURATION_NS;
     const int64_t duration_ns = guess_ns < most_ns ? (int64_t)guess_ns : most_ns;
     outline_put(load->to, "duration", import_format_ns(import, duration_ns),
                 arena_printf(import->arena, "placeholder: the time for the iterations, at most %s",

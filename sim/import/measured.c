@@ -4,6 +4,7 @@
  * this file only checks the table and describes how it is read. */
 #include "sim/import/kinds.h"
 
+#include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/import/columns.h"
 #include "sim/input/cell.h"
@@ -37,6 +38,7 @@ static void describe(struct import *import, struct latencies *latencies)
     const int64_t *times = latencies->times.items;
     const uint32_t count = latencies->times.count;
     __int128 sum = 0;
+    ASSERT(count > 0);
     for (uint32_t i = 0; i < count; i++) {
         sum += times[i];
     }

@@ -100,11 +100,18 @@ static bool is_missing(const char *cell)
            cell_is_among("-|n/a|na|nan|nat|null|none|ongoing|open|unresolved", cell, strlen(cell));
 }
 
+/* A bare number is more likely a spreadsheet's serial date than a duration without a unit. */
+static const char *explain_instant(struct arena *arena, const char *cell, int64_t error)
+{
+    return cell_explain(arena, cell, error == CELL_NO_UNIT ? CELL_NO_TIME : error,
+                        "a time such as '2024-05-31T12:00:00+02:00'");
+}
+
 /* Returns why the row is invalid, or NULL. An outage without an end keeps end_ns below 0. */
 static const char *read_outage(struct outages *outages, const struct sheet_row *row,
                                struct outage *outage)
 {
-    static const char wanted[] = "a time such as '2024-05-31T12:00:00+02:00'";
+
     struct arena *arena = &outages->table.arena;
     const char *begin = instant_of(outages, row, BEGIN);
     const char *end = instant_of(outages, row, END);
@@ -112,7 +119,7 @@ static const char *read_outage(struct outages *outages, const struct sheet_row *
     const int64_t lasted_ns = cell_duration(lasted, &outages->styles[DURATION]);
     outage->begin_ns = cell_instant(begin, &outages->styles[BEGIN]);
     if (outage->begin_ns < 0) {
-        return cell_explain(arena, begin, outage->begin_ns, wanted);
+        return explain_instant(arena, begin, outage->begin_ns);
     }
     if (is_missing(end)) {
         outage->end_ns = lasted_ns < 0 || outage->begin_ns > INT64_MAX - lasted_ns
@@ -124,7 +131,7 @@ static const char *read_outage(struct outages *outages, const struct sheet_row *
     }
     outage->end_ns = cell_instant(end, &outages->styles[has(outages->columns, END) ? END : BEGIN]);
     if (outage->end_ns < 0) {
-        return cell_explain(arena, end, outage->end_ns, wanted);
+        return explain_instant(arena, end, outage->end_ns);
     }
     if (outage->end_ns < outage->begin_ns && !has(outages->columns, END)) {
         outage->end_ns += DAY_NS; /* past midnight */
@@ -228,12 +235,12 @@ static struct totals add_up(struct vec *items)
 
 static const char *mean_of(struct import *import, __int128 ns)
 {
-    return import_format_ns(import, (int64_t)(ns < 60 * NS_PER_S ? ns : ns / NS_PER_S * NS_PER_S));
+    return import_format_ns(import, (int64_t)(ns / NS_PER_S < 60 ? ns : ns / NS_PER_S * NS_PER_S));
 }
 
 static const char *hours_of(struct import *import, __int128 ns)
 {
-    const int64_t hundredths = (int64_t)((ns + 18 * NS_PER_S) / (36 * NS_PER_S));
+    const int64_t hundredths = (int64_t)((ns / NS_PER_S + 18) / 36);
     return arena_printf(import->arena,
                         hundredths % 100 == 0 ? "%" PRId64 : "%" PRId64 ".%02" PRId64,
                         hundredths / 100, hundredths % 100);
@@ -291,7 +298,7 @@ static void put_means(struct outages *outages)
                    has(outages->columns, MACHINE) ? "" : ", or add a column 'machine'");
         return;
     }
-    if (up_ns / (totals.outages - 1) > MEAN_MAX_NS) {
+    if (up_ns / (totals.outages - 1) > (__int128)MEAN_MAX_NS) {
         diag_error(import->diag, place, 1,
                    "the mean time to failure exceeds 100 years: check the dates for a wrong year");
         return;

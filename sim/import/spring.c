@@ -23,7 +23,7 @@ static const struct yaml_node *with_path(struct arena *arena, const struct yaml_
     const char *rest = path + length + (is_bracketed ? 1 : 0);
     rest += strspn(rest, "].");
     tree = tree != NULL && tree->kind == YAML_MAPPING ? tree : NULL;
-    for (uint32_t i = 0; i < import_length(tree); i++) {
+    for (uint32_t i = 0; tree != NULL && i < tree->count; i++) {
         key = text_is_same_word(tree->keys[i]->text, key) ? tree->keys[i]->text : key;
     }
     const struct yaml_node *below = with_path(arena, yaml_find(tree, key), rest, value, depth + 1);

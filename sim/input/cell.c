@@ -187,7 +187,7 @@ static bool scan_number(const char *text, struct number *number)
         }
         const bool is_group = *at == number->mark;
         may_group = may_group && run == 3 && (is_group || number->mark == '\0');
-        number->point = is_group ? other_mark(*at) : may_group ? (char)'\0' : *at;
+        number->point = (char)(is_group ? other_mark(*at) : may_group ? '\0' : *at);
         number->mark = *at;
         number->fraction = run;
         at = add_digits(number, at + 1);
@@ -210,7 +210,7 @@ static bool scan_number(const char *text, struct number *number)
 static int64_t scale_number(const struct number *number, int64_t unit_ns,
                             const struct cell_style *style)
 {
-    const char point = number->point != '\0' ? number->point : style->point;
+    const char point = (char)(number->point != '\0' ? number->point : style->point);
     const bool is_open = number->mark != '\0' && number->point == '\0';
     if (is_open && (point == '\0' || (number->mark == ',' && style->is_comma_alone))) {
         return CELL_AMBIGUOUS;

@@ -115,7 +115,7 @@ static bool is_noticed(const struct sample *sample, const char *at, size_t lengt
     }
     const char *digit = at + strcspn(at, "0123456789");
     if (digit < at + length) {
-        const char other[] = {*digit == '9' ? (char)'8' : (char)(*digit + 1), '\0'};
+        const char other[] = {(char)(*digit == '9' ? '8' : *digit + 1), '\0'};
         return changes_output(sample, digit, 1, other);
     }
     while (length > 0 && !isalpha((unsigned char)at[length - 1])) {
