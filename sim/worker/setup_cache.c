@@ -31,7 +31,8 @@ static bool path_of(const char *name, char path[PATH_MAX])
     const char *base = getenv("XDG_CACHE_HOME");
     const bool is_default = base == NULL || base[0] != '/';
     base = is_default ? getenv("HOME") : base;
-    return base != NULL && base[0] == '/' &&
+    /* A missing home directory, such as /nonexistent, must not be created. */
+    return base != NULL && base[0] == '/' && (!is_default || access(base, F_OK) == 0) &&
            snprintf(path, PATH_MAX, "%s%s/squall/setup/%s", base, is_default ? "/.cache" : "",
                     name) < PATH_MAX;
 }
@@ -141,7 +142,7 @@ bool setup_cache_store(uint64_t key, const void *data, size_t size)
     char path[PATH_MAX];
     struct err err = {0};
     if (!path_of_key(key, path)) {
-        return warn("neither XDG_CACHE_HOME nor HOME is set");
+        return warn("XDG_CACHE_HOME is not set, and there is no home directory");
     }
     if (size > (size_t)CACHE_BYTES_MAX) {
         return warn("it is larger than 1 GiB");

@@ -100,6 +100,9 @@ for image in "$cache"/*.image; do
 done
 expect 0 "warning: the result of 'setup' is not cached" "digest $cold" -- \
     env XDG_CACHE_HOME="$work/input" squall run image.yaml --allow-processes --restart -j1
+expect 0 'there is no home directory' "digest $cold" -- \
+    env -u XDG_CACHE_HOME HOME="$work/no-home" squall run image.yaml --allow-processes --restart -j1
+holds 'a missing home directory is not created' [ ! -e "$work/no-home" ]
 sed 's/^flags.*/flags : sse2 popcnt/' /proc/cpuinfo >cpuinfo
 if unshare -rm mount --bind cpuinfo /proc/cpuinfo 2>/dev/null; then
     expect 0 -- unshare -rm sh -c 'mount --bind cpuinfo /proc/cpuinfo && squall run image.yaml --allow-processes -j1 --seed 1 -o cpu'
