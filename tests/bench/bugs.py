@@ -41,7 +41,7 @@ STUCK = "members-caught-up leader-stays"
 class Bug:
     name: str
     library: str
-    symptoms: str  # patterns of checks and crashes
+    symptoms: str  # patterns of checks and crashes, with or without their message
     needs: str = "*"  # one of these faults took effect ...
     without: str = ""  # ... and none of these
     settings: tuple[str, ...] = (FIGURE_8,)
@@ -65,7 +65,7 @@ LIBRAFT = [
     Bug("full-disk", "0.15", "crash:*", "mix-full-disk", f"mix-disk-error mix-malloc {MEMBERSHIP}"),
     Bug("failed-malloc", "0.15", "raft.stays-available", "mix-malloc", f"mix-transfer {MEMBERSHIP}"),
     Bug("lost-write-seen-by-client", "0.15", STALE, without=f"{MEMBERSHIP} {ERRORS}", settings=(CLIENT_CHECKS,)),
-    Bug("last-member-removed", "0.18", "crash:SIGABRT", "mix-remove-*", ERRORS),
+    Bug("last-member-removed", "0.18", "crash:*c->n*"),
     Bug("sole-voter-keeps-term", "0.18", "raft.election-safety", MEMBERSHIP, "mix-transfer"),
     Bug("transfer-second-vote", "0.18", "raft.vote-once", "mix-transfer", MEMBERSHIP),
     Bug("transfer-two-leaders", "0.18", "raft.election-safety", "mix-transfer", MEMBERSHIP),
@@ -122,8 +122,9 @@ def campaign(squall: Path, settings: tuple[str, ...], seeds: str) -> dict[int, R
         with closing(sqlite3.connect(Path(out, "results.sqlite"))) as results:
             runs = {int(seed, 16): Run({reason} if verdict != "unknown" else set())
                     for seed, verdict, reason in results.execute("SELECT seed, verdict, reason FROM run")}
-            for seed, name in results.execute("SELECT seed, invariant FROM violation JOIN run USING(run_id)"):
-                runs[int(seed, 16)].symptoms.add(name)
+            for seed, name, message in results.execute("SELECT seed, invariant, message FROM violation "
+                                                       "JOIN run USING(run_id)"):
+                runs[int(seed, 16)].symptoms |= {name, f"{name} {message}"}
             for seed, name in results.execute("SELECT seed, name FROM fault_effect JOIN run USING(run_id) "
                                               "WHERE changed > 0"):
                 runs[int(seed, 16)].faults.add(name)
