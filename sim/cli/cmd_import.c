@@ -11,9 +11,9 @@
 
 static const char doc[] =
     "Converts another tool's faults, load, client policy or measurements to a scenario. Comments "
-    "in the scenario list every value that was not used, with its line. Where the file is silent, "
-    "the other tool's defaults apply. If KIND is omitted, squall detects it from the file's "
-    "structure.\v"
+    "in the scenario list every value that was not used, with its line. If the file omits a "
+    "setting, the other tool's default applies. If KIND is omitted, squall detects it from the "
+    "file's structure.\v"
     "Examples:\n"
     "  squall import chaos.yaml >scenario.yaml\n"
     "  squall import --part envoy.yaml\n\n"

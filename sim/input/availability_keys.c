@@ -297,9 +297,9 @@ static const struct schema_key episode_keys[] = {
      .description = "Number of short trial runs for each class of failure or repair. An example of "
                     "a class is the failure of the leader while 3 machines are up. The trial runs "
                     "measure how much the downtime of each class varies, which decides how many "
-                    "further runs the class gets. All seeds share the same trial runs. The value "
-                    "0 skips the trial runs, which saves CPU time with real servers. Frequent "
-                    "classes then get more episodes than rare ones",
+                    "further runs the class gets. All seeds share the same trial runs. The value 0 "
+                    "skips the trial runs, which saves CPU time with real servers. Without trial "
+                    "runs, frequent classes get more runs than rare ones",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,

@@ -193,11 +193,12 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .object = &mix_object,
      .description =
-         "Dense mix of random faults, for finding unknown bugs. Each seed draws which faults and "
-         "operator actions occur, how often and how severely, and the values of some options. The "
-         "mix injects only the faults that the system claims to tolerate (see "
-         "'system.faultModel'). It starts after the warm-up, and each run ends with a period "
-         "without faults. 'squall replay' prints what a seed drew",
+         "Dense mix of random faults, for finding unknown bugs. Each seed selects a subset of the "
+         "faults, with a random frequency and severity. It also selects operator actions, such as "
+         "a leadership transfer, and the values of some options. The mix injects only the faults "
+         "that the system claims to tolerate (see 'system.faultModel'). It starts after the "
+         "warm-up, and each run ends with a period without faults. 'squall replay' prints a seed's "
+         "choices",
      .example = "{skip: [clock]}"},
     {.name = "checks",
      .is_usual = true,

@@ -194,10 +194,12 @@ static const struct schema_key known_keys[] = {
      .example = "raft.log-matching"},
     {.name = "signature",
      .type = SCHEMA_TEXT,
-     .description = "Signature of the failure, as `squall run` prints it. For a crash, it names "
-                    "the assertion and the crashing function. For most checks, it is the name of "
-                    "the check. A * matches any text. squall warns if no run shows this failure. "
-                    "A run that hangs cannot be accepted",
+     .description = "Short text that identifies the failure, as `squall run` prints it. For a "
+                    "crash, the signature names the assertion and two stack frames, or a real "
+                    "program's exit status and panic message. For a failed check, it is the "
+                    "check's name. Checks of watches and locks add the anomaly. A * matches any "
+                    "text. squall warns if no run shows this failure. A hang cannot be accepted as "
+                    "a known bug",
      .example = "crash:SIGSEGV in apply*"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,

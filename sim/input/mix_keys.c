@@ -21,13 +21,14 @@ static const struct schema_key action_keys[] = {
     {.name = "signal",
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "Command that the operator action sends to a node. It is a signal of the "
-                    "model, or an entry of the option 'commands' of a real program",
+     .description = "Command that the operator action sends to a node. For a built-in model or "
+                    "plugin, name one of the commands that it declares (its signals). For a real "
+                    "program, name an entry of its option 'commands'",
      .example = "transfer"},
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "Name of the operator action. A seed enables all actions with the same name "
-                    "together. Default: the name of the signal",
+     .description = "Name of the operator action. Each run enables either all actions with the "
+                    "same name or none of them. Default: the value of 'signal'",
      .example = "membership"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
@@ -37,8 +38,9 @@ static const struct schema_key action_keys[] = {
     {.name = "value",
      .type = SCHEMA_COUNT,
      .word = "node",
-     .description = "Argument of the command. With 'node', the argument is the number of one of "
-                    "the first 5 nodes of the group, counted from 1",
+     .description = "Integer argument of the command. The value 'node' passes a node's number "
+                    "instead, such as 2 for the group's second node. Only the first 5 nodes are "
+                    "used",
      .example = "node"},
     {.name = "every",
      .type = SCHEMA_COUNT,
@@ -79,10 +81,10 @@ static const struct schema_key fault_model_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "Options whose values each seed draws from a list or a range. The range 4..20 stands for "
-         "4, 8, 16 and 20. To draw an environment variable of a real program, write "
-         "environment.NAME. An option that the scenario sets to a value other than its default "
-         "keeps that value",
+         "Options of the model that get a random value in each run, from a list or a range. A "
+         "range doubles at each step, so 4..20 stands for 4, 8, 16 and 20. To vary an environment "
+         "variable of a real program, write environment.NAME. An option that the scenario sets to "
+         "a value other than its default keeps that value",
      .example = "{snapshotThreshold: 4..64, preVote: [false, true]}"},
 };
 const struct schema_object fault_model_object = OBJECT("faultModel", fault_model_keys);
@@ -112,14 +114,15 @@ static const struct schema_key mix_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 100000,
      .max = HOUR,
-     .description = "Time with which the frequency and duration of the faults scale. Default: the "
-                    "longest 'timeout' in the fault models of the system",
+     .description = "Time scale of the fault mix. A shorter time makes faults more frequent and "
+                    "shorter. Default: the longest 'timeout' in the fault models of the system",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
      .description = "Time without faults at the end of each run, in which the system can recover "
-                    "for the liveness checks. Default: 25 timeouts, but at most a third of the run",
+                    "before the liveness checks are evaluated. Default: 25 times 'timeout', but at "
+                    "most a third of the run",
      .example = "2s"},
 };
 const struct schema_object mix_object = OBJECT_SHORT("faultMix", mix_keys, "enabled");
