@@ -11,6 +11,7 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/import/columns.h"
+#include "sim/input/calendar.h"
 #include "sim/input/cell.h"
 #include "sim/input/latencies.h"
 
@@ -36,6 +37,8 @@ struct outages {
     struct vec items;   /* struct outage */
     uint32_t planned;   /* rows that look like maintenance */
     uint32_t conflicts; /* rows whose duration differs from their end */
+    uint32_t overnight; /* rows whose end is on the day after their date */
+    uint32_t unnamed;   /* rows with an empty cell for the machine */
 };
 
 static bool has(const uint32_t columns[COLUMNS], enum column role)
@@ -84,6 +87,31 @@ static const char *instant_of(struct outages *outages, const struct sheet_row *r
     return arena_printf(&outages->table.arena, "%s %s", date, clock);
 }
 
+/* The time zone of a start or an end, from its text or else from its header. */
+static int64_t zone_of(const struct outages *outages, const char *text, enum column role)
+{
+    int64_t zone = calendar_zone(text);
+    for (uint32_t i = 0; i < 2 && zone == CALENDAR_NO_ZONE; i++) {
+        zone = calendar_zone_of_name(cell_of(outages, &outages->table.header, role + 1 - i));
+    }
+    return zone;
+}
+
+/* Parses the start or the end. Without a time zone, it takes that of the other one. */
+static int64_t read_instant(const struct outages *outages, const char *text, const char *other,
+                            enum column role)
+{
+    const struct cell_style *style = &outages->styles[has(outages->columns, role) ? role : BEGIN];
+    const int64_t ns = cell_instant(text, style);
+    int64_t zone = zone_of(outages, text, role);
+    zone = zone != CALENDAR_NO_ZONE ? zone : zone_of(outages, other, role == END ? BEGIN : END);
+    if (ns < DAY_NS || zone == CALENDAR_NO_ZONE || calendar_zone(text) != CALENDAR_NO_ZONE ||
+        calendar_read(text, style->order) < 0) {
+        return ns;
+    }
+    return ns - zone * 60 * NS_PER_S;
+}
+
 /* As in DNS, letter case and a final dot do not distinguish names. */
 static uint64_t machine_of(struct outages *outages, const struct sheet_row *row)
 {
@@ -111,13 +139,12 @@ static const char *explain_instant(struct arena *arena, const char *cell, int64_
 static const char *read_outage(struct outages *outages, const struct sheet_row *row,
                                struct outage *outage)
 {
-
     struct arena *arena = &outages->table.arena;
     const char *begin = instant_of(outages, row, BEGIN);
     const char *end = instant_of(outages, row, END);
     const char *lasted = cell_of(outages, row, DURATION);
     const int64_t lasted_ns = cell_duration(lasted, &outages->styles[DURATION]);
-    outage->begin_ns = cell_instant(begin, &outages->styles[BEGIN]);
+    outage->begin_ns = read_instant(outages, begin, end, BEGIN);
     if (outage->begin_ns < 0) {
         return explain_instant(arena, begin, outage->begin_ns);
     }
@@ -129,12 +156,13 @@ static const char *read_outage(struct outages *outages, const struct sheet_row *
                    ? NULL
                    : cell_explain(arena, lasted, lasted_ns, "a duration such as '12m'");
     }
-    outage->end_ns = cell_instant(end, &outages->styles[has(outages->columns, END) ? END : BEGIN]);
+    outage->end_ns = read_instant(outages, end, begin, END);
     if (outage->end_ns < 0) {
         return explain_instant(arena, end, outage->end_ns);
     }
     if (outage->end_ns < outage->begin_ns && !has(outages->columns, END)) {
-        outage->end_ns += DAY_NS; /* past midnight */
+        outage->end_ns += DAY_NS;
+        outages->overnight++;
     }
     if (outage->end_ns < outage->begin_ns) {
         return arena_printf(arena, "it ends at '%s', before its start '%s'", end, begin);
@@ -178,6 +206,7 @@ static bool read_rows(struct outages *outages)
         } else {
             vec_append(&outages->items, &outage);
             outages->planned += is_planned(row) ? 1 : 0;
+            outages->unnamed += *cell_of(outages, row, MACHINE) == '\0' ? 1 : 0;
         }
     }
     if (100 * invalid > (uint64_t)INVALID_PERCENT * table->rows.count) {
@@ -265,12 +294,21 @@ static void describe(struct outages *outages, const struct totals *totals)
                     ? "Machines without outages are not in the table, which lowers the MTTF."
                     : "No column is named 'machine' or 'host', so all rows count as one "
                       "machine.");
-    import_note(import, "Times without a time zone are read as UTC.");
+    import_note(import, "Times without a time zone take that of their header or row, or else UTC.");
     columns_note_rest(import, &outages->table, outages->columns, COLUMNS);
     if (outages->conflicts > 0) {
         import_note(import,
                     "In %" PRIu32 " rows, the duration differs from the end minus the start.",
                     outages->conflicts);
+    }
+    if (outages->overnight > 0) {
+        import_note(import,
+                    "Rows whose end is before their start end on the next day: %" PRIu32 ".",
+                    outages->overnight);
+    }
+    if (outages->unnamed > 0 && has(outages->columns, MACHINE)) {
+        import_note(import, "Rows that name no machine count as one more machine: %" PRIu32 ".",
+                    outages->unnamed);
     }
     if (outages->planned > 0) {
         import_note(import, "%" PRIu32 " rows look like planned maintenance, and count as outages.",

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#define NO_CLOCK  INT64_MIN
+#define NO_CLOCK  CALENDAR_NO_ZONE
 #define MINUTE_NS (60 * NS_PER_S)
 
 static const char digits[] = "0123456789";
@@ -86,6 +86,33 @@ bool calendar_is_clock(const char *text)
     return clock_of(text) != NO_CLOCK;
 }
 
+int64_t calendar_zone(const char *text)
+{
+    const char *at = text + strcspn(text, ":");
+    at += strspn(at, "0123456789:., \xe2\x80\xaf");
+    if (strncasecmp(at, "AM", 2) == 0 || strncasecmp(at, "PM", 2) == 0) {
+        at += 2 + strspn(at + 2, " ");
+    }
+    return *at == '\0' ? CALENDAR_NO_ZONE : zone_of(at);
+}
+
+/* Only capitals count, because "est" may stand for "estimated". */
+int64_t calendar_zone_of_name(const char *name)
+{
+    static const char gaps[] = " _,()[]";
+    int64_t zone = CALENDAR_NO_ZONE;
+    for (const char *at = name; *at != '\0' && zone == CALENDAR_NO_ZONE; at += strspn(at, gaps)) {
+        char word[16] = "";
+        const size_t length = strcspn(at, gaps);
+        if (length >= 3 && length < sizeof(word) && !islower((unsigned char)at[1])) {
+            memcpy(word, at, length);
+            zone = zone_of(word);
+        }
+        at += length;
+    }
+    return zone;
+}
+
 /* `rest` follows the date: nothing, or a time of day. */
 static int64_t instant_of(struct tm *date, const char *rest)
 {
@@ -138,6 +165,9 @@ static int64_t read_numeric(const char *text, enum cell_order order, char sign)
 {
     const int64_t day_first = read_as(text, sign == '/' ? "%d/%m/%Y" : "%d-%m-%Y");
     const int64_t month_first = read_as(text, sign == '/' ? "%m/%d/%Y" : "%m-%d-%Y");
+    if (sign == '-' && read_as(text, "%y-%m-%d") != CELL_NO_TIME) {
+        return CELL_AMBIGUOUS; /* "24-01-15" may begin with the year */
+    }
     if (order != CELL_ORDER_UNKNOWN) {
         return order == CELL_DAY_FIRST ? day_first : month_first;
     }

@@ -16,4 +16,10 @@ enum cell_order calendar_order(const char *text);
 /* Is the text only a time of day, such as "13:55" or "1:55 PM"? */
 bool calendar_is_clock(const char *text);
 
+#define CALENDAR_NO_ZONE INT64_MIN
+/* The time zone after the time of day, in minutes east of UTC, or CALENDAR_NO_ZONE. */
+int64_t calendar_zone(const char *text);
+/* The same for the name of a column, such as "Start (PST)". */
+int64_t calendar_zone_of_name(const char *name);
+
 #endif

@@ -339,7 +339,9 @@ const char *cell_explain(struct arena *arena, const char *cell, int64_t error, c
     }
     const char *cause = "may have a decimal separator or a thousands separator: write the numbers "
                         "without thousands separators, and not all with 3 decimal places";
-    if (calendar_read(cell, CELL_ORDER_UNKNOWN) == CELL_AMBIGUOUS) {
+    if (calendar_read(cell, CELL_DAY_FIRST) == CELL_AMBIGUOUS) {
+        cause = "may begin or end with the year: write dates as '2024-05-31'";
+    } else if (calendar_read(cell, CELL_ORDER_UNKNOWN) == CELL_AMBIGUOUS) {
         cause = "may begin with the day or with the month: write dates as '2024-05-31'";
     } else if (strchr(cell, ':') != NULL) {
         cause = "may be hours and minutes, or minutes and seconds: add '(hh:mm)' or '(mm:ss)' to "

@@ -3,6 +3,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/input/calendar.h"
 #include "sim/input/cell.h"
 
 #include <ctype.h>
@@ -19,6 +20,7 @@ struct span {
     const char *begin;
     const char *end;
     uint32_t line;
+    bool is_comment;
 };
 
 /* ---------------------------------------------------------------------------------------- rows */
@@ -81,12 +83,13 @@ static bool next_span(struct span *span, const char *signs)
         }
         const char *first = at + strspn(at, " ");
         const bool is_comment = *first == '#' && (first[1] == '\0' || !strchr(",;\t", first[1]));
-        const bool is_data = !is_comment && strncasecmp(first, "sep=", strlen("sep=")) != 0;
-        const char *end = is_data ? cell_end(at, signs) : at + strcspn(at, "\r\n");
+        const bool is_data = strncasecmp(first, "sep=", strlen("sep=")) != 0;
+        const bool has_cells = is_comment ? isdigit((unsigned char)first[1]) != 0 : is_data;
+        const char *end = has_cells ? cell_end(at, signs) : at + strcspn(at, "\r\n");
         while (*end != '\0' && line_break_at(end) == 0) {
             end = cell_end(end + 1, signs);
         }
-        *span = (struct span){at, end, span->line + 1};
+        *span = (struct span){at, end, span->line + 1, is_comment};
         if (is_data && at + strspn(at, " \t,;\"") < end) {
             return true;
         }
@@ -173,14 +176,23 @@ static uint32_t header_score(const struct sheet_row *row, const char *words)
     return values > 0 && !is_certain ? 0 : score;
 }
 
+static bool next_uncommented(struct span *span)
+{
+    bool is_found = next_span(span, separators);
+    while (is_found && span->is_comment) {
+        is_found = next_span(span, separators);
+    }
+    return is_found;
+}
+
 /* The line of the header, or 0. Sets the separator. */
 static uint32_t find_header(struct sheet *table, const char *text, const char *words)
 {
-    struct span span = {text, text, 0};
+    struct span span = {text, text, 0, false};
     uint32_t best = 0;
     uint32_t line = 0;
     uint32_t value_rows = 0;
-    for (uint32_t i = 0; i < HEADER_ROWS_MAX && next_span(&span, separators); i++) {
+    for (uint32_t i = 0; i < HEADER_ROWS_MAX && next_uncommented(&span); i++) {
         const char separator = separator_of(&span);
         const struct sheet_row row = split(&table->arena, &span, separator);
         const uint32_t score = header_score(&row, words);
@@ -229,6 +241,28 @@ static bool join_units(struct sheet *table, const struct sheet_row *row)
     return is_units;
 }
 
+/* "#101" is data in a column of tickets. Any other comment that has the shape of a row is reported.
+ * False: the span is not data. */
+static bool keep_comment(struct sheet *table, const struct span *span)
+{
+    static const char tickets[] = "id|incident|ticket|issue|case|ref|reference|title|summary|name";
+    if (table->width < 2 || cells_in(span, table->separator) != table->width) {
+        return false;
+    }
+    const struct sheet_row row = split(&table->arena, span, table->separator);
+    if (isdigit((unsigned char)row.cells[0][1]) &&
+        cell_has_word(sheet_cell(&table->header, 0), tickets)) {
+        return true;
+    }
+    for (uint32_t i = 1; i < row.count; i++) {
+        if (cell_is_value(row.cells[i])) {
+            sheet_omit(table, span->line, "a comment, because it begins with '#'");
+            break;
+        }
+    }
+    return false;
+}
+
 void sheet_init(struct sheet *table, const char *text, const char *words)
 {
     *table = (struct sheet){0};
@@ -237,8 +271,11 @@ void sheet_init(struct sheet *table, const char *text, const char *words)
     vec_init(&table->left_out, sizeof(struct sheet_omission), UINT32_MAX);
     const uint32_t header_line = find_header(table, text, words);
     const char signs[] = {table->separator, '\0'};
-    struct span span = {text, text, 0};
+    struct span span = {text, text, 0, false};
     while (next_span(&span, span.line < header_line ? separators : signs)) {
+        if (span.is_comment && !keep_comment(table, &span)) {
+            continue;
+        }
         const struct sheet_row row = split(&table->arena, &span, table->separator);
         if (row.line < header_line) {
             sheet_omit(table, row.line, "text above the header");
@@ -302,8 +339,17 @@ void sheet_omit(struct sheet *table, uint32_t line, const char *reason)
     vec_append(&table->left_out, &omission);
 }
 
+static bool has_date(const struct sheet_row *row)
+{
+    bool is_found = false;
+    for (uint32_t i = 0; i < row->count && !is_found; i++) {
+        is_found = calendar_read(row->cells[i], CELL_ORDER_UNKNOWN) != CELL_NO_TIME;
+    }
+    return is_found;
+}
+
 /* Why the row is not data, or NULL. A host may be called "max", so such words count only at the
- * end of the table. */
+ * end of the table. "Total outage" is the title of an incident if its row has a date. */
 static const char *summary_kind(const struct sheet *table, const struct sheet_row *row, bool is_end)
 {
     static const char totals[] = "total|totals|subtotal|grand total|summe|gesamt";
@@ -319,8 +365,9 @@ static const char *summary_kind(const struct sheet *table, const struct sheet_ro
         return NULL;
     }
     if (cell_is_among(totals, label, length) ||
-        (is_end && (cell_is_among(others, label, length) ||
-                    cell_is_among("total|average", label, strcspn(label, " "))))) {
+        (is_end &&
+         (cell_is_among(others, label, length) ||
+          (cell_is_among("total|average", label, strcspn(label, " ")) && !has_date(row))))) {
         return "a total or an average";
     }
     const bool is_text = row->count == 1 && strchr(label, ' ') != NULL && !cell_is_value(label);
