@@ -168,7 +168,9 @@ static void read_actions(struct k6 *k6, struct load *load)
     const struct yaml_node *requests = import_find(load->actions, "request");
     const struct yaml_node *timeouts = import_find(load->actions, "timeout");
     const struct yaml_node *calls = import_find(load->actions, "call");
+    const struct yaml_node *repetitions = import_find(load->actions, "repetition");
     int64_t timeout_ns = -1;
+    import_miss(import, repetitions, "squall counts the contents of a loop or a batch once");
     if (import_length(requests) > 1) {
         import_miss(import, requests,
                     "the function has %" PRIu32 " requests, but the scenario sends 1 per iteration",
@@ -186,7 +188,7 @@ static void read_actions(struct k6 *k6, struct load *load)
     timeout_ns = timeout_ns > 0 ? timeout_ns : TIMEOUT_NS;
     k6->traits.timeout_ns = timeout_ns > k6->traits.timeout_ns ? timeout_ns : k6->traits.timeout_ns;
     k6->traits.has_long_iterations = k6->traits.has_long_iterations || calls != NULL ||
-                                     import_length(requests) > 1 ||
+                                     repetitions != NULL || import_length(requests) > 1 ||
                                      import_find(load->actions, "sleep") != NULL;
 }
 

@@ -10,6 +10,7 @@
 #define EXPRESSION_BYTES 80 /* shown of a computed value */
 #define STEPS_MAX        2000000
 
+static const char methods[] = "get post put patch del head options request asyncRequest batch";
 static const char options_key[] = "options"; /* its address identifies the tree of a script */
 
 struct range {
@@ -33,7 +34,11 @@ struct script {
     const char *path;
     struct vec tokens;
     struct vec bindings;
-    uint32_t steps; /* limits the work on constants and functions that refer to each other */
+    /* The names under which the script imports parts of k6, separated by spaces. */
+    const char *sleeps;
+    const char *modules; /* k6/http */
+    const char *senders; /* functions of k6/http */
+    uint32_t steps;      /* limits the work on constants and functions that refer to each other */
 };
 
 bool script_is_k6(const char *text)
@@ -102,12 +107,38 @@ static const struct token *bind(struct script *script, const char *name, const s
     return binding.value.end;
 }
 
+/* import h, { get, sleep as pause } from 'k6...' */
+static void read_k6_names(struct script *script, const struct token *at, const struct token *file)
+{
+    const bool is_http = token_is(file, "'k6/http' \"k6/http\"");
+    bool is_listed = false;
+    for (; at < file; at++) {
+        const struct token *name = token_is(at + 1, "as") ? at + 2 : at;
+        const char **names = NULL;
+        is_listed = is_listed || token_is(at, "{");
+        if (token_is(at, "sleep")) {
+            names = &script->sleeps;
+        } else if (is_http && is_listed && token_is(at, methods)) {
+            names = &script->senders;
+        } else if (is_http && !is_listed && name->kind == TOKEN_WORD && !token_is(name, "from")) {
+            names = &script->modules;
+        }
+        if (names != NULL) {
+            *names = arena_printf(script->arena, "%s %s", text_of_token(script, name), *names);
+        }
+        at = name;
+    }
+}
+
 /* import { a, b as c } from './file.js' */
 static const struct token *read_import(struct script *script, const struct token *at)
 {
     const struct token *file = at;
     while (file->kind != TOKEN_STRING && file->kind != TOKEN_END) {
         file++;
+    }
+    if (file->kind == TOKEN_STRING && strncmp(file->text + 1, "k6", 2) == 0) {
+        read_k6_names(script, at, file);
     }
     for (; at < file && file->kind == TOKEN_STRING && strchr("./", file->text[1]) != NULL; at++) {
         if (at->kind == TOKEN_WORD && !token_is(at, "as from type") && !token_is(at + 1, "as")) {
@@ -169,7 +200,7 @@ static void read_declarations(struct script *script)
             at = read_import(script, at + 1);
         } else if (token_is(at, "const let var")) {
             at = read_variables(script, at, is_exported);
-        } else if (token_is(at, "function") || (is_exported && token_is(at, "default"))) {
+        } else if (token_is(at, "function class") || (is_exported && token_is(at, "default"))) {
             const bool is_default = token_is(at, "default");
             at = bind(script, text_of_token(script, is_default ? at : at + 1),
                       at + (is_default ? 1 : 2), is_exported);
@@ -186,7 +217,13 @@ static void read_declarations(struct script *script)
     }
 }
 
-/* Finds "name = ", "name.a[b] += " and "name.a.push(" outside the name's declaration. */
+static bool is_increment(const struct token *at)
+{
+    return token_is(at, "+ -") && at->text[1] == at->text[0];
+}
+
+/* Finds "name = ", "name.a[b] += ", "name++", "delete name.a" and "name.a.push(" outside the name's
+ * declaration. */
 static void find_changes(struct script *script)
 {
     const struct token *first = script->tokens.items;
@@ -199,10 +236,13 @@ static void find_changes(struct script *script)
         while (token_is(next, "[") || (token_is(next, ".") && !token_is(next + 2, "("))) {
             next = token_is(next, "[") ? token_skip(next) : next + 2;
         }
+        const bool is_modified = is_increment(next) || (at >= first + 2 && is_increment(at - 2)) ||
+                                 (at > first && token_is(at - 1, "delete"));
         next += token_is(next, "+ - * /") && token_is(next + 1, "=") ? 1 : 0;
         const bool is_assigned = token_is(next, "=") && next + 1 != binding->value.begin;
         const bool is_merged = at >= first + 2 && token_is(at - 2, "assign");
-        if (is_assigned || is_merged || (token_is(next, ".") && token_is(next + 1, "push"))) {
+        if (is_assigned || is_merged || is_modified ||
+            (token_is(next, ".") && token_is(next + 1, "push"))) {
             binding->is_changed = true;
             binding->change = (struct range){at, expression_end(at)};
         }
@@ -364,26 +404,114 @@ static const struct yaml_node *with_entry(struct script *script, const struct ya
                      list);
 }
 
-/* Adds what the code of a binding does to `actions`, which may be NULL. */
+/* Does the code have a parameter or a variable with this name? */
+static bool declares(struct script *script, struct range code, const struct token *name)
+{
+    const struct token *parameters_end = code.begin;
+    for (const struct token *at = code.begin; at < code.end && ++script->steps < STEPS_MAX; at++) {
+        const bool has_body = token_is(at, "(") && token_is(token_skip(at), "{ => :") &&
+                              !token_is(at - 1, "if while for switch");
+        if (has_body || (token_is(at, "{ [") && token_is(at - 1, "const let var"))) {
+            parameters_end = token_skip(at);
+        }
+        if (at->length == name->length && strncmp(at->text, name->text, at->length) == 0 &&
+            (at < parameters_end || token_is(at - 1, "const let var") || token_is(at + 1, "=>"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A value within a function, where a local name hides the constant with the same name. */
+static const struct yaml_node *local_value(struct script *script, struct range code,
+                                           struct range value)
+{
+    return binding_of(script, value.begin) != NULL && declares(script, code, value.begin)
+               ? computed(script, value)
+               : value_of(script, value, 0);
+}
+
+/* Is this the definition of a method that the script never mentions after a dot? */
+static bool is_unused_method(struct script *script, const struct token *name)
+{
+    if (name->kind != TOKEN_WORD || !token_is(name + 1, "(") ||
+        !token_is(token_skip(name + 1), "{") || !token_is(name - 1, "{ } , ; async static") ||
+        token_is(name, "if for while switch catch function constructor")) {
+        return false;
+    }
+    const char *text = text_of_token(script, name);
+    for (const struct token *at = script->tokens.items; at->kind != TOKEN_END; at++) {
+        if (++script->steps >= STEPS_MAX || (token_is(at, ". [") && token_is(at + 1, text)) ||
+            (token_is(at, "]") && token_is(at + 1, "("))) { /* a computed name may be any */
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The token after the loop that begins here. NULL: no loop begins here. */
+static const struct token *loop_end(const struct token *at)
+{
+    if (token_is(at, "do") && token_is(at + 1, "{")) {
+        return token_skip(at + 1);
+    }
+    if (!token_is(at, "for while forEach map") || !token_is(at + 1, "(")) {
+        return NULL;
+    }
+    const struct token *body = token_skip(at + 1);
+    if (token_is(at, "forEach map")) {
+        return body;
+    }
+    return token_is(body, "{") ? token_skip(body) : expression_end(body);
+}
+
+/* Adds the sleep, request or timeout that begins at this token. */
+static const struct yaml_node *with_action(struct script *script, struct range code,
+                                           const struct token *at, const struct yaml_node *actions)
+{
+    const bool is_member = token_is(at - 1, ".");
+    const bool is_qualified =
+        token_is(at, script->modules) && token_is(at + 1, ".") && token_is(at + 2, methods);
+    if (token_is(at, script->sleeps) && token_is(at + 1, "(")) {
+        const struct range argument = {at + 2, at + 1 + at[1].span};
+        return with_entry(script, actions, "sleep", local_value(script, code, argument));
+    }
+    if (is_qualified ||
+        (token_is(at, is_member ? "invoke" : script->senders) && token_is(at + 1, "("))) {
+        const struct range call = {at, at + (is_qualified ? 3 : 1)};
+        if (token_is(call.end - 1, "batch")) {
+            actions = with_entry(script, actions, "repetition", computed(script, call));
+        }
+        return with_entry(script, actions, "request", computed(script, call));
+    }
+    if (token_is(at, "timeout 'timeout' \"timeout\"") && token_is(at + 1, ":")) {
+        const struct range value = {at + 2, expression_end(at + 2)};
+        return with_entry(script, actions, "timeout", local_value(script, code, value));
+    }
+    if (token_is(at, "timeout") && token_is(at - 1, "{ ,") && token_is(at + 1, "} ,")) {
+        return with_entry(script, actions, "timeout",
+                          local_value(script, code, (struct range){at, at + 1}));
+    }
+    return actions;
+}
+
+/* Adds what the code of a binding does to `actions`, which may be NULL. A declaration precedes the
+ * code, so each of its tokens has a predecessor. */
 static const struct yaml_node *scan(struct script *script, struct binding *binding,
                                     const struct yaml_node *actions, uint32_t depth)
 {
-    static const char methods[] = "get post put patch del head options request asyncRequest batch";
     const struct range code = binding->value;
+    struct range loop = {code.begin, code.begin}; /* the outermost one, until it is listed */
     binding->is_open = true;
     for (const struct token *at = code.begin; at < code.end && ++script->steps < STEPS_MAX; at++) {
-        const bool is_member = at > code.begin && token_is(at - 1, ".");
-        struct binding *other = is_member ? NULL : binding_of(script, at);
-        if (token_is(at, "sleep") && token_is(at + 1, "(")) {
-            const struct range argument = {at + 2, at + 1 + at[1].span};
-            actions = with_entry(script, actions, "sleep", value_of(script, argument, 0));
-        } else if ((token_is(at, "http") && token_is(at + 1, ".") && token_is(at + 2, methods)) ||
-                   (is_member && token_is(at, "invoke"))) {
-            const struct range call = {at, at + (is_member ? 1 : 3)};
-            actions = with_entry(script, actions, "request", computed(script, call));
-        } else if (token_is(at, "timeout") && token_is(at + 1, ":")) {
-            const struct range value = {at + 2, expression_end(at + 2)};
-            actions = with_entry(script, actions, "timeout", value_of(script, value, 0));
+        struct binding *other = token_is(at - 1, ".") ? NULL : binding_of(script, at);
+        const struct yaml_node *earlier = actions;
+        if (at >= loop.end && loop_end(at) != NULL) {
+            loop = (struct range){at, loop_end(at)};
+        }
+        actions = with_action(script, code, at, actions);
+        if (is_unused_method(script, at)) {
+            at = token_skip(token_skip(at + 1)) - 1;
         } else if (other != NULL && other->is_foreign &&
                    (token_is(at + (token_is(at + 1, ".") ? 3 : 1), "(") ||
                     code.end == code.begin + 1)) {
@@ -392,6 +520,10 @@ static const struct yaml_node *scan(struct script *script, struct binding *bindi
         } else if (other != NULL && !other->is_foreign && !other->is_open &&
                    !token_is(at, "options default") && depth < CALL_DEPTH_MAX) {
             actions = scan(script, other, actions, depth + 1);
+        }
+        if (actions != earlier && at < loop.end) {
+            loop.end = loop.begin + 1;
+            actions = with_entry(script, actions, "repetition", computed(script, loop));
         }
     }
     binding->is_open = false;
@@ -447,7 +579,8 @@ static const struct yaml_node *read_script(struct script *script, struct diag *d
 const struct yaml_node *script_parse(const char *path, const char *text, struct arena *arena,
                                      struct diag *diag)
 {
-    struct script script = {.arena = arena, .path = path};
+    struct script script = {
+        .arena = arena, .path = path, .sleeps = "sleep", .modules = "http", .senders = ""};
     vec_init(&script.tokens, sizeof(struct token), UINT32_MAX);
     vec_init(&script.bindings, sizeof(struct binding), UINT32_MAX);
     const uint32_t line = token_split(text, &script.tokens);

@@ -4,8 +4,9 @@
  *
  * The result is a mapping with two keys. 'options' has the exported options. 'functions' maps the
  * name of each exported function to lists of what it does, also through the functions that it
- * calls: 'sleep' (arguments), 'request', 'timeout' (of requests) and 'call' (of code in other
- * files). A third key, 'assignment', lists statements that change the options afterwards.
+ * calls: 'sleep' (arguments), 'request', 'timeout' (of requests), 'call' (of code in other
+ * files) and 'repetition' (loops and batches with requests or sleeps). A third key, 'assignment',
+ * lists statements that change the options afterwards.
  *
  * Literals and top-level constants are evaluated. Any other expression becomes a scalar with its
  * source text and `is_bad` set. */
