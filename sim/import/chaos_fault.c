@@ -102,7 +102,16 @@ static void put_victims(struct fault *fault)
         need_nodes(import, mode == 2 ? import_number(import, value, IMPORT_COUNT) : 0);
     }
     import_ignore(import, fault->spec, "value|containerNames");
-    (void)put_nodes(fault, fault->spec, "selector");
+    const struct yaml_node *pods = import_find(import_find(fault->spec, "selector"), "pods");
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < import_length(pods); i++) {
+        count += pods->items[i]->count;
+    }
+    if (!put_nodes(fault, fault->spec, "selector") && mode == 1 && count > 0) {
+        outline_put(fault->draft, "mode", "fixed", "as many nodes as the selector has pods");
+        outline_put(fault->draft, "value", arena_printf(import->arena, "%" PRIu32, count), NULL);
+        need_nodes(import, count);
+    }
 }
 
 static void put_start(const struct fault *fault)

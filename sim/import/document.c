@@ -64,6 +64,13 @@ bool document_is_table(const char *path, const char *text)
     return !is_yaml && !is_properties(path, text) && !is_script(path, text);
 }
 
+static bool has_room(const struct vec *documents, struct spec_place place, struct diag *diag)
+{
+    return documents->count < DOCUMENTS_MAX ||
+           diag_error(diag, place, 1, "more than %d documents in one file: split it",
+                      DOCUMENTS_MAX);
+}
+
 static const struct yaml_node *sequence_of(const struct vec *nodes, struct arena *arena)
 {
     const struct yaml_node **items =
@@ -76,19 +83,28 @@ static const struct yaml_node *sequence_of(const struct vec *nodes, struct arena
 
 /* ---------------------------------------------------------------------------------- properties */
 
-/* One mapping from dotted keys to values. */
-static const struct yaml_node *parse_properties(const char *path, const char *text,
-                                                struct arena *arena)
+/* Spring Boot separates the documents of a properties file with this comment. */
+static bool ends_properties(const char *line)
+{
+    return *line == '\0' || (strchr("#!", *line) != NULL && strncmp(line + 1, "---", 3) == 0 &&
+                             strchr("\n", line[4 + strspn(line + 4, " \t")]) != NULL);
+}
+
+/* One mapping from dotted keys to values. Moves `text` and `line` to the next document. */
+static const struct yaml_node *parse_mapping(const char *path, const char **text, uint32_t *line,
+                                             struct arena *arena)
 {
     uint32_t room = 0;
-    for (const char *at = text; *at != '\0'; at = next_line(at)) {
+    for (const char *at = *text; !ends_properties(at); at = next_line(at)) {
         room++;
     }
     const struct yaml_node **keys = arena_alloc_array(arena, room, sizeof(struct yaml_node *));
     const struct yaml_node **values = arena_alloc_array(arena, room, sizeof(struct yaml_node *));
     uint32_t count = 0;
-    struct spec_place place = {path, 1, 1};
-    for (const char *at = text; *at != '\0'; at = next_line(at), place.line++) {
+    const struct spec_place first = {path, *line, 1};
+    struct spec_place place = first;
+    const char *at = *text;
+    for (; !ends_properties(at); at = next_line(at), place.line++) {
         const char *key = at + strspn(at, " \t");
         const size_t length = strcspn(key, "=: \t\n");
         const char *value = key + length + strspn(key + length, "=: \t");
@@ -105,7 +121,25 @@ static const struct yaml_node *parse_properties(const char *path, const char *te
             values[count++] = node;
         }
     }
-    return yaml_mapping_new(arena, (struct spec_place){path, 1, 1}, keys, values, count);
+    *text = next_line(at);
+    *line = place.line + 1;
+    return yaml_mapping_new(arena, first, keys, values, count);
+}
+
+static bool parse_properties(const char *path, const char *text, struct arena *arena,
+                             struct diag *diag, struct vec *documents)
+{
+    uint32_t line = 1;
+    do {
+        if (!has_room(documents, (struct spec_place){path, line, 1}, diag)) {
+            return false;
+        }
+        const struct yaml_node *document = parse_mapping(path, &text, &line, arena);
+        if (document->count > 0 || (*text == '\0' && documents->count == 0)) {
+            vec_append(documents, &document);
+        }
+    } while (*text != '\0');
+    return true;
 }
 
 /* ---------------------------------------------------------------------------------------- YAML */
@@ -175,9 +209,8 @@ static bool parse_yaml(const char *path, const char *text, struct arena *arena, 
             end = next_line(end);
             lines++;
         } while (*end != '\0' && !is_separator(end));
-        if (documents->count == DOCUMENTS_MAX) {
-            return diag_error(diag, (struct spec_place){path, line + 1, 1}, 1,
-                              "more than %d documents in one file: split it", DOCUMENTS_MAX);
+        if (!has_room(documents, (struct spec_place){path, line + 1, 1}, diag)) {
+            return false;
         }
         const char *first = first_content(is_separator(at) ? at + 3 : at);
         if (first < end && *first != '%') {
@@ -211,12 +244,12 @@ const struct yaml_node *document_parse(const char *path, const char *text, struc
         diag_error(diag, (struct spec_place){path, 0, 0}, 1,
                    "squall does not import XML. Save JMeter's results as CSV "
                    "(jmeter.save.saveservice.output_format=csv)");
-    } else if (is_script(path, text) || is_properties(path, text)) {
-        const struct yaml_node *document = is_script(path, text)
-                                               ? script_parse(path, text, arena, diag)
-                                               : parse_properties(path, text, arena);
+    } else if (is_script(path, text)) {
+        const struct yaml_node *document = script_parse(path, text, arena, diag);
         vec_append(&documents, &document);
         is_fine = document != NULL;
+    } else if (is_properties(path, text)) {
+        is_fine = parse_properties(path, text, arena, diag, &documents);
     } else {
         is_fine = parse_yaml(path, text, arena, diag, &documents);
     }

@@ -154,16 +154,39 @@ static void put_rule(struct import *import, struct outline *client, const struct
 
 /* ------------------------------------------------------------------------------------- callers */
 
-/* "orders" names the same service as "orders.shop.svc.cluster.local". */
-static bool is_same_host(const char *rule, const char *host)
+/* A short name belongs to the namespace of its manifest, which is "*" if the manifest has none. */
+static const char *full_host(struct import *import, const struct yaml_node *document,
+                             const char *host)
 {
-    const size_t length = strlen(rule) < strlen(host) ? strlen(rule) : strlen(host);
-    return length > 0 && (text_glob(rule, host) || (strncmp(rule, host, length) == 0 &&
-                                                    (rule[length] == '.' || host[length] == '.')));
+    const char *space = import_peek(import_find(document, "metadata"), "namespace");
+    return strpbrk(host, ".*") != NULL ? host
+                                       : arena_printf(import->arena, "%s.%s.svc.cluster.local",
+                                                      host, *space == '\0' ? "*" : space);
 }
 
-static void add_route(struct vec *callers, const struct yaml_node *documents,
-                      const struct yaml_node *route)
+/* The rule that names the host, or else the one with the longest matching wildcard. */
+static const struct yaml_node *rule_for(struct import *import, const struct yaml_node *documents,
+                                        const char *host)
+{
+    const struct yaml_node *best = NULL;
+    size_t best_rank = 0;
+    for (uint32_t i = 0; i < documents->count; i++) {
+        const struct yaml_node *rule = spec_of(documents->items[i], "DestinationRule");
+        if (*import_peek(rule, "host") == '\0') {
+            continue;
+        }
+        const char *own = full_host(import, documents->items[i], import_peek(rule, "host"));
+        const size_t rank = *own == '*' ? strlen(own) : SIZE_MAX;
+        if (rank > best_rank && (text_glob(own, host) || (*host != '*' && text_glob(host, own)))) {
+            best = rule;
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+static void add_route(struct import *import, struct vec *callers, const struct yaml_node *documents,
+                      const struct yaml_node *service, const struct yaml_node *route)
 {
     const struct yaml_node *targets = import_find(route, "route");
     if (import_length(targets) == 0) {
@@ -171,10 +194,7 @@ static void add_route(struct vec *callers, const struct yaml_node *documents,
     }
     const struct yaml_node *target = import_find(targets->items[0], "destination");
     struct caller caller = {.name = import_peek(target, "host"), .route = route};
-    for (uint32_t i = 0; i < documents->count && caller.rule == NULL; i++) {
-        const struct yaml_node *rule = spec_of(documents->items[i], "DestinationRule");
-        caller.rule = is_same_host(import_peek(rule, "host"), caller.name) ? rule : NULL;
-    }
+    caller.rule = rule_for(import, documents, full_host(import, service, caller.name));
     const struct yaml_node *subsets = import_find(caller.rule, "subsets");
     for (uint32_t i = 0; i < import_length(subsets); i++) {
         if (strcmp(import_peek(subsets->items[i], "name"), import_peek(target, "subset")) == 0) {
@@ -233,7 +253,7 @@ static void find_callers(struct import *import, const struct yaml_node *document
             import_find(spec_of(documents->items[i], "VirtualService"), "http");
         for (uint32_t j = 0; j < import_length(routes); j++) {
             const struct yaml_node *targets = import_find(routes->items[j], "route");
-            add_route(callers, documents, routes->items[j]);
+            add_route(import, callers, documents, documents->items[i], routes->items[j]);
             if (import_length(targets) > 1) {
                 import_miss(import, targets, "the load has the rule of the first destination only");
             }

@@ -134,7 +134,8 @@ static void put_backoff(struct import *import, const struct layers *layers, stru
     }
     outline_put(retry, "initialBackoff", "500ms", "Resilience4j's default (RetryConfig)");
     for (uint32_t i = 0; i < first; i++) {
-        static const char reason[] = "Resilience4j applies it only together with waitDuration";
+        static const char reason[] =
+            "Resilience4j applies it only together with waitDuration in the same block";
         import_miss(import, import_find(layers->items[i], "enableExponentialBackoff"), reason);
         import_miss(import, import_find(layers->items[i], "enableRandomizedWait"), reason);
     }
