@@ -3,6 +3,7 @@
  * The text summary. Nothing is evaluated here: every mark and sentence comes from a claim. */
 #include "reports/text/text.h"
 
+#include "analysis/fleet/episode.h"
 #include "analysis/metastability.h"
 #include "analysis/outcome/baseline.h"
 #include "reports/text/clients.h"
@@ -140,9 +141,10 @@ static void print_check(const struct page *page, const struct outcome_check *che
         return;
     }
     fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
-    /* The checks of the recovery test are named after the result that must not occur. */
+    /* The checks of recovery are named after the result that must not occur. */
     const bool is_never =
-        metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0;
+        strcmp(check->name, EPISODE_CHECK) == 0 ||
+        (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);
     if (check->missing != NULL && !is_bad) {
         fprintf(page->out, "not evaluated in %lld of %lld runs\n      %s\n",

@@ -15,7 +15,7 @@ expect 0 '^client.retry: mapping' '^  budget +Retry budget' '!capacity' -- in_te
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry
 expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain model.sqlite-single
 expect 0 '^signal flush$' 'keys whose number is below the signal.s .value., or all keys' -- squall explain model.cache
-expect 0 '^  thresholds +Pass/fail limits on metrics' '^  .* knownDefects accept metastability' -- in_terminal squall explain
+expect 0 '^  thresholds +Pass/fail limits on metrics' '^  .* knownDefects accept( |$)' '^  .*metastability availability' -- in_terminal squall explain
 holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
 expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all
 expect 0 '^squall: integer \(required\)' 'thresholds' -- squall explain

@@ -16,7 +16,7 @@ checks:
   - always: {name: sound, sql: PRAGMA integrity_check, equals: ok}
 seeds: 1..2
 END
-expect 1 '✓ always +sql \.+ .* 40 comparisons' '✗ always +few ' '✓ always +sound ' \
+expect 1 '✓ always +sql \.+ .*\(40 observations checked' '✗ always +few ' '✓ always +sound ' \
     'few: n1 at 1?[0-9.]+m?s: SELECT count\(\*\) FROM kv returned [6-9], expected at most 5' -- squall run sql.yaml
 expect 0 'first violation: few' 'stopped' -- squall replay sql.yaml --seed 1 --stop-before-failure
 digest=$(squall replay sql.yaml --seed 1 2>&1 | sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p')
@@ -52,7 +52,7 @@ checked()
 {
     expect "$1" "$2" -- squall run sql.yaml --set "checks=[{always: {plugin: $3}}]" --out checked
 }
-checked 0 '✓ always +late \.+ passed in 2 of 2 runs?, 1[0-9]+ comparisons' './late.so, options: 250'
+checked 0 '✓ always +late \.+ passed in 2 of 2 runs? \(1[0-9]+ observations checked' './late.so, options: 250'
 checked 0 '2 of the runs were reused' './late.so, options: 250'
 checked 1 'late: the response for key [0-9]+ took [0-9]+ ms' './late.so, options: 1'
 checked 2 'late.so.: specify the maximum latency in milliseconds' './late.so'
