@@ -138,12 +138,13 @@ static const char *counts_of(struct judging *judging, const struct outcome_findi
 {
     struct arena *arena = &judging->outcome->arena;
     const long long later = finding->runs - finding->first_in;
-    const char *runs = arena_printf(arena, "occurred in %lld of %lld runs",
+    const char *runs = arena_printf(arena, "This failure occurred in %lld of %lld runs",
                                     (long long)finding->runs, (long long)judging->outcome->runs);
     return later == 0 ? runs
            : finding->first_in == 0
                ? arena_printf(arena, "%s, always after another failure", runs)
-               : arena_printf(arena, "%s, in %lld of them after another failure", runs, later);
+               : arena_printf(arena, "%s. In %lld of them, another failure came first", runs,
+                              later);
 }
 
 static void claim_finding(struct judging *judging, const struct outcome_finding *finding)

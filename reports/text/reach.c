@@ -27,8 +27,9 @@ static void add_missed(struct text *text, const struct outcome_reach *reach, boo
         count += reach->probes[i].runs == 0 && reach->probes[i].is_required == is_required;
     }
     if (count > 0) {
-        text_add(text, is_required ? "    Required assertions that no run reached or satisfied: "
-                                   : "    Probes that no run hit: ");
+        text_add(text, is_required
+                           ? "    Required assertions that no run reached or satisfied: "
+                           : "    No run reached these instrumented code points (probes): ");
     }
     for (uint32_t i = 0, index = 0; i < reach->probe_count; i++) {
         if (reach->probes[i].runs == 0 && reach->probes[i].is_required == is_required) {

@@ -32,7 +32,7 @@ all='checks=[{always: {invariant: antithesis}}, {sometimes: {probe: antithesis.a
 for kind in plugin program; do
     good=system.model=./good.so bad=system.model=./bad.so
     [ $kind = plugin ] || good=$(program 'command: [./good]') bad=$(program 'command: [./bad]')
-    expect 0 'antithesis \.+ passed in 2 of 2 runs' "no run hit: 'antithesis:a transfer is refused'" -- \
+    expect 0 'antithesis \.+ passed in 2 of 2 runs' "code points .probes.: 'antithesis:a transfer is refused'" -- \
         run --set "$good" --format json=good.json
     holds "$kind: a site that is announced and never true has no hits" json good.json \
         'p["antithesis:balances add up"] == 2 and p["antithesis:a transfer is refused"] == 0'

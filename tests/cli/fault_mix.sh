@@ -78,7 +78,7 @@ expect 2 'has no faults for this system' -- squall check quorum.yaml --set 'syst
 # A drawn option takes effect: only the seeds that draw `synchronous=off` lose writes.
 mixed lossy.yaml '{model: sqlite-single, nodes: 1, faultModel: {tolerates: [power-loss], options: {synchronous: [full, "off"]}}}' \
     no-lost-acked-write
-expect 1 'drawn: faults power-loss.*; options synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
+expect 1 'chosen by this seed: faults power-loss.*; options synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
 seed=$(rows lossy/results.sqlite "SELECT min(seed) FROM run WHERE reason = 'no-lost-acked-write'")
 expect 1 '^The fault mix drew faults power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
 expect 0 '!synchronous=' -- squall replay lossy.yaml --seed "$seed" --until 1ms --set system.options.synchronous=normal
