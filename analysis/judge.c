@@ -82,19 +82,23 @@ struct judge {
 /* ----------------------------------------------------------------------------------- violations */
 
 /* `alias`: a second name under which the violation may be known, or NULL. */
-static void add_violation(struct judge *judge, const char *check, const char *alias,
-                          const struct check_place *place, const char *message)
+static bool is_accepted(const struct judge *judge, const char *check, const char *alias,
+                        sq_node node, const char *message)
 {
-    if (judge->violations.count == RESULT_VIOLATIONS_MAX) {
-        return;
-    }
     char stored[RESULT_MESSAGE_SIZE];
     char signature[SIGNATURE_SIZE];
     result_copy_text(stored, sizeof(stored), message);
     signature_of(check, stored, signature);
-    const bool is_known =
-        known_covers(&judge->run, &(struct known_violation){check, alias, signature, place->node,
-                                                            &judge->violations});
+    return known_covers(
+        &judge->run, &(struct known_violation){check, alias, signature, node, &judge->violations});
+}
+
+static void add_violation(struct judge *judge, const char *check, bool is_known,
+                          const struct check_place *place, const char *message)
+{
+    if (!signature_has_room(&judge->violations, is_known)) {
+        return;
+    }
     struct result_violation *violation = vec_push(&judge->violations);
     violation->time_ns = place->time;
     violation->event = place->event;
@@ -121,7 +125,8 @@ static void add_violation(struct judge *judge, const char *check, const char *al
 static void on_check_violation(void *context, const struct check *check,
                                const struct check_place *place, const char *message)
 {
-    add_violation(context, check->name, NULL, place, message);
+    const bool is_known = is_accepted(context, check->name, NULL, place->node, message);
+    add_violation(context, check->name, is_known, place, message);
 }
 
 /* ------------------------------------------------------------------------------------- observer */
@@ -346,9 +351,10 @@ static void on_always(void *context, sq_node node, sq_time time, uint64_t event,
     char cut[RESULT_NAME_SIZE];
     result_copy_text(cut, sizeof(cut), name);
     text = text != NULL && text[0] != '\0' ? text : "the model's invariant was violated";
-    if (!signature_is_among(&judge->violations, cut, text)) {
-        add_violation(judge, cut, is_death ? NULL : check_table[CHECK_model_always].name, &place,
-                      text);
+    const char *alias = is_death ? NULL : check_table[CHECK_model_always].name;
+    const bool is_known = is_accepted(judge, cut, alias, node, text);
+    if (!signature_is_among(&judge->violations, cut, text, is_known)) {
+        add_violation(judge, cut, is_known, &place, text);
     }
 }
 
@@ -741,7 +747,8 @@ static void judge_recovery(struct judge *judge, const struct spec_check *asked,
         const struct check_place place = {.time = due_ns < end->sim_ns ? due_ns : end->sim_ns,
                                           .event = RESULT_EVENT_NONE,
                                           .node = SQ_NODE_NONE};
-        add_violation(judge, asked->name, NULL, &place, text_of(&why));
+        const bool is_known = is_accepted(judge, asked->name, NULL, place.node, text_of(&why));
+        add_violation(judge, asked->name, is_known, &place, text_of(&why));
     }
     text_release(&why);
 }
@@ -878,10 +885,7 @@ void judge_finish(struct judge *judge, const struct judge_end *end, struct run_r
     result->is_cut = has_limit(end);
     metrics_finish(&judge->measures.run.metrics, end->sim_ns, result);
     if (!judge->is_series_only) {
-        if (end->stalled_until_ns > judge->run.faults.last_end) {
-            judge->run.faults.last_end = end->stalled_until_ns;
-            judge->run.faults.open += end->stalled_until_ns >= judge->run.spec->limit_ns;
-        }
+        judge->run.faults.stalled_until_ns = end->stalled_until_ns;
         judge_rest(judge, end, result);
     }
     decide(judge, end, result);

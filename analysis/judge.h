@@ -80,8 +80,8 @@ struct judge_end {
     const struct sq_disks *disks; /* as the run has left them; NULL: nobody can look */
     /* What became of each fault of the spec; NULL: nobody has counted. */
     const struct fault_count *faults;
-    const struct power_count *powers; /* in the same order; NULL: not counted */
-    int64_t stalled_until_ns; /* TCP backoff prolonged the last fault until then; 0: it did not */
+    const struct power_count *powers;   /* in the same order; NULL: not counted */
+    const int64_t *stalled_until_ns;    /* as in struct check_faults */
     const struct ordering_again *again; /* ordering.h; NULL: nobody can make the run again */
 };
 /* After world_finish: runs what can be judged only at the end, and fills an initialised `result`.

@@ -28,6 +28,8 @@ struct check_faults {
     uint32_t count;
     uint32_t open;    /* those that are still there, and will end */
     sq_time last_end; /* one without an end counts as over once it has struck */
+    /* For finish, by node: TCP backoff prolonged the last fault until then. NULL: for no node. */
+    const int64_t *stalled_until_ns;
 };
 
 struct ordering_again;
@@ -44,8 +46,8 @@ struct check_run {
     struct check_faults faults;         /* with the one that is being dispatched */
     const struct sq_fault_event *fault; /* that one, for on_fault */
     sq_time end; /* for finish: when the load ended; -1: the run was cut short, and has no end */
-    sq_time look_at;                 /* check_look_at */
-    const struct sq_look *last_look; /* when all is over; NULL: it is not, or was cut short */
+    sq_time look_at;                    /* check_look_at */
+    const struct sq_look *last_look;    /* when all is over; NULL: it is not, or was cut short */
     const struct ordering_again *again; /* for finish; NULL: cut short, or nobody can */
 };
 

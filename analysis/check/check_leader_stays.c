@@ -104,12 +104,23 @@ static int64_t timeout_of(const struct run_spec *spec, uint32_t index)
     return NS_PER_S;
 }
 
-static void judge_group(struct check *check, const struct reign *reign, int64_t timeout_ns)
+/* The end of the last fault, or of the TCP backoff that it caused at a node of the group. */
+static sq_time calm_since(const struct check_run *run, uint32_t group)
+{
+    const int64_t *stalled = run->faults.stalled_until_ns;
+    sq_time since = run->faults.last_end;
+    for (sq_node node = 0; stalled != NULL && node < run->node_count; node++) {
+        since = run->nodes[node].group == group && stalled[node] > since ? stalled[node] : since;
+    }
+    return since;
+}
+
+static void judge_group(struct check *check, const struct reign *reign, uint32_t group)
 {
     const struct check_run *run = check->run;
     const struct check_place place = {
         .time = run->end, .event = RESULT_EVENT_NONE, .node = reign->leader};
-    const int64_t needed_ns = TIMEOUTS * timeout_ns;
+    const int64_t needed_ns = TIMEOUTS * timeout_of(run->spec, group);
     char needed[32];
     char led[32];
     units_format_duration(needed_ns, needed, sizeof(needed));
@@ -119,7 +130,7 @@ static void judge_group(struct check *check, const struct reign *reign, int64_t 
     if (is_led && run->end - reign->since >= needed_ns) {
         return;
     }
-    if (run->faults.open > 0 || run->end - run->faults.last_end < 2 * needed_ns) {
+    if (run->faults.open > 0 || run->end - calm_since(run, group) < 2 * needed_ns) {
         check_doubt(
             check,
             "the load ended too soon after the last fault, or after the TCP backoff that it "
@@ -143,7 +154,7 @@ static void finish(struct check *check)
     const struct run_spec *spec = check->run->spec;
     for (uint32_t i = 0; i < spec->group_count && check->run->end >= 0; i++) {
         if (state->groups[i].was_led || state->groups[i].had_candidate) {
-            judge_group(check, &state->groups[i], timeout_of(spec, i));
+            judge_group(check, &state->groups[i], i);
         }
     }
 }

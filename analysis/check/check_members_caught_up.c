@@ -112,7 +112,8 @@ static void finish(struct check *check)
         if (state->applied[node] >= wanted) {
             continue;
         }
-        if (run->faults.open > 0) {
+        const int64_t *stalled = run->faults.stalled_until_ns;
+        if (run->faults.open > 0 || (stalled != NULL && stalled[node] >= run->spec->limit_ns)) {
             check_doubt(check, "a fault was still active at the end of the run, or TCP connections "
                                "had not recovered from it");
             continue;

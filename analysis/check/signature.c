@@ -218,6 +218,7 @@ void signature_of(const char *check, const char *message, char signature[SIGNATU
     const bool is_crash = strncmp(check, "crash:SIG", 9) == 0 || strncmp(check, "exit:", 5) == 0;
     const bool is_program = strcmp(check, "process.runs") == 0;
     struct span span = span_of(message);
+    split(&span, SIGNATURE_EPISODE_HINT);
     const bool has_anomaly = names_anomalies(check) && message[strcspn(message, ": ")] == ':';
     if (*message == '\0' ||
         (!is_crash && !is_program && !has_anomaly && strcmp(check, SPEC_ANTITHESIS) != 0)) {
@@ -244,7 +245,8 @@ void signature_of(const char *check, const char *message, char signature[SIGNATU
     text_release(&out);
 }
 
-bool signature_is_among(const struct vec *violations, const char *check, const char *message)
+bool signature_is_among(const struct vec *violations, const char *check, const char *message,
+                        bool is_known)
 {
     char stored[RESULT_MESSAGE_SIZE];
     char own[SIGNATURE_SIZE];
@@ -253,7 +255,7 @@ bool signature_is_among(const struct vec *violations, const char *check, const c
     signature_of(check, stored, own);
     for (uint32_t i = 0; i < violations->count; i++) {
         const struct result_violation *violation = vec_at(violations, i);
-        if (strcmp(violation->check, check) != 0) {
+        if (strcmp(violation->check, check) != 0 || (violation->is_known && !is_known)) {
             continue;
         }
         signature_of(check, violation->message, other);
@@ -262,6 +264,11 @@ bool signature_is_among(const struct vec *violations, const char *check, const c
         }
     }
     return false;
+}
+
+bool signature_has_room(const struct vec *violations, bool is_known)
+{
+    return violations->count + (is_known ? 1 : 0) < RESULT_VIOLATIONS_MAX;
 }
 
 bool signature_matches(const char *pattern, const char *signature)

@@ -21,10 +21,16 @@
 #include <stdbool.h>
 
 #define SIGNATURE_SIZE 320
+/* Starts the end of a message that names an episode. That end is no part of the signature. */
+#define SIGNATURE_EPISODE_HINT "; replay it with --episode "
 
 void signature_of(const char *check, const char *message, char signature[SIGNATURE_SIZE]);
-/* Does one of the violations (struct result_violation) have this one's signature? */
-bool signature_is_among(const struct vec *violations, const char *check, const char *message);
+/* Does one of the violations (struct result_violation) have this one's signature? An accepted
+ * violation does not stand for one that is not accepted. */
+bool signature_is_among(const struct vec *violations, const char *check, const char *message,
+                        bool is_known);
+/* Can a run keep one more violation? The last slot is for one that is not accepted. */
+bool signature_has_room(const struct vec *violations, bool is_known);
 /* In a pattern, * matches any text and ? matches any byte. */
 bool signature_matches(const char *pattern, const char *signature);
 /* Does the known bug list this signature as a consequence? */

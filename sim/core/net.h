@@ -115,9 +115,9 @@ void net_hurry(struct net *net);
 void net_note_fault_end(struct net *net);
 /* A connection has made no progress from `since_ns` until now. */
 void net_note_stall(struct net *net, struct net_way way, int64_t since_ns);
-/* The last time, up to time.limit, at which a connection between nodes was still stalled that had
- * stalled before the last fault ended; 0: none was. */
-int64_t net_stalled_until(const struct net *net);
+/* For each node, the last time up to time.limit at which a connection with another node was still
+ * stalled that had stalled before the last fault ended; 0: none was. NULL: 0 for all nodes. */
+const int64_t *net_stalled_until(const struct net *net);
 void net_renew_chance(struct net *net, uint64_t chance); /* rng_renew, on every link */
 
 /* Who asks: an answer finds its way back by this. */

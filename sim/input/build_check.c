@@ -113,16 +113,18 @@ static const struct schema_key verdicts_keys[] = {
                   "'maxAttempts=1' selects every configuration whose label contains that text. The "
                   "entry 'all' selects every configuration that no other entry selects",
                   "[maxAttempts=1]"),
-    VERDICT_CELLS("metastable", "Configurations that are expected to stay overloaded until squall "
-                                "intervenes, for example by turning retries off, and then to "
-                                "recover",
+    VERDICT_CELLS("metastable",
+                  "Configurations that are expected to stay overloaded until squall "
+                  "intervenes, for example by turning retries off, and then to "
+                  "recover",
                   "[rate=280/s maxAttempts=2]"),
     VERDICT_CELLS("unstable",
                   "Configurations that are overloaded even without the "
                   "triggering fault or load",
                   "all"),
-    VERDICT_CELLS("permanent", "Configurations that are expected not to recover even after squall "
-                               "intervenes, for example by turning retries off",
+    VERDICT_CELLS("permanent",
+                  "Configurations that are expected not to recover even after squall "
+                  "intervenes, for example by turning retries off",
                   "[action=wipe]"),
     VERDICT_CELLS("degraded",
                   "Configurations that recover only in part. Such a configuration does not "
@@ -197,9 +199,9 @@ static const struct schema_key known_keys[] = {
      .description = "Short text that identifies the failure, as `squall run` prints it. For a "
                     "crash, the signature names the assertion and two stack frames, or a real "
                     "program's exit status and panic message. For a failed check, it is the "
-                    "check's name. Checks of watches and locks add the anomaly. A * matches any "
-                    "text. squall warns if no run shows this failure. A hang cannot be accepted as "
-                    "a known bug",
+                    "check's name, which accepts every violation of that check. Checks of watches "
+                    "and locks add the anomaly. A * matches any text. squall warns if no run shows "
+                    "this failure. A hang cannot be accepted as a known bug",
      .example = "crash:SIGSEGV in apply*"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,

@@ -8,6 +8,7 @@
  * The run as the scenario has it, with its checks, comes first and is not touched. */
 #include "sim/worker/episodes.h"
 
+#include "analysis/check/signature.h"
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
@@ -379,14 +380,14 @@ static bool validate(struct session *session, uint64_t seed, const struct decomp
 }
 
 /* A node that cannot restart costs no downtime in its episode while the quorum remains. The first
- * violation of each check therefore fails the seed. */
+ * violation with each signature therefore counts for the seed. */
 static void adopt_violations(const struct run_result *from, const struct result_episode *row,
                              struct run_result *result)
 {
     for (uint32_t i = 0; i < from->violations.count; i++) {
         const struct result_violation *own = vec_at(&from->violations, i);
-        if (own->is_known || result_find_violation(result, own->check) != NULL ||
-            result->violations.count == RESULT_VIOLATIONS_MAX) {
+        if (signature_is_among(&result->violations, own->check, own->message, own->is_known) ||
+            !signature_has_room(&result->violations, own->is_known)) {
             continue;
         }
         struct result_violation *violation = vec_push(&result->violations);
@@ -394,10 +395,11 @@ static void adopt_violations(const struct run_result *from, const struct result_
         violation->event = RESULT_EVENT_NONE;
         violation->operation_count = 0;
         snprintf(violation->message, sizeof(violation->message),
-                 "%.400s; replay it with --episode %s#%u", own->message, row->class_,
+                 "%.400s" SIGNATURE_EPISODE_HINT "%s#%u", own->message, row->class_,
                  (unsigned)row->number);
         result_mark_violated(result);
-        if (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN) {
+        if (!own->is_known &&
+            (result->verdict == VERDICT_PASS || result->verdict == VERDICT_UNKNOWN)) {
             result->verdict = VERDICT_FAIL;
             result_copy_text(result->reason, sizeof(result->reason), own->check);
         }

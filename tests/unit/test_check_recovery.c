@@ -141,6 +141,26 @@ TEST(check_members_caught_up, a_fault_that_is_still_there_excuses_them)
     fixture_release(&f);
 }
 
+static enum verdict finish_stalled(const int64_t stalled_until_ns[3])
+{
+    const struct judge_end end = {.sim_ns = 30 * NS_PER_S, .stalled_until_ns = stalled_until_ns};
+    judge_finish(f.judge, &end, &f.result);
+    return f.result.verdict;
+}
+
+TEST(check_members_caught_up, tcp_backoff_excuses_only_the_ends_of_its_connection)
+{
+    for (sq_node lagging = 1; lagging < 3; lagging++) {
+        start("members-caught-up");
+        apply(0, 1, 10);
+        apply(3 - lagging, 1, 10);
+        strike(0, 1, 2);
+        const int64_t stalled[3] = {f.spec.limit_ns, f.spec.limit_ns, 0};
+        CHECK_EQUAL(finish_stalled(stalled), lagging == 1 ? VERDICT_UNKNOWN : VERDICT_FAIL);
+        fixture_release(&f);
+    }
+}
+
 /* --------------------------------------------------------------------------------------- leader */
 
 static void elect(int64_t at_s, sq_node node, uint64_t term)

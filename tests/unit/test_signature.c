@@ -78,6 +78,29 @@ TEST(signature, an_assertion_keeps_its_message)
                "antithesis at most 2 leaders");
 }
 
+TEST(signature, the_episode_is_no_part_of_it)
+{
+    CHECK_TEXT(of("exit:3", "n1 called exit(3): quit in kv.so" SIGNATURE_EPISODE_HINT "lost#1"),
+               "exit:3 in quit (kv.so)");
+}
+
+TEST(signature, accepted_violations_hide_no_new_one)
+{
+    struct vec violations;
+    vec_init(&violations, sizeof(struct result_violation), RESULT_VIOLATIONS_MAX);
+    const struct result_violation accepted = {.check = "own", .is_known = true};
+    while (signature_has_room(&violations, true)) {
+        vec_append(&violations, &accepted);
+    }
+    CHECK(signature_is_among(&violations, "own", "", true));
+    CHECK(!signature_is_among(&violations, "own", "", false));
+    CHECK(signature_has_room(&violations, false));
+    vec_append(&violations, &(struct result_violation){.check = "own"});
+    CHECK(signature_is_among(&violations, "own", "", false));
+    CHECK(!signature_has_room(&violations, false));
+    vec_release(&violations);
+}
+
 TEST(signature, any_message_gives_one_line_that_matches_itself)
 {
     static const char *const checks[] = {"crash:SIGABRT", "process.runs", "antithesis"};
