@@ -10,6 +10,14 @@
 #define RECENT_NS INT64_C(1000000000)
 
 enum { RANK_FATAL = 1, RANK_SIGNAL, RANK_PANIC };
+enum {
+    AWAIT_NOTHING,
+    AWAIT_MESSAGE,
+    AWAIT_WHAT,
+    AWAIT_GOROUTINE,
+    AWAIT_GO_FRAME,
+    AWAIT_JAVA_FRAME
+};
 
 static const struct {
     const char *text;
@@ -56,8 +64,72 @@ static void keep(struct fatal_line *fatal, const char *line)
     }
 }
 
+static bool starts(const char *line, const char *prefix)
+{
+    return strncmp(line, prefix, strlen(prefix)) == 0;
+}
+
+static void append(struct fatal_line *fatal, const char *separator, const char *text, size_t length)
+{
+    const size_t used = strlen(fatal->text) + strlen(separator);
+    fatal->awaited = AWAIT_NOTHING;
+    if (used + 1 >= sizeof(fatal->text)) {
+        return;
+    }
+    length = length < sizeof(fatal->text) - 1 - used ? length : sizeof(fatal->text) - 1 - used;
+    while (length > 0 && ((unsigned char)text[length] & 0xc0) == 0x80) {
+        length--; /* do not split a character */
+    }
+    memcpy(fatal->text + used - strlen(separator), separator, strlen(separator));
+    memcpy(fatal->text + used, text, length);
+    fatal->text[used + length] = '\0';
+}
+
+/* Unrelated bugs share these first lines. The message or the function tells them apart. */
+static void await_rest(struct fatal_line *fatal)
+{
+    const char *text = fatal->text;
+    const bool is_open = starts(text, "panicked at ") && text[strlen(text) - 1] == ':';
+    fatal->awaited = is_open                                ? AWAIT_MESSAGE
+                     : starts(text, "terminate called ")    ? AWAIT_WHAT
+                     : starts(text, "panic: runtime error") ? AWAIT_GOROUTINE
+                     : starts(text, "Exception in thread ") ? AWAIT_JAVA_FRAME
+                                                            : AWAIT_NOTHING;
+    if (starts(text, "AssertionError") && fatal->frame[0] != '\0') {
+        append(fatal, " in ", fatal->frame, strlen(fatal->frame));
+    }
+}
+
+static void read_rest(struct fatal_line *fatal, const char *line)
+{
+    const char *text = line + strspn(line, " \t");
+    const char *call = strrchr(text, '(');
+    if (fatal->awaited == AWAIT_MESSAGE ||
+        (fatal->awaited == AWAIT_WHAT && starts(text, "what():"))) {
+        append(fatal, " ", text, strlen(text));
+    } else if (fatal->awaited == AWAIT_GOROUTINE && starts(line, "goroutine ")) {
+        fatal->awaited = AWAIT_GO_FRAME;
+    } else if (fatal->awaited == AWAIT_GO_FRAME && text == line && call != NULL &&
+               !starts(text, "runtime.") && !starts(text, "panic(")) {
+        for (const char *at = text; at < call; at++) {
+            text = *at == '/' ? at + 1 : text; /* the import path is long */
+        }
+        append(fatal, " in ", text, (size_t)(call - text));
+    } else if (fatal->awaited == AWAIT_JAVA_FRAME && starts(text, "at ") && call != NULL &&
+               !starts(text, "at java.") && !starts(text, "at jdk.") && !starts(text, "at sun.")) {
+        append(fatal, " in ", text + strlen("at "), (size_t)(call - text) - strlen("at "));
+    }
+}
+
 void fatal_line_read(struct fatal_line *fatal, const char *line, sq_time now)
 {
+    if (fatal->awaited != AWAIT_NOTHING && fatal_line_of(fatal, now) != NULL) {
+        read_rest(fatal, line);
+    }
+    const char *function = starts(line, "  File \"") ? strstr(line, ", in ") : NULL;
+    if (function != NULL) {
+        (void)snprintf(fatal->frame, sizeof(fatal->frame), "%s", function + strlen(", in "));
+    }
     for (size_t i = 0; i < sizeof(markers) / sizeof(markers[0]); i++) {
         const char *at = strstr(line, markers[i].text);
         if (at == NULL) {
@@ -68,6 +140,7 @@ void fatal_line_read(struct fatal_line *fatal, const char *line, sq_time now)
             keep(fatal, markers[i].is_start && *line != '{' ? at : line);
             fatal->rank = markers[i].rank;
             fatal->time = now;
+            await_rest(fatal);
         }
         return;
     }

@@ -12,6 +12,8 @@ struct fatal_line {
     char text[200];
     uint32_t rank; /* 0: there is none */
     sq_time time;
+    uint32_t awaited; /* the later line that completes `text`; 0: none */
+    char frame[64];   /* the last function of a Python traceback, which precedes the error */
 };
 
 void fatal_line_read(struct fatal_line *fatal, const char *line, sq_time now);
