@@ -465,21 +465,20 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
     add_effect(judging, &effect, values[7].integer);
 }
 
-/* cell, faults of the mix, those never injected, those with an effect */
+/* faults of the mix, those never injected, those with an effect */
 static void take_mix(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
-    const bool has_effect = row->values[3].integer > 0;
-    if (judging->asked->cells[cell].spec->mix == NULL ||
-        (has_effect && row->values[2].integer == 0)) {
+    const bool has_effect = row->values[2].integer > 0;
+    if (row->values[0].integer == 0 || (has_effect && row->values[1].integer == 0)) {
         return;
     }
     const char *observed =
-        has_effect ? arena_printf(&judging->outcome->arena,
-                                  "%lld of its %lld faults were not injected in any run; more "
-                                  "seeds may inject them",
-                                  (long long)row->values[2].integer,
-                                  (long long)row->values[1].integer)
-                   : "none of its faults had an effect in any run; run more seeds";
+        has_effect
+            ? arena_printf(&judging->outcome->arena,
+                           "%lld of its %lld faults were not injected in any run; more "
+                           "seeds may inject them",
+                           (long long)row->values[1].integer, (long long)row->values[0].integer)
+            : "none of its faults had an effect in any run; run more seeds";
     judging_claim(judging, (struct outcome_claim){.kind = OUTCOME_FAULT,
                                                   .cell = cell,
                                                   .topic = "fault",
@@ -487,6 +486,34 @@ static void take_mix(struct judging *judging, uint32_t cell, const struct result
                                                   .observed = observed,
                                                   .status = has_effect ? EXIT_HELD : EXIT_UNKNOWN,
                                                   .is_open = true});
+}
+
+/* Repairs do not count. A change of load is an effect only if the mix has no other faults. */
+static void judge_mix(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    struct arena *arena = &judging->outcome->arena;
+    const char *all = "-1";
+    const char *harmful = NULL;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        if (fault->mixed == NULL || spec_mix_is_repair(fault)) {
+            continue;
+        }
+        all = arena_printf(arena, "%s,%u", all, i);
+        if (fault->kind != SPEC_LOAD_CHAOS) {
+            harmful = arena_printf(arena, "%s,%u", harmful != NULL ? harmful : "-1", i);
+        }
+    }
+    judging_ask_cell(
+        judging,
+        arena_printf(arena,
+                     "SELECT count(*), coalesce(sum(reach=0), 0), coalesce(sum(changed>0 AND ord "
+                     "IN (%s)), 0) FROM (SELECT e.ord, max(e.reach) AS reach, sum(e.changed) AS "
+                     "changed FROM run r CROSS JOIN fault_effect e USING(run_id) WHERE "
+                     "r.cell_id=?1 AND e.ord IN (%s) GROUP BY e.ord)",
+                     harmful != NULL ? harmful : all, all),
+        cell, take_mix);
 }
 
 /* Of all cells together. */
@@ -515,18 +542,10 @@ void judge_faults(struct judging *judging)
                 "d.run_id=e.run_id AND d.name='" POWER_METRIC_DISCARDED "'||e.ord "
                 "GROUP BY r.cell_id, e.ord ORDER BY r.cell_id, e.ord",
                 take_effect);
-    bool has_mix = false;
     for (uint32_t i = 0; i < judging->asked->cell_count; i++) {
-        has_mix |= judging->asked->cells[i].spec->mix != NULL;
-    }
-    if (has_mix) {
-        judging_ask(judging,
-                    "SELECT cell_id, count(*), sum(reach=0), sum(changed>0) FROM (SELECT "
-                    "r.cell_id, max(e.reach) AS reach, sum(e.changed) AS changed FROM fault_effect "
-                    "e CROSS JOIN run r USING(run_id) WHERE e.name GLOB '" SPEC_MIX_PREFIX "*' "
-                    "AND e.name != '" SPEC_MIX_PREFIX "reconnect' "
-                    "GROUP BY r.cell_id, e.ord) GROUP BY cell_id ORDER BY cell_id",
-                    take_mix);
+        if (judging->asked->cells[i].spec->mix != NULL) {
+            judge_mix(judging, i);
+        }
     }
     judging_ask(judging,
                 "SELECT r.cell_id, f.name, sum(f.end_ns - f.start_ns) / 1e9, f.action FROM "

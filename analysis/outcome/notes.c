@@ -6,10 +6,13 @@
 #include "analysis/outcome/judging.h"
 
 #include "sim/base/base.h"
+#include "sim/spec/mix.h"
 
 #include <string.h>
 
-/* cell, kind, subject, nodes, count, runs, seed, text */
+#define MIX_RUNS_MIN 3 /* a command that only failed, in so many runs, is taken to be broken */
+
+/* cell, kind, subject, nodes, count, runs, seed, text, nodes that the fault `subject` affected */
 static void take_note(struct judging *judging, uint32_t cell, const struct results_row *row)
 {
     const struct results_value *values = row->values;
@@ -24,7 +27,17 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                            (long long)judging->outcome->cells[cell].runs);
     const char *text = arena_printf(arena, "%s: %s (%lld %s%s)", values[3].text, values[7].text,
                                     count, count == 1 ? "time" : "times", runs);
-    for (uint32_t kind = 0; kind < SPEC_UNMET_KIND_COUNT; kind++) {
+    /* The other faults of the mix make its commands fail at times, but not every time. */
+    const bool is_mixed = judging->asked->cells[cell].spec->mix != NULL &&
+                          strcmp(word, spec_unmet_word(SPEC_UNMET_FAILED_COMMAND)) == 0 &&
+                          strncmp(subject, SPEC_MIX_PREFIX, strlen(SPEC_MIX_PREFIX)) == 0;
+    const bool has_succeeded = count < values[8].integer;
+    const bool is_excused = is_mixed && (has_succeeded || values[5].integer < MIX_RUNS_MIN);
+    if (is_mixed) {
+        text = arena_printf(arena, "%s; it %s", text,
+                            has_succeeded ? "succeeded at other times" : "never succeeded");
+    }
+    for (uint32_t kind = 0; kind < SPEC_UNMET_KIND_COUNT && !is_excused; kind++) {
         if (strcmp(word, spec_unmet_word((enum spec_unmet_kind)kind)) != 0) {
             continue;
         }
@@ -43,7 +56,9 @@ static void take_note(struct judging *judging, uint32_t cell, const struct resul
                                          .topic = judging_text(judging, word),
                                          .name = arena_printf(arena, "%s: %s", word, subject),
                                          .observed = text,
-                                         .status = EXIT_HELD});
+                                         .status = EXIT_HELD,
+                                         .is_expected = is_excused,
+                                         .is_open = is_excused});
 }
 
 void judge_notes(struct judging *judging)
@@ -55,7 +70,9 @@ void judge_notes(struct judging *judging)
         "nodes AS (SELECT cell_id, kind, subject, group_concat(node, ', ') AS names FROM (SELECT "
         "DISTINCT cell_id, kind, subject, node FROM n ORDER BY 1, 2, 3, length(node), node) "
         "GROUP BY 1, 2, 3) "
-        "SELECT cell_id, kind, subject, names, total, runs, substr(first, 1, 18), text FROM "
+        "SELECT cell_id, kind, subject, names, total, runs, substr(first, 1, 18), text, "
+        "iif(kind='failed-command', (SELECT coalesce(sum(e.changed), 0) FROM fault_effect e CROSS "
+        "JOIN run r USING(run_id) WHERE r.cell_id=nodes.cell_id AND e.name=nodes.subject), 0) FROM "
         "(SELECT cell_id, kind, subject, sum(n) AS total, count(DISTINCT run_id) AS runs, "
         "min(printf('%s%06d', seed, ord)) AS first, text FROM n GROUP BY 1, 2, 3) "
         "JOIN nodes USING(cell_id, kind, subject) ORDER BY 1, 2, 3",

@@ -7,6 +7,7 @@
  * frequencies of species", Biometrika 40, 1953). */
 #include "analysis/outcome/reach.h"
 
+#include "analysis/check/signature.h"
 #include "analysis/outcome/findings.h"
 #include "analysis/outcome/judging.h"
 #include "sim/base/base.h"
@@ -14,6 +15,7 @@
 #include "sim/base/probe_name.h"
 #include "sim/base/text.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/mix.h"
 #include "sim/spec/model.h"
 
 #include <math.h>
@@ -61,14 +63,23 @@ static void take_probe(struct judging *judging, uint32_t cell, const struct resu
     }
 }
 
+static bool has_entry(const struct tally *tally, const char *name)
+{
+    return map_find(&tally->index, hash_text(name)) != NULL;
+}
+
+/* Runs with faults declare the probe node.restarted. Results without it are older than some of the
+ * probes that models declare, so a missing row says nothing there. */
 static void add_declared(struct judging *judging, const struct run_spec *spec)
 {
+    const bool is_current = spec->fault_count == 0 || has_entry(judging->context, "node.restarted");
     for (uint32_t group = 0; group < spec->group_count; group++) {
         const struct sq_model *model = spec->groups[group].model;
         const bool is_repeated = group > 0 && spec->groups[group - 1].model == model;
         for (uint32_t i = 0; model != NULL && !is_repeated && i < spec_name_count(model); i++) {
             const struct sq_name *name = &model->names[i];
-            if (name->kind != SQ_NAME_PROBE || name->description == NULL) {
+            if (name->kind != SQ_NAME_PROBE || name->description == NULL ||
+                (!is_current && !has_entry(judging->context, name->name))) {
                 continue;
             }
             struct reach_probe *probe = &entry_for(judging, name->name)->probe;
@@ -241,32 +252,97 @@ static bool chooses_faults(const struct run_spec *spec)
     return false;
 }
 
+static void take_count(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    (void)cell;
+    *(long long *)judging->context = row->values[0].integer;
+}
+
+/* Runs with an injected fault other than the repairs of the mix. */
+static long long count_struck(struct judging *judging, uint32_t cell)
+{
+    const struct run_spec *spec = judging->asked->cells[cell].spec;
+    struct arena *arena = &judging->outcome->arena;
+    long long struck = judging->outcome->cells[cell].struck;
+    if (spec->mix == NULL) {
+        return struck;
+    }
+    const char *repairs = "-1";
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        if (spec_mix_is_repair(&spec->faults[i])) {
+            repairs = arena_printf(arena, "%s,%u", repairs, i);
+        }
+    }
+    judging->context = &struck;
+    judging_ask_cell(judging,
+                     arena_printf(arena,
+                                  "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND EXISTS(SELECT "
+                                  "1 FROM fault_effect e WHERE e.run_id=r.run_id AND e.began>0 "
+                                  "AND e.ord NOT IN (%s))",
+                                  repairs),
+                     cell, take_count);
+    judging->context = NULL;
+    return struck;
+}
+
 /* A scenario with fixed faults aims at one behavior, so only failed requests count against it. */
+static const char *find_cell_weakness(struct judging *judging, uint32_t index)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct outcome_cell *cell = &outcome->cells[index];
+    const struct run_spec *spec = judging->asked->cells[index].spec;
+    const char *where =
+        outcome->cell_count == 1 ? "" : arena_printf(&outcome->arena, "with %s, ", cell->label);
+    if (cell->ok * RARE_SUCCESSES < cell->offered) {
+        return arena_printf(&outcome->arena,
+                            "%sonly %lld of %lld requests succeeded, so the checks saw little. "
+                            "Lower the load, or weaken the faults.",
+                            where, (long long)cell->ok, (long long)cell->offered);
+    }
+    const long long struck = chooses_faults(spec) ? count_struck(judging, index) : cell->runs;
+    if (struck * RARE_RUNS < cell->runs) {
+        return arena_printf(&outcome->arena, "%sonly %lld of %lld runs had a fault. %s", where,
+                            struck, (long long)cell->runs,
+                            spec->mix != NULL
+                                ? "Lengthen the runs, or let the mix use more kinds of faults."
+                                : "Inject faults more often, for example with `faultMix: true`.");
+    }
+    return NULL;
+}
+
+/* A check reports only its first violation in a run, and a crash may end the run's activity. */
+static const char *find_accepted(struct judging *judging)
+{
+    struct outcome *outcome = judging->outcome;
+    const struct run_spec *spec = judging->asked->cells[0].spec;
+    for (uint32_t i = 0; i < outcome->findings->count; i++) {
+        const struct outcome_finding *finding = &outcome->findings->items[i];
+        const bool is_frequent = finding->is_accepted && finding->runs * 2 > outcome->runs;
+        for (uint32_t k = 0; is_frequent && k < spec->known_count; k++) {
+            const char *pattern = spec->known[k].signature;
+            if (pattern != NULL && signature_matches(pattern, finding->signature)) {
+                return arena_printf(&outcome->arena,
+                                    "%lld of %lld runs had the accepted failure '%s', which can "
+                                    "hide other bugs. Fix it, or avoid its trigger.",
+                                    (long long)finding->runs, (long long)outcome->runs,
+                                    finding->signature);
+            }
+        }
+    }
+    return NULL;
+}
+
 static const char *find_weakness(struct judging *judging, const struct outcome_reach *reach)
 {
     struct outcome *outcome = judging->outcome;
     const struct run_spec *spec = judging->asked->cells[0].spec;
     const long long runs = outcome->runs;
     const long long changes = runs_of(reach, "leader.changed");
-    long long offered = 0;
-    long long ok = 0;
-    long long struck = 0;
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
-        offered += outcome->cells[i].offered;
-        ok += outcome->cells[i].ok;
-        struck += outcome->cells[i].struck;
-    }
-    if (ok * RARE_SUCCESSES < offered) {
-        return arena_printf(&outcome->arena,
-                            "only %lld of %lld requests succeeded, so the checks saw little. "
-                            "Lower the load, or weaken the faults.",
-                            ok, offered);
-    }
-    if (chooses_faults(spec) && struck * RARE_RUNS < runs) {
-        return arena_printf(&outcome->arena,
-                            "only %lld of %lld runs had a fault. Inject faults more often, for "
-                            "example with `faultMix: true`.",
-                            struck, runs);
+        const char *weakness = find_cell_weakness(judging, i);
+        if (weakness != NULL) {
+            return weakness;
+        }
     }
     if (chooses_faults(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
         return arena_printf(&outcome->arena,
@@ -284,11 +360,11 @@ void judge_weak_pass(struct judging *judging)
 {
     struct outcome *outcome = judging->outcome;
     const bool has_checks = judging->asked->cells[0].spec->check_count > 0;
-    if (judging->reach == NULL || outcome->status != EXIT_HELD || outcome->failing > 0 ||
-        !has_checks) {
+    if (judging->reach == NULL || outcome->status != EXIT_HELD || outcome->failing > 0) {
         return;
     }
-    const char *weakness = find_weakness(judging, judging->reach);
+    const char *weakness = has_checks ? find_weakness(judging, judging->reach) : NULL;
+    weakness = weakness != NULL ? weakness : find_accepted(judging);
     if (weakness != NULL) {
         judging->reach->warning =
             arena_printf(&outcome->arena, "this PASS says little: %s", weakness);

@@ -4,7 +4,6 @@
 #include "sim/input/build.h"
 
 #include "sim/base/base.h"
-#include "sim/spec/mix.h"
 
 #include <string.h>
 
@@ -44,9 +43,5 @@ void build_accept(struct build *build)
         if (read_entry(build, node, &spec->accepted[spec->accepted_count])) {
             spec->accepted_count++;
         }
-    }
-    if (spec->mix != NULL) { /* the other faults of the mix make its commands fail */
-        spec->accepted[spec->accepted_count++] =
-            (struct spec_accept){SPEC_UNMET_FAILED_COMMAND, SPEC_MIX_PREFIX "*"};
     }
 }

@@ -452,6 +452,14 @@ static bool read_times(struct mixer *mixer)
                        "'time.limit', or shorten 'time.warmup' or 'faultMix.quiet'");
         return false;
     }
+    if (view_has(mixer->view, "timeout") && mixer->timeout_ns < timeout_ns) {
+        const struct yaml_node *node = view_node(mixer->view, "timeout");
+        char text[UNITS_BYTES];
+        diag_warn(mixer->build->diag, node->place, node->width,
+                  "the fault mix uses a timeout of only %s, a tenth of the time between the "
+                  "warm-up and the quiet period: raise 'time.limit'",
+                  units_format_duration(mixer->timeout_ns, text, sizeof(text)));
+    }
     return true;
 }
 

@@ -115,7 +115,9 @@ static const struct schema_key mix_keys[] = {
      .min = 100000,
      .max = HOUR,
      .description = "Time scale of the fault mix. A shorter time makes faults more frequent and "
-                    "shorter. Default: the longest 'timeout' in the fault models of the system",
+                    "shorter. Default: the longest 'timeout' in the fault models of the system. "
+                    "The mix uses at most a "
+                    "tenth of the time between the warm-up and the quiet period",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,

@@ -42,6 +42,12 @@ struct spec_mix {
     uint32_t varied_count;
 };
 
+/* A restart or a reset at the start of the quiet period. No other fault of the mix has `at`. */
+static inline bool spec_mix_is_repair(const struct spec_fault *fault)
+{
+    return fault->mixed != NULL && fault->has_at;
+}
+
 static inline const struct sq_value *spec_mix_value(const struct spec_varied *varied, uint64_t seed)
 {
     struct rng rng = rng_stream(seed, varied->label, 0, "mix option");

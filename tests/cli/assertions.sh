@@ -95,6 +95,20 @@ expect 0 'warning: this PASS says little: the leader changed in 0 of 20 runs' \
 expect 0 '!PASS says little' '[1-9][0-9]* had a leader change' -- squall run calm.yaml --format json=calm.json \
     --set 'faults=[{name: kill, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 1s}]'
 holds 'each injection changed the leader' json calm.json 'p["leader.changed"] == p["node.restarted"] == p["fault.struck"]'
+# Older results have no rows for the newer probes, which does not mean that no run hit them.
+cp -r out/calm aged
+python3 -c 'import sqlite3
+db = sqlite3.connect("aged/results.sqlite")
+db.execute("DELETE FROM probe WHERE name IN (?, ?)", ("node.restarted", "snapshot.installed"))
+db.commit()'
+expect 0 'COVERAGE' '!snapshot.install' -- squall gate aged
+# A configuration in which little succeeded is named, whatever the others did.
+sed '/^swarm/d; /^faults/d; s/limit: 3s/limit: 40s/' calm.yaml >cut.yaml
+cat >>cut.yaml <<'END'
+faults: [{name: kill, kind: NodeChaos, action: kill, mode: all, at: 1s, duration: forever}]
+sweep: {"at=faults[0].at": [30s, 1s]}
+END
+expect 0 'PASS says little: with at=1s, only [0-9]+ of [0-9]+ requests succeeded' -- squall run cut.yaml --seed 1..2
 
 # The estimate of novelty counts the runs that alone show something.
 plugin -o two.so "$root/tests/plugins/two_bugs.c"

@@ -67,6 +67,19 @@ expect 0 -- squall run quorum.yaml --set faultMix.quiet=1500ms --seed 1..20 -j1 
 holds 'faults fill the time between the warm-up and the quiet period' [ "$(rows quiet/results.sqlite \
     'SELECT min(start_ns) BETWEEN 2e8 AND 3e8 AND max(end_ns) BETWEEN 22e8 AND 25e8 AND count(*) = count(end_ns) FROM fault')" = 1 ]
 expect 3 'none of its faults had an effect' -- squall run server.yaml --set 'system.faultModel={tolerates: [slow-disk]}' --out idle
+# Neither a change of load nor a repair counts as an effect, or as a run with a fault.
+expect 3 'none of its faults had an effect' -- squall run server.yaml --set 'system.faultModel={tolerates: [load, full-disk]}' --seed 1..12 --out idle
+expect 0 -- squall run server.yaml --set 'system.faultModel={tolerates: [load]}' --seed 1..12 --out idle
+expect 0 'uses a timeout of only [0-9]+ms' -- squall check quorum.yaml --set faultMix.timeout=1s
+expect 0 '!uses a timeout' -- squall check quorum.yaml --set faultMix.timeout=100ms
+
+# An operator action may fail at times, but one that always fails is not tested.
+mixed command.yaml '{model: process, nodes: 1, faultModel: {tolerates: [], actions: [{signal: act, every: 1}]},
+  options: {command: [sleep, "99"], protocol: none, commands: {act: "exit 4"}}}'
+sed -i '/^load:/d; s/^seeds:.*/seeds: 1..20/' command.yaml
+expect 3 'failed-command: mix-act' 'never succeeded' -- squall run command.yaml --allow-processes -j1
+expect 0 'succeeded at other times' -- squall run command.yaml --allow-processes -j1 \
+    --set 'system.options.commands={act: "test -e done || { echo >done; exit 4; }"}'
 
 expect 2 "no fault, operator action or option 'partiton'; did you mean 'partition'" -- squall check quorum.yaml --set 'faultMix={skip: [partiton]}'
 expect 2 'leave no time for faults' -- squall check quorum.yaml --set faultMix.quiet=4s
@@ -118,6 +131,9 @@ checks: [{always: leader-stays}]
 seeds: 1..5
 EOF
     expect 3 'TCP backoff' '!failed in' -- squall run backoff.yaml --set time.limit=15s
+    # A permanent fault that cuts no connection changes nothing about that.
+    sed 's/^faults: \[/&{name: skew, kind: TimeChaos, timeOffset: 1s, at: 1s, duration: forever}, /' backoff.yaml >skewed.yaml
+    expect 3 'TCP backoff' '!failed in' -- squall run skewed.yaml --set time.limit=15s
     expect 0 -- squall run backoff.yaml --set time.limit=20s --out longer
 else
     echo 'not run: the tests of the Raft models need libraft 0.15'

@@ -80,6 +80,22 @@ END
 expect 1 "signature: 'process.runs exited with status 2: panic: index N is out of range'$" 'occurred in 3 of 3 runs$' -- \
     squall run program.yaml --allow-processes
 
+# Where unrelated bugs share the first line, the signature also has the message or the function.
+sed 's/nodes: 2/nodes: 1/; s/^seeds:.*/seeds: 1/' program.yaml >traced.yaml
+traced() {
+    printf 'cat <<"END"\n%b\nEND\nexit 2\n' "$1" >panic.sh
+    expect 1 "signature: 'process.runs exited with status 2: $2'$" -- squall run traced.yaml --allow-processes
+}
+traced 'panic: runtime error: nil map\n\ngoroutine 7 [running]:\nruntime.assign(0x0)\n\t/go/map.go:5 (x)\nx.org/kv/store.put({0x1})\nmain.main()' \
+    'panic: runtime error: nil map in store.put'
+traced 'Exception in thread "main" java.lang.NullPointerException\n\tat java.base/java.util.Map.of(Map.java:1)\n\tat kv.Log.cut(Log.java:9)' \
+    'Exception in thread "main" java.lang.NullPointerException in kv.Log.cut'
+traced 'thread main panicked at src/raft.rs:10:5:\nthe log has a gap\nnote: set RUST_BACKTRACE' 'panicked at src/raft.rs:N: the log has a gap'
+traced 'terminate called after throwing an instance of E\n  what():  no disk' 'terminate called .* of E what\(\): no disk'
+traced '  File "a.py", line 9, in main\n  File "a.py", line 3, in vote\n    assert x\nAssertionError' 'AssertionError in vote'
+expect 0 "PASS says little: 1 of 1 runs had the accepted failure 'process.runs" -- \
+    squall run traced.yaml --allow-processes --set "knownDefects=[{signature: '*', reason: x}]"
+
 # buggify is off without its fault. With it, about a quarter of the seeds enable the site.
 bug='faults=[{name: odd, kind: StressChaos, action: buggify, mode: all, at: 0s, duration: 2s, calls: 100%'
 quiet="{signature: common, reason: x}, $rare, {signature: 'crash:*', reason: y}"
