@@ -563,12 +563,17 @@ static struct threshold_outcome estimated(const struct threshold *threshold,
                                           const struct threshold_data *data)
 {
     struct threshold_outcome outcome = nothing();
-    if (!data->has_estimate || decompose_is_lower_bound(&data->estimate)) {
+    if (!data->has_estimate) {
         return outcome;
     }
     const struct estimate estimate = estimate_of(&data->estimate, two_sided(threshold));
     const double scale =
         (threshold->metric == THRESHOLD_DOWNTIME ? downtime_s_per_year(1) : 1) / data->unit;
+    if (decompose_is_lower_bound(&data->estimate) &&
+        (estimate.is_bound || !is_upper_limit(threshold) ||
+         compare(threshold, estimate.unavailability * scale))) {
+        return outcome; /* a lower bound can only exceed an upper limit */
+    }
     if (estimate.is_bound) {
         outcome.observed = is_upper_limit(threshold) ? estimate.interval.high * scale : (double)NAN;
     } else {

@@ -55,6 +55,17 @@ expect 1 'at least' -- squall run restart.yaml --out cut --set availability.epis
 expect 0 -- squall report whole cut --out bounds
 expect 0 '>whole: 88 hours with 1 replica' '>cut: at least 88 hours' 'cut: The campaign did not pass' 'within 300ms' -- \
     cat bounds/img/systems.svg
+# A lower bound can exceed a threshold, but satisfies none.
+bounded() { squall run restart.yaml --out cut --set availability.episodes.window=1ms --set "thresholds={'downtime{service:majority}': ['value $1']}"; }
+expect 1 '✗ downtime' -- bounded '< 1h'
+expect 1 '\? downtime' -- bounded '< 1000h'
+
+# An assumption that changes with the replica count is stated for each count.
+sed 's/^name:.*/name: tied/; s/^sweep:.*/sweep: {system.nodes: [1, 3], availability.mttr: [1h, 2h]}\nzip: {size: [system.nodes, availability.mttr]}/' \
+    quorum-downtime.yaml >tied.yaml
+expect 0 -- squall run tied.yaml
+expect 0 -- squall report quorum-downtime tied --out tied-chart
+expect 0 'tied mttr=1h: [^.]*MTTR 1h' 'tied mttr=2h: [^.]*MTTR 2h' -- cat tied-chart/index.html
 
 expect 0 -- squall run tiny.yaml
 expect 2 "'tiny' has no downtime estimate" -- squall report quorum-downtime tiny --out none
