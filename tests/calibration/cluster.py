@@ -42,8 +42,10 @@ def use_real_time_priority():
 
 
 def clean_up_on_sigterm():
-    """Makes SIGTERM leave the `with` blocks of the main thread, as Ctrl-C does."""
+    """Makes SIGTERM and SIGHUP leave the `with` blocks of the main thread, as Ctrl-C does."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup
+        signal.signal(signal.SIGHUP, lambda *_: sys.exit(1))
 
 
 def process_tree(pid):

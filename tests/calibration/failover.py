@@ -109,8 +109,10 @@ def compare(squall, case, real):
         median = statistics.median(times)
         if low <= median <= high:
             break
-    verdict = 'ok  ' if low <= median <= high else 'FAIL'
+    stored = statistics.median(load('predicted.csv')[case])
+    verdict = 'ok  ' if low <= median <= high and low <= stored <= high else 'FAIL'
     return (f'{verdict} {", ".join(case)}: the median of {len(times)} simulated runs is {median:.2f} s; '
+            f'the stored prediction is {stored:.2f} s; '
             f'the real 5th to 95th percentile is {low:.2f} to {high:.2f} s')
 
 
