@@ -37,6 +37,7 @@ system:
           leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'
           follower: [' - S-.*Switching to follower', Listening for route connections]
+        stopSignal: SIGINT  # after SIGTERM, nats-server exits with status 1
       faultModel: {timeout: 3s}  # for `faultMix: true`; elections start after 4 to 9 s
 
     - name: app
