@@ -12,14 +12,23 @@ faultMix: true
 faults: []
 load:
   clients: {rate: 15/s, arrivals: poisson, workload: {type: register, recordCount: 3}}
-  watches: {rate: 20/s, arrivals: poisson, workload: {type: watch, recordCount: 3}}
+  watches:
+    rate: 20/s
+    arrivals: poisson
+    # With the default of 10%, etcd issue 18667 makes the members diverge. Accepting its many
+    # signatures would also accept every other inconsistency.
+    workload: {type: watch, recordCount: 3, watch: {pastReadsInUpdates: 0%}}
 checks:
   - always: {consistency: linearizable}
   - always: {invariant: no-lost-acked-write}
   - always: {invariant: revisions}
   - always: {invariant: watch}
   - always: {invariant: process.replies}
+knownDefects:
+  - {signature: watch early-progress, reason: "etcd issue 15220, see etcd-15220-early-progress"}
+  - {signature: watch missed-event, reason: "etcd issue 18089, see etcd-18089-compacted-delete"}
+  - {signature: watch progress-before-start, reason: "etcd issue 20221, see etcd-20221-future-watch"}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=3s --set expect.violated=[revisions,watch]
+# tests/servers.sh adds: --set time.limit=3s --set load.watches.workload.watch.pastReadsInUpdates=10% --set knownDefects=[] --set expect.violated=[revisions,watch]

@@ -12,7 +12,11 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 2/s, workload: {recordCount: 100}}
+# This signature covers every lost write, so only crashes and hangs remain as new findings.
+knownDefects:
+  - signature: no-lost-acked-write
+    reason: JetStream does not sync (see nats-power-loss), and replicas diverge (see nats-diverging-replica)
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=12s --set faultMix.skip=[kill,power-loss]
+# tests/servers.sh adds: --set time.limit=12s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]

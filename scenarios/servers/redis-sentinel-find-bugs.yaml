@@ -12,7 +12,13 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100}}
+# This signature covers every lost write, so only crashes and hangs remain as new findings.
+knownDefects:
+  - signature: no-lost-acked-write
+    reason: >
+      replication is asynchronous (see redis-sentinel-partition), and the recipe has no persistence
+      (see redis-sentinel-empty-primary)
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss,partition,pause]
+# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss,partition,pause] --set knownDefects=[]
