@@ -70,6 +70,13 @@ run='squall run server.yaml --allow-processes -j1 --restart --recheck 0%'
         {name: kill, kind: NodeChaos, action: kill, at: 700ms, duration: 100ms},
         {name: pause, kind: NodeChaos, action: pause, at: 1200ms, duration: 100ms}]'
 }
+# The command ROLE that precedes a read is not a request of its own.
+if command -v redis-server >/dev/null; then
+    expect 0 'main CPU +60\.[0-2]% ' -- squall run server.yaml --allow-processes -j1 --restart --recheck 0% \
+        "$set.command=[redis-server, --save, '', --protected-mode, 'no']" --set load.app.workload.updateProportion=50%
+else
+    echo 'not run: the cost of reads in Redis (redis-server is not installed)'
+fi
 sed 's|rate: 600/s|utilization: 50%|' server.yaml >share.yaml
 expect 0 '^    app +(99[0-9]|1000)/s +50\.0% ' -- squall run share.yaml --allow-processes -j1 $set.connections=1
 expect 2 "no finite capacity without CPU costs" -- squall run share.yaml --allow-processes $set.cpuPerRequest=0s

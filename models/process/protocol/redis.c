@@ -10,6 +10,7 @@
  * omits ROLE while the node is known to be a primary (struct role_cache). */
 #include "protocol.h"
 #include "../roles.h"
+#include "../shm_socket.h"
 #include "../stream.h"
 
 #include <inttypes.h>
@@ -290,7 +291,8 @@ static bool put_read(const struct writing *writing, const char *data, size_t siz
         if (sizeof(role) + size > connection_room(writing->process, writing->connection)) {
             return false;
         }
-        put(writing, role, sizeof(role) - 1);
+        /* A real client sends no ROLE, so cpuPerRequest must not count it. */
+        shm_put_part(writing->process->shm, writing->connection->socket, role, sizeof(role) - 1);
         expect(writing, EXPECT_ROLE, true)->epoch = current_epoch(writing->process);
     }
     return put(writing, data, size);
