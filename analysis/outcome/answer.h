@@ -46,7 +46,9 @@ const char *answer_name(struct answering *answering, uint32_t cell);
 const char *answer_with(struct answering *answering, uint32_t cell);
 /* The same for one or more cells, by their common setting if they have one. */
 const char *answer_with_all(struct answering *answering, const bool *is_member);
-/* "power loss" for the action "power-loss". */
+/* "power loss" for the action "power-loss"; NULL: the action has no noun. */
+const char *answer_action_noun(const char *action);
+/* The same, with a noun for every action. */
 const char *answer_fault_noun(struct answering *answering, const char *action);
 /* "power loss and network partition": the faults that had an effect; "": none are known. */
 const char *answer_faults(struct answering *answering);

@@ -120,7 +120,7 @@ const char *answer_with_all(struct answering *answering, const bool *is_member)
 
 /* -------------------------------------------------------------------------------------- faults */
 
-const char *answer_fault_noun(struct answering *answering, const char *action)
+const char *answer_action_noun(const char *action)
 {
     static const char *const nouns[][2] = {
         {"kill", "process kill"},
@@ -149,7 +149,7 @@ const char *answer_fault_noun(struct answering *answering, const char *action)
         {"strobe", "clock strobe"},
         {"stop", "clock stop"},
         {"cpu", "CPU slowdown"},
-        {"signal", "signal"},
+        {"signal", "operator command"},
         {"capacity", "capacity change"},
         {"connections", "connection limit"},
         {"malloc", "allocation failure"},
@@ -161,7 +161,13 @@ const char *answer_fault_noun(struct answering *answering, const char *action)
             return nouns[i][1];
         }
     }
-    return arena_printf(answering->arena, "'%s' fault", action);
+    return NULL;
+}
+
+const char *answer_fault_noun(struct answering *answering, const char *action)
+{
+    const char *noun = answer_action_noun(action);
+    return noun != NULL ? noun : arena_printf(answering->arena, "'%s' fault", action);
 }
 
 const char *answer_faults(struct answering *answering)

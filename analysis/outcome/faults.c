@@ -326,7 +326,7 @@ static struct outcome_fault *find_row(struct outcome *outcome, const struct spec
     }
     if (i == outcome->fault_count) {
         outcome->faults[outcome->fault_count++] = (struct outcome_fault){
-            .name = fault->mixed != NULL ? SPEC_MIX_PREFIX "*" : fault->name,
+            .name = fault->mixed != NULL ? "(random mix)" : fault->name,
             .action = actions[fault->action],
             .line = fault->place.line,
             .asked = NAN,

@@ -59,7 +59,7 @@ static const char *doubt(const struct outcome_downtime *row)
         estimate->interval.high - estimate->interval.low < NARROW * estimate->unavailability;
     if (estimate->hits > 0 && estimate->hits < ESTIMATE_HITS_MIN && !is_narrow) {
         return row->sums->method == ESTIMATE_DECOMPOSE
-                   ? "Few episodes were run. Run more seeds."
+                   ? "Few episodes were run. Run more seeds, or raise availability.episodes.count."
                    : "Few outages were observed. Run more seeds.";
     }
     if (estimate->hits > 0 && estimate->weight_share > ESTIMATE_SHARE_MAX) {
@@ -94,9 +94,9 @@ static void print_total(struct printer *printer, const struct outcome_downtime *
 static void print_gain(struct printer *printer, const struct outcome_downtime *row)
 {
     const char *interval = downtime_gain_interval(&printer->arena, row);
-    fprintf(printer->out, "    going from %u to %u replicas (%s%sservice '%s'): ",
-            row->fewer->replicas, row->replicas, row->variant, *row->variant == '\0' ? "" : ", ",
-            row->service);
+    fprintf(printer->out,
+            "    going from %u to %u replicas (%s%sservice '%s'): ", row->fewer->replicas,
+            row->replicas, row->variant, *row->variant == '\0' ? "" : ", ", row->service);
     if (isnan(row->gain.value)) {
         fputs("unknown, because no outage was observed\n", printer->out);
         return;

@@ -13,8 +13,9 @@ static void print_replay(const struct asked *asked, const struct outcome_failure
 {
     fprintf(out, "      %s\n", failure->replay);
     if (failure->struck[0] != '\0') {
-        fprintf(out, "      %s: %s\n",
-                asked->cells[failure->cell].spec->mix != NULL ? "chosen by this seed" : "injected",
+        fprintf(out, "      %s%s\n",
+                asked->cells[failure->cell].spec->mix != NULL ? "This seed randomly chose "
+                                                              : "injected: ",
                 failure->struck);
     }
 }

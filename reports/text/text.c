@@ -5,6 +5,7 @@
 
 #include "analysis/fleet/episode.h"
 #include "analysis/metastability.h"
+#include "analysis/outcome/answer.h"
 #include "analysis/outcome/baseline.h"
 #include "reports/text/clients.h"
 #include "reports/text/comebacks.h"
@@ -444,7 +445,7 @@ static void print_thresholds(const struct page *page)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* "injected 5 times for 2.00s each. Total effect: 812 messages lost" */
+/* "message loss injected 5 times, for 2.00s each. Total effect: 812 messages lost" */
 static void print_effects(const struct page *page)
 {
     bool is_headed = false;
@@ -459,9 +460,10 @@ static void print_effects(const struct page *page)
         }
         fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
         dotted(page, fault->action, fault->name);
-        fprintf(page->out, "injected %lld %s", (long long)fault->strikes,
-                fault->strikes == 1 ? "time" : "times");
-        if (fault->mean_s >= 0.005) {
+        const char *noun = answer_action_noun(fault->action);
+        fprintf(page->out, "%s injected %lld %s", noun != NULL ? noun : "fault",
+                (long long)fault->strikes, fault->strikes == 1 ? "time" : "times");
+        if (fault->mean_s >= 0.005 && strcmp(fault->action, "signal") != 0) {
             fprintf(page->out, ", for %.2fs%s", fault->mean_s, fault->strikes == 1 ? "" : " each");
         }
         fprintf(page->out, ". Total effect: %s\n", fault->effect);

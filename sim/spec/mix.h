@@ -98,7 +98,7 @@ static inline void spec_mix_describe_options(const struct spec_mix *mix, uint64_
     }
 }
 
-/* "faults kill, loss; options preVote=true" */
+/* "these faults: kill, loss. It set these options: preVote=true" */
 static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed, struct text *out)
 {
     const char *last = "";
@@ -106,12 +106,12 @@ static inline void spec_mix_describe(const struct run_spec *spec, uint64_t seed,
         const struct spec_fault *fault = &spec->faults[i];
         if (fault->mixed != NULL && fault->mixed->set[0] != '\0' &&
             strcmp(fault->mixed->set, last) != 0 && spec_mix_variant(fault, seed) >= 0) {
-            text_printf(out, "%s%s", last[0] == '\0' ? "faults " : ", ", fault->mixed->set);
+            text_printf(out, "%s%s", last[0] == '\0' ? "these faults: " : ", ", fault->mixed->set);
             last = fault->mixed->set;
         }
     }
     text_add(out, last[0] == '\0' ? "no faults" : "");
-    text_add(out, spec->mix->varied_count > 0 ? "; options " : "");
+    text_add(out, spec->mix->varied_count > 0 ? ". It set these options: " : "");
     spec_mix_describe_options(spec->mix, seed, out);
 }
 

@@ -47,7 +47,7 @@ for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'
     raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..2 ;; # libraft's bugs
     *) set -- ;;
     esac
-    expect 0 'kill +mix-\* |partition +mix-\* |pause +mix-\* ' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
+    expect 0 'kill +.random mix. |partition +.random mix. |pause +.random mix. ' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
 done
 
 mixed quorum.yaml '{model: quorum, nodes: 3}'
@@ -91,9 +91,9 @@ expect 2 'has no faults for this system' -- squall check quorum.yaml --set 'syst
 # A drawn option takes effect: only the seeds that draw `synchronous=off` lose writes.
 mixed lossy.yaml '{model: sqlite-single, nodes: 1, faultModel: {tolerates: [power-loss], options: {synchronous: [full, "off"]}}}' \
     no-lost-acked-write
-expect 1 'chosen by this seed: faults power-loss.*; options synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
+expect 1 'randomly chose these faults: power-loss.* options: synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
 seed=$(rows lossy/results.sqlite "SELECT min(seed) FROM run WHERE reason = 'no-lost-acked-write'")
-expect 1 '^The fault mix drew faults power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
+expect 1 '^The fault mix drew these faults: power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
 expect 0 '!synchronous=' -- squall replay lossy.yaml --seed "$seed" --until 1ms --set system.options.synchronous=normal
 squall shrink lossy.yaml --seed "$seed" -j1 --max-runs 100 -o small.yaml >"$log" 2>&1
 holds 'a shrunk scenario has the drawn option' grep -q 'synchronous: .\?off' small.yaml

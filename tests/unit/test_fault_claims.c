@@ -123,9 +123,9 @@ TEST(fault_claims, a_fault_of_any_kind_that_does_something_holds)
         {SERVER "time}", "kind: StressChaos, action: capacity, factor: 20%" FOR_A_SECOND, EXIT_HELD,
          "work items"},
         {"cache, nodes: 1", "kind: AppChaos, signal: flush, at: 1s", EXIT_HELD,
-         "changed 1 signal in"},
+         "changed 1 command in"},
         {"raft, nodes: 3", "kind: AppChaos, signal: remove, value: 2, mode: all, at: 2900ms",
-         EXIT_HELD, "changed 1 signal in"}, /* by the leader */
+         EXIT_HELD, "changed 1 command in"}, /* by the leader */
         {DATABASE, "kind: LoadChaos, factor: 200%, at: 1s, duration: 1s", EXIT_HELD, "operations"},
         {DATABASE, "kind: ClientChaos, client: {timeout: 50ms}, at: 1s, duration: 1s", EXIT_HELD,
          " calls"},

@@ -300,6 +300,7 @@ void *call_dlopen(const char *path, int flags)
     if (env == NULL) {
         return REAL(dlopen)(path, flags);
     }
-    env->trace->note(env, SQ_NOTE_REFUSED_CALL, "dlopen", "not simulated");
+    env->trace->note(env, SQ_NOTE_REFUSED_CALL, "dlopen",
+                     "squall does not simulate this call, so it failed");
     return NULL;
 }
