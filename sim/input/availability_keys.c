@@ -34,12 +34,13 @@ static const struct schema_key placement_keys[] = {
      .description =
          "How the replicas of each data chunk are assigned to nodes.\n      With 'random', the "
          "replicas are on any nodes.\n      With 'window', the nodes form a ring, and a chunk's "
-         "other replicas are among the 'scatter' nodes that follow its first replica. squall "
-         "assumes that every set of nodes allowed by this rule holds at least one chunk.\n      "
-         "With 'copysets', each chunk is on one of a few fixed sets of nodes (Cidon et al., ATC "
-         "2013). To form the sets, squall shuffles the nodes and splits them into sets of "
-         "'replicas' nodes each. It does so scatter / (replicas - 1) times: 5 times with the "
-         "defaults",
+         "other replicas are on the next N nodes after its first replica. The setting 'scatter' "
+         "gives N. squall assumes that there are enough chunks to use every placement that this "
+         "rule allows.\n      With 'copysets', each chunk is on one of a few fixed sets of nodes "
+         "(Cidon et al., ATC 2013). To form the sets, squall shuffles the nodes and splits them "
+         "into sets of 'replicas' nodes each. The number of such shuffles is 'scatter' divided by "
+         "one less than 'replicas'. With the defaults 'scatter: 10' and 'replicas: 3', there are 5 "
+         "shuffles",
      .example = "copysets"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -113,9 +114,10 @@ static const struct schema_key fleet_group_keys[] = {
      .max = 16,
      .description = "Number of failure domains of this kind. A scenario may have at most 16 "
                     "failure domains, counted over all kinds. Machines are assigned round robin: "
-                    "machine i is in failure domain i modulo 'count'. Each rack lies within one "
-                    "zone if the number of racks is a multiple of the number of zones, and "
-                    "otherwise racks span zones",
+                    "machine i is in failure domain i modulo 'count'. Machines are assigned to "
+                    "zones in the same way. A failure domain therefore lies within one zone only "
+                    "if 'count' is a multiple of the number of zones. For example, with 3 zones, "
+                    "each of 6 racks lies in one zone, but each of 4 racks can span zones",
      .example = "3"},
     MTTF_KEY("a failure domain", "1y"),
     MTTR_KEY("a failure domain", "2h"),
@@ -270,8 +272,9 @@ static const struct schema_key episode_keys[] = {
      .max = DAY,
      .description = "Time that the system gets to settle before the measured failure or repair. "
                     "The settling time starts at the end of the warm-up. Some measurements start "
-                    "with machines already down, such as that of a second failure. squall stops "
-                    "those machines when the settling time starts",
+                    "with machines already down. For example, one machine must be down before a "
+                    "second failure can be measured. squall stops those machines when the settling "
+                    "time starts",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
@@ -297,9 +300,10 @@ static const struct schema_key episode_keys[] = {
      .description = "Number of short trial runs for each class of failure or repair. An example of "
                     "a class is the failure of the leader while 3 machines are up. The trial runs "
                     "measure how much the downtime of each class varies, which decides how many "
-                    "further runs the class gets. All seeds share the same trial runs. The value 0 "
-                    "skips the trial runs, which saves CPU time with real servers. Without trial "
-                    "runs, frequent classes get more runs than rare ones",
+                    "further runs the class gets. The trial runs do not depend on the seed, so "
+                    "their results apply to every seed. The value 0 skips the trial runs, which "
+                    "saves CPU time with real servers. Without trial runs, frequent classes get "
+                    "more runs than rare ones",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -309,7 +313,7 @@ static const struct schema_key episode_keys[] = {
      .description = "Number of episodes (short runs around one failure or repair) per seed. Each "
                     "class of failure or repair, such as the failure of the leader while 3 "
                     "machines are up, gets 2 episodes. The remaining episodes go to the classes "
-                    "that contribute the most uncertainty to the estimate",
+                    "that contribute the most uncertainty to the estimated downtime",
      .example = "40"},
 };
 static const struct schema_object episode_object = OBJECT("episodes", episode_keys);
@@ -370,8 +374,9 @@ static const struct schema_key detector_keys[] = {
     {.name = "gauge",
      .type = SCHEMA_TEXT,
      .description =
-         "Name of a gauge (a metric of the simulated system) that counts the nodes that the system "
-         "considers up. Use 'gauge' instead of 'load'",
+         "Name of the metric (gauge) in which the simulated system reports how many nodes it "
+         "considers up. The failure detector reports an outage while the metric is below "
+         "'atLeast'. Set either 'gauge' or 'load', which detects outages from failed health checks",
      .example = "balancer.available"},
     {.name = "atLeast",
      .type = SCHEMA_COUNT,
@@ -427,9 +432,9 @@ static const struct schema_key availability_keys[] = {
      .min = 1,
      .max = 64,
      .description = "Number of machines. The availability estimate can cover more machines than "
-                    "the scenario has nodes. The exception is 'estimator: decompose', which runs "
-                    "the system's code on each machine. Default: the number of nodes of the first "
-                    "group",
+                    "the scenario has nodes. However, 'estimator: decompose' measures downtime by "
+                    "running the system's code, so it needs exactly one node per machine. Default: "
+                    "the number of nodes of the first group",
      .example = "5"},
     MTTF_KEY("a machine. Setting 'mttf' makes squall estimate the downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
@@ -456,8 +461,8 @@ static const struct schema_key availability_keys[] = {
          "List of the mean time to failure and mean time to repair of each machine, for machines "
          "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
          "'mttr', which give all machines the same failure and repair times. The list requires the "
-         "estimator 'exact' or 'decompose'. It also allows only one cause of correlated failures: "
-         "the outage of a zone or another failure domain",
+         "estimator 'exact' or 'decompose'. With this list, machines can fail together only "
+         "through outages of failure domains, such as zones or racks",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -514,11 +519,11 @@ static const struct schema_key availability_keys[] = {
          "Method of estimating the availability.\n      With 'exact', squall solves a Markov chain "
          "or a formula.\n      With 'crude', squall runs a plain Monte Carlo simulation.\n      "
          "With 'is', squall simulates more frequent failures and corrects for the bias (importance "
-         "sampling).\n      With 'restart', squall clones the simulation whenever an outage is "
-         "near (RESTART splitting).\n      With 'decompose', squall runs the system's code in "
-         "short simulations (episodes) around each failure and repair. The default, 'auto', "
-         "chooses among the estimators 'exact', 'is' (importance sampling) and 'restart' "
-         "(splitting)",
+         "sampling).\n      With 'restart', squall clones the simulation as more machines fail, so "
+         "that rare outages are sampled more often (RESTART splitting).\n      With 'decompose', "
+         "squall runs the system's code in short simulations (episodes) around each failure and "
+         "repair. The default, 'auto', chooses among the estimators 'exact', 'is' (importance "
+         "sampling) and 'restart' (splitting)",
      .example = "exact"},
     {.name = "precision",
      .form = SCHEMA_EITHER,

@@ -96,9 +96,9 @@ static const struct schema_key root_keys[] = {
     {.name = "formerName",
      .type = SCHEMA_NAME,
      .description = "Name of the scenario before it was renamed. If retry-storm.yaml is a symbolic "
-                    "link to the renamed file, running the link uses the former name "
-                    "'retry-storm'. The option --baseline, which compares a run with earlier "
-                    "results, also finds results stored under the former name",
+                    "link to the renamed file, 'squall run retry-storm.yaml' runs the scenario "
+                    "under its former name 'retry-storm'. The option --baseline, which compares a "
+                    "run with earlier results, also finds results stored under the former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
@@ -172,8 +172,9 @@ static const struct schema_key root_keys[] = {
      .initial = "2",
      .description = "Version of the retry presets. A preset copies the retry policy of a known "
                     "client library. With 'presets: 1', the AWS presets use the SDK defaults of "
-                    "2020, and nearly all presets share one list of errors to retry. See 'squall "
-                    "explain preset'",
+                    "2020, and nearly all presets retry the same errors, such as timeouts, "
+                    "overload and refused connections. With 'presets: 2', the errors that are "
+                    "retried depend on the library. See 'squall explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -238,9 +239,12 @@ static const struct schema_key root_keys[] = {
      .object = &metastability_object,
      .description = "Recovery test for metastable failures. The test determines whether the system "
                     "recovers by itself from a temporary fault or load spike. It runs each seed in "
-                    "up to four variants, such as with and without the fault. A system that does "
-                    "not recover fails one of the checks named 'metastable', 'permanent', "
-                    "'degraded' and 'unstable'",
+                    "up to four variants, such as with and without the fault. If the system does "
+                    "not recover, squall reports one of four failures. 'metastable' means that it "
+                    "recovers only after an intervention, such as turning retries off. 'permanent' "
+                    "means that even the intervention does not help. 'degraded' means that it "
+                    "recovers only in part. 'unstable' means that it is overloaded even without "
+                    "the fault or spike",
      .example = "{probe: retries-off, within: 30s}"},
     {.name = "availability",
      .form = SCHEMA_OBJECT,
@@ -261,17 +265,21 @@ static const struct schema_key root_keys[] = {
          "measured value.\n      The tag {cell:TEXT} limits a threshold to the configurations of a "
          "sweep whose label (such as failover=10s) contains TEXT.\n      The metrics availability, "
          "unavailability and downtime can also compare two configurations on the same seeds. With "
-         "the tags {cell:A,than:B}, the condition tests the value in A minus the value in B. This "
-         "threshold requires less downtime with the faster failover: "
+         "the tags {cell:A,than:B}, the condition tests the value in A minus the value in B. For "
+         "example, the next threshold takes the downtime with a 10s failover, subtracts the "
+         "downtime with a 30s failover, and requires a negative result: "
          "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
          "95%\".\n      The tag {region:ireland} counts only the clients in that region.\n      "
-         "The metrics gauge{name:x} and counter{name:x} are values that a model reports. Their "
-         "tags can select a node and a period, as in {node:n1,from:10s,until:20s}.\n      The "
-         "metrics unavailability{service:x} and downtime{service:x} are estimates for the service "
-         "named x. Their tags can select a node count ('machines'), a configuration ('cell') or an "
-         "estimator ('method'). The tag 'against:exact' divides the estimate by the exactly "
-         "calculated value.\n      The metric loss{service:x} is the probability of data loss when "
-         "many nodes fail together, for the replica placement named x",
+         "The metrics gauge{name:x} and counter{name:x} are values that a model reports. To limit "
+         "a gauge or counter to one node and period, add tags such as "
+         "{node:n1,from:10s,until:20s}.\n      The metrics unavailability{service:x} and "
+         "downtime{service:x} are estimates for the service named x. Tags on these two metrics can "
+         "select a node count ('machines'), a configuration ('cell') or a method of estimation, "
+         "such as importance sampling ('method'). To test the accuracy of a simulated estimate, "
+         "add the tag 'against:exact'. The condition then tests the estimate divided by the "
+         "analytical solution for the same service, so 1 means that they agree.\n      The metric "
+         "loss{service:x} is the probability of data loss when many nodes fail together. Here x "
+         "names a policy for assigning replicas to nodes, defined in 'availability.placement'",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
@@ -303,8 +311,9 @@ static const struct schema_key root_keys[] = {
      .description =
          "Named groups of swept settings that vary together instead of in every combination. The "
          "first values of all settings in a group form one configuration, the second values form "
-         "the next, and so on. To name these configurations, sweep an entry of 'labels' over the "
-         "names and add that entry to the group",
+         "the next, and so on. To name these configurations, list the names under 'sweep' as the "
+         "values of a label, as in 'labels.patience: [low, high]'. Then add 'labels.patience' to "
+         "the group",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

@@ -119,8 +119,8 @@ static const struct schema_key verdicts_keys[] = {
                   "recover",
                   "[rate=280/s maxAttempts=2]"),
     VERDICT_CELLS("unstable",
-                  "Configurations that are overloaded even without the "
-                  "triggering fault or load",
+                  "Configurations that are expected to be overloaded even without the temporary "
+                  "fault or load spike that the test injects",
                   "all"),
     VERDICT_CELLS("permanent",
                   "Configurations that are expected not to recover even after squall "
@@ -136,7 +136,8 @@ static const struct schema_key verdicts_keys[] = {
      .initial = "100%",
      .description = "Minimum percentage of a configuration's runs that must end with the expected "
                     "verdict. Each configuration of a sweep must reach this percentage separately. "
-                    "A configuration that is listed under several verdicts may have any of them",
+                    "You can expect several verdicts for one configuration, for example by listing "
+                    "it under both 'stable' and 'degraded'. A run may then end with any of them",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
@@ -172,12 +173,14 @@ static const struct schema_key expect_keys[] = {
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Explanations that the report shows next to the verdicts of the recovery test. "
-                    "Each entry has the form 'EXPLANATION: [TEXT, ...]', and applies to the "
-                    "configurations whose label contains one of the texts. If several entries "
-                    "apply, the one with the longest matching text is shown. For a configuration "
-                    "without such an explanation, the report shows the built-in explanation of the "
-                    "configuration's retry preset",
+     .description = "Explanations of why the system did or did not recover from a temporary fault, "
+                    "which the report shows next to each verdict. Each entry has the form "
+                    "'EXPLANATION: [TEXT, ...]', and applies to the configurations whose label "
+                    "contains one of the texts. A configuration is one combination of the settings "
+                    "that the scenario varies, with a label such as store=raft. If several entries "
+                    "apply, the one with the longest matching text is shown. If no entry applies, "
+                    "the report shows squall's own explanation of the client library's retry "
+                    "policy that 'retry.preset' selects",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
@@ -199,20 +202,25 @@ static const struct schema_key known_keys[] = {
      .description = "Short text that identifies the failure, as `squall run` prints it. For a "
                     "crash, the signature names the assertion and two stack frames, or a real "
                     "program's exit status and panic message. For a failed check, it is the "
-                    "check's name, which accepts every violation of that check. Checks of watches "
-                    "and locks add the anomaly. A * matches any text. squall warns if no run shows "
-                    "this failure. A hang cannot be accepted as a known bug",
+                    "check's name, which accepts every violation of that check. For checks of "
+                    "watches and locks, the name is followed by the kind of violation, as in "
+                    "'watch false-compaction'. A * matches any text. squall warns if no run shows "
+                    "this failure. A hang always counts as a failure, even if it is listed as a "
+                    "known bug",
      .example = "crash:SIGSEGV in apply*"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Signatures of further failures that this bug causes. They are accepted only "
-                    "in runs in which this bug has already occurred",
+     .description = "Further failures that this bug causes, each identified by the short text that "
+                    "`squall run` prints for it (its signature). They are tolerated only in runs "
+                    "in which this bug has already occurred",
      .example = "[raft.log-matching]"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description = "Text that the version string of the tested model or library must contain. "
-                    "It is required with 'check', and optional with 'signature'",
+     .description = "Text that the version string of the tested model or library must contain. It "
+                    "is required if the known bug is identified by the name of a violated check "
+                    "('check'). It is optional if the bug is identified by the text of its failure "
+                    "('signature')",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
@@ -270,8 +278,10 @@ static const struct schema_key gate_keys[] = {
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Probability that the sequential test wrongly accepts or wrongly rejects a "
-                    "configuration",
+     .description = "Probability of a wrong decision on whether too many runs fail to recover. "
+                    "squall decides with a statistical test that adds runs until the evidence is "
+                    "sufficient. The probability applies both to a wrong pass and to a wrong "
+                    "failure",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -322,8 +332,8 @@ static const struct schema_key metastability_keys[] = {
      .max = 365 * DAY,
      .description = "Time limit for recovery, measured from the end of the disturbance ('trigger') "
                     "or of squall's intervention ('probe'). If a run misses the time limit, squall "
-                    "repeats it for twice as long to detect a late recovery. Only then can the run "
-                    "count as not recovered",
+                    "repeats the run with twice the duration to detect a late recovery. Only then "
+                    "can the run count as not recovered",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,

@@ -303,9 +303,10 @@ static const struct schema_key outlier_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Time between reviews of the ejected nodes. At each review, the client resumes "
-                    "using the nodes whose ejection has expired. For each node that was already in "
-                    "use, it subtracts 1 from the count of recent ejections (see "
-                    "'baseEjectionTime'). Envoy and gRPC default to 10s",
+                    "using the nodes whose ejection has expired. The client also counts each "
+                    "node's recent ejections, because repeated ejections last longer (see "
+                    "'baseEjectionTime'). A review subtracts 1 from the count of each node that "
+                    "was not ejected when the review began. Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
@@ -394,8 +395,9 @@ static const struct schema_key client_keys[] = {
          "Number of independent client instances that send the requests of a load. An instance "
          "corresponds to one SDK client, gRPC channel or sidecar proxy. Each instance has its own "
          "connection, retry budget, circuit breaker, rate limiter and limits. Operations are "
-         "assigned to the client instances round robin. With 'callers: count', the number of "
-         "client instances equals the setting 'client.count'",
+         "assigned to the client instances round robin. The literal word 'count' takes the number "
+         "from the setting 'client.count', which is the initial number of logical clients that "
+         "each run one operation at a time",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,

@@ -28,9 +28,10 @@ static const struct schema_key connection_keys[] = {
      .initial = "20s",
      .min = 1,
      .max = DAY,
-     .description = "Timeout of a connection attempt. If the current reconnect backoff is longer "
-                    "than this timeout, the backoff serves as the timeout instead. gRPC calls this "
-                    "setting MIN_CONNECT_TIMEOUT and uses 20s",
+     .description = "Timeout of a connection attempt. It corresponds to gRPC's "
+                    "MIN_CONNECT_TIMEOUT, which is 20s. The backoff between connection attempts "
+                    "can grow longer than this timeout. An attempt then times out only after the "
+                    "length of that backoff",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,

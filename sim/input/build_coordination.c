@@ -36,8 +36,8 @@ static const struct schema_key watch_keys[] = {
      .type = SCHEMA_PERCENT,
      .initial = "50%",
      .description = "Percentage of compactions that compact the history exactly up to the latest "
-                    "delete. This setting applies only while the revision of that delete is not "
-                    "yet compacted",
+                    "delete. If the history is already compacted up to that delete, the compaction "
+                    "uses a random recent revision instead",
      .example = "100%"},
     {.name = "deleteProportion",
      .type = SCHEMA_PERCENT,
@@ -84,8 +84,9 @@ static const struct schema_key watch_keys[] = {
      .initial = "20",
      .min = 1,
      .max = 1000000000,
-     .description = "Maximum number of revisions by which a past or future revision differs from "
-                    "the latest one",
+     .description = "Maximum distance from the store's latest revision when squall picks a random "
+                    "revision for a read, a watch or a compaction. The distance is a number of "
+                    "revisions",
      .example = "1000"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
@@ -120,8 +121,9 @@ static const struct schema_key lock_keys[] = {
      .initial = "2s",
      .min = 1000000,
      .max = DAY,
-     .description = "Time to live that a contender requests for its lease. The checks use the "
-                    "time to live that the store grants",
+     .description = "Time to live that a contender requests for its lease. The store may grant a "
+                    "different time. squall checks the correctness of locks and leases by the "
+                    "granted time, not the requested one",
      .example = "100ms"},
     {.name = "holdTime",
      .type = SCHEMA_DURATION,
@@ -135,8 +137,9 @@ static const struct schema_key lock_keys[] = {
     {.name = "pauseProportion",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "Percentage of holders that pause for twice the time to live between a "
-                    "renewal and the next write, like a process in a long garbage collection",
+     .description = "Percentage of lock holders that pause, like a process in a long garbage "
+                    "collection. A holder pauses after it renews the lock's lease and before its "
+                    "next write. The pause lasts twice as long as the lease",
      .example = "100%"},
     {.name = "fencing",
      .type = SCHEMA_BOOLEAN,

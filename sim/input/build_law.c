@@ -24,7 +24,8 @@ static const struct schema_key point_keys[] = {
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Duration of the distribution at the percentile given in 'at'"},
+     .description = "Value of the percentile given in 'at', such as the 5ms in 'the p99 latency is "
+                    "5ms'"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 

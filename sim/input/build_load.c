@@ -172,8 +172,8 @@ static const struct schema_key workload_keys[] = {
     {.name = "watch",
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
-     .description = "Settings of the workload type 'watch'. All loads of this type use the same "
-                    "data keys"},
+     .description = "Settings of the workload type 'watch'. If several streams of client requests "
+                    "have this workload type, they all use the same keys in the store"},
     {.name = "lock",
      .form = SCHEMA_OBJECT,
      .object = &lock_object,
@@ -196,11 +196,11 @@ static const struct schema_key replay_keys[] = {
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
-     .description = "The access log's requests as an inline list, which squall generates from the "
-                    "log named in 'file'. For example, the entry 1500u1+812 means: 1500 "
-                    "microseconds after the previous request, update data key 1 with a value of "
-                    "812 bytes. The letter is r for read, u for update or a for any operation. The "
-                    "size is optional",
+     .description = "Requests to replay, as an inline list. You do not need to write this key, "
+                    "because squall fills it in from the access log named in 'file'. For example, "
+                    "the entry 1500u1+812 means: 1500 microseconds after the previous request, "
+                    "update data key 1 with a value of 812 bytes. The letter is r for read, u for "
+                    "update or a for any operation. The size is optional",
      .example = "0r0 1500u1+812 20r0"},
     {.name = "speed",
      .type = SCHEMA_FACTOR,

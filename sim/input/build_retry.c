@@ -126,9 +126,9 @@ static const struct schema_key budget_keys[] = {
      .description =
          "Number of retries per second that are allowed in addition to the percentage of calls set "
          "by 'percent' (budget type 'ratio'). The minimum retry rate lets a client retry even if "
-         "it makes too few calls to earn retries. A client may make 'minRetriesPerSecond' times "
-         "'ttl' retries in one burst. The retry budgets of Finagle and Linkerd have a minimum of "
-         "10 retries per second",
+         "it makes too few calls to earn retries. The rate is averaged over the time window set by "
+         "'ttl'. For example, 10 per second over a 10s window allows a burst of 100 retries. The "
+         "retry budgets of Finagle and Linkerd have a minimum of 10 retries per second",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -136,7 +136,8 @@ static const struct schema_key budget_keys[] = {
      .min = NS_PER_S,
      .max = 60 * NS_PER_S,
      .description =
-         "Time for which a past call adds to the retry budget (budget type 'ratio'). Finagle and "
+         "Length of the sliding window in which the retry budget counts calls (budget type "
+         "'ratio'). The more calls the window contains, the more retries are allowed. Finagle and "
          "Linkerd use 10s",
      .example = "10s"},
     {.name = "filledBy",
@@ -145,8 +146,8 @@ static const struct schema_key budget_keys[] = {
      .initial = "calls",
      .description =
          "Events that add to the retry budget (budget type 'ratio'). With 'calls', every call adds "
-         "to the budget when it starts, as in Finagle.\n      With 'answers', an attempt adds to "
-         "the budget only if it gets a response and is not retried, as in Linkerd",
+         "to the budget when it starts, as in Finagle.\n      With 'answers', only a response that "
+         "the client accepts without retrying adds to the budget, as in Linkerd",
      .example = "answers"},
 };
 static const struct schema_object budget_object = OBJECT("budget", budget_keys);
@@ -158,12 +159,14 @@ static const struct schema_key retry_keys[] = {
      .choices = preset_choices + 1,
      .description =
          "Retry policy of a known client library or proxy. A preset supplies defaults for the "
-         "other retry settings and for these client settings: hedging, circuitBreaker, limits, "
-         "rateLimiter, timeout, deadline, lateAnswers, maxConcurrency, queue and dropped. You can "
-         "also select a preset in a sweep, on the command line or in the client settings of one "
-         "load. Such a preset replaces the retry settings that would otherwise be inherited. It "
-         "does not replace your values for these client settings: timeout, deadline, lateAnswers, "
-         "maxConcurrency, queue and dropped. See 'squall explain preset'",
+         "other retry settings, and for the client's 'hedging', 'circuitBreaker', 'limits' and "
+         "'rateLimiter'. It also supplies defaults for timeouts ('timeout', 'deadline'), responses "
+         "that arrive after a timeout ('lateAnswers'), and the queuing of excess operations "
+         "('maxConcurrency', 'queue', 'dropped'). You can also select a preset in a sweep, on the "
+         "command line or in the client settings of one stream of requests. A preset selected in "
+         "one of those three ways replaces the retry settings in the scenario's 'client' section. "
+         "Any values that you set for timeouts, late responses and queuing still take precedence "
+         "over the preset's defaults. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,

@@ -358,10 +358,11 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Named ranges of consecutive nodes, which faults can select. If a group of "
-                    "nodes is split into data shards (see 'copies'), all nodes of a shard are in "
-                    "the same zone. To spread the nodes of each data shard over racks, define the "
-                    "racks under 'regions' instead of 'zones'",
+     .description = "Named ranges of consecutive nodes, which faults can select. The setting "
+                    "'copies' repeats a group of nodes once per data shard. The nodes of a shard "
+                    "are consecutive, so zones keep each shard together instead of spreading it. "
+                    "To spread each shard over racks, define each rack as a region under "
+                    "'regions', because each shard's nodes are split evenly among the regions",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
     MIX_FAULT_MODEL_KEY,
 };
@@ -381,9 +382,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Select the nodes in these regions. A network fault on a whole region also "
-                    "affects the clients in that region. For this, the selector must set only "
-                    "'region', and the fault must affect all nodes of the region",
+     .description = "Select the nodes in these regions. A network fault also affects the clients "
+                    "in a region if it affects all nodes of that region and selects them by "
+                    "'region' alone",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,

@@ -24,10 +24,21 @@ static const char fault_actions[] =
 #define FAULT(action, kind, word, ...) "|" word
 #include "sim/spec/fault.def"
     ;
+
+/* What each kind of fault does. */
+#define DOES_NODE_CHAOS    "stops or restarts nodes"
+#define DOES_NETWORK_CHAOS "disrupts the network"
+#define DOES_IO_CHAOS      "disrupts disks"
+#define DOES_TIME_CHAOS    "shifts clocks, makes them jump back and forth, or halts them"
+#define DOES_STRESS_CHAOS  "puts nodes under stress"
+#define DOES_APP_CHAOS     "sends a command to the application"
+#define DOES_LOAD_CHAOS    "multiplies the rate of client requests"
+#define DOES_CLIENT_CHAOS  "changes client settings such as retries"
 static const char fault_actions_by_kind[] =
     "Action of the fault. The default is 'clock' for TimeChaos and 'cpu' for StressChaos. If a "
     "kind of fault has only one action, 'action' may be omitted"
-#define FAULT_KIND(kind, name, actions, is_usual) ".\n      The actions of " name " are: " actions
+#define FAULT_KIND(kind, name, actions, is_usual)                                                  \
+    ".\n      For a fault that " DOES_##kind " (kind " name "), 'action' can be: " actions
 #include "sim/spec/fault.def"
 #define FAULT_HELP(text) text
 #include "sim/spec/fault.def"
@@ -68,9 +79,10 @@ static const struct schema_key fault_keys[] = {
      .example = "20%"},
     {.name = "count",
      .type = SCHEMA_SHARE,
-     .description = "Number of nodes that receive the command of an AppChaos fault with 'mode: "
-                    "fixed'. With the modes 'fixed-percent' and 'random-max-percent', 'count' is a "
-                    "percentage of the nodes",
+     .description = "Number of nodes that receive an application command, such as 'flush', from a "
+                    "fault of the kind AppChaos. The number applies with 'mode: fixed', which "
+                    "selects a fixed number of nodes. With the modes 'fixed-percent' and "
+                    "'random-max-percent', 'count' is a percentage of the nodes",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
@@ -127,8 +139,9 @@ static const struct schema_key fault_keys[] = {
          "measured. With 'start', the interval begins when the previous injection starts, and an "
          "injection is skipped if the previous one is still active. If 'every' is a fixed "
          "duration, the default is 'start', as in Chaos Mesh schedules.\n      With 'end', the "
-         "interval begins when the previous injection ends. If 'every' is a random distribution, "
-         "the default is 'end', so 'every' is the healthy time between two injections",
+         "interval begins when the previous injection ends. If the interval is drawn from a random "
+         "distribution, the default is 'everyFrom: end'. The interval is then the healthy time "
+         "between two injections",
      .example = "end"},
     {.name = "when",
      .form = SCHEMA_OBJECT,
@@ -145,12 +158,13 @@ static const struct schema_key fault_keys[] = {
          "all I/O operations in the fault's time range ('between'). The report shows how many of "
          "the tested crash points the system survived.\n      With 'every-io', 4 seeds test each "
          "crash point: one run loses the unsynced data, one keeps it, and two keep only some of "
-         "its sectors. In this mode, each seed also has its own random execution before the "
-         "crash.\n      With 'every-state', all seeds repeat the execution of seed 1, and each "
-         "seed tests a different disk state after the crash. The disk states differ in which "
-         "unsynced writes and directory changes survive: all, none, exactly one, or all but one. "
-         "Once every disk state has been tested, the remaining seeds run without a crash. Such a "
-         "run shows that you used enough seeds",
+         "its sectors. In this mode, the events before the crash, such as message timing, also "
+         "differ from seed to seed.\n      With 'every-state', all seeds repeat the execution of "
+         "seed 1, and each seed tests a different disk state after the crash. The disk states "
+         "differ in which unsynced writes and directory changes survive: all, none, exactly one, "
+         "or all but one. Once every disk state has been tested, the remaining seeds run without a "
+         "crash. A run without a crash therefore shows that there were enough seeds to test every "
+         "disk state",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -224,9 +238,10 @@ static const struct schema_key fault_keys[] = {
     {.name = "percent",
      .type = SCHEMA_PERCENT,
      .description = "Percentage of operations that the fault affects. An IOChaos fault affects "
-                    "this percentage of disk calls. Two other faults (actions malloc and stall) "
-                    "affect this percentage of memory allocations and of system calls, "
-                    "respectively. The action 'reset' closes this percentage of connections with a "
+                    "this percentage of disk calls. The percentage also applies to faults inside a "
+                    "process (actions malloc and stall). With 'malloc', this percentage of memory "
+                    "allocations fails. With 'stall', a thread is delayed after this percentage of "
+                    "system calls. The action 'reset' closes this percentage of connections with a "
                     "TCP reset, like the setting 'toxicity' of Toxiproxy's reset_peer. Default: "
                     "100%",
      .example = "0.1%"},
@@ -305,15 +320,17 @@ static const struct schema_key fault_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
      .description = "Affected loads (LoadChaos, ClientChaos). A load is a named stream of client "
-                    "requests. By default, the fault affects all loads. The exception is a "
-                    "ClientChaos fault that sets 'groups', which by default affects no load",
+                    "requests. By default, the fault affects all loads. However, a fault that "
+                    "changes client settings (ClientChaos) can name server nodes in 'groups'. By "
+                    "default, it then affects only the calls that those nodes make",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
      .description =
-         "Groups of nodes that switch to the settings in the fault's 'client' section when they "
-         "call other nodes (ClientChaos)",
+         "Groups of nodes whose outgoing calls the fault affects (ClientChaos). A node that calls "
+         "other nodes acts as a client, with settings such as timeouts and retries. The fault "
+         "replaces those settings with the ones in its 'client' section",
      .example = "[web]"},
     {.name = "client",
      .form = SCHEMA_OBJECT,

@@ -15,10 +15,12 @@ extern const struct schema_object fault_model_object;
 #define MIX_FAULT_MODEL_KEY                                                                        \
     {                                                                                              \
         .name = "faultModel", .form = SCHEMA_OBJECT, .object = &fault_model_object,                \
-        .description = "Faults that these nodes claim to tolerate, and the options and operator "  \
-                       "actions to test them with. Only the scenario setting 'faultMix' uses the " \
-                       "fault model. Each key given here replaces that key of the fault model "    \
-                       "that a built-in model or a plugin declares",                               \
+        .description = "Faults that the software on these nodes is designed to tolerate. This "    \
+                       "section also lists administrative commands to send and configuration "     \
+                       "options to randomize during a test. It has an effect only if the "         \
+                       "scenario turns on random fault injection with 'faultMix'. A built-in "     \
+                       "model or a plugin can declare defaults for this section. Each key that "   \
+                       "you set here overrides its default",                                       \
         .example = "{tolerates: [kill, partition], timeout: 200ms}"                                \
     }
 

@@ -27,8 +27,9 @@ static const struct schema_key action_keys[] = {
      .example = "transfer"},
     {.name = "name",
      .type = SCHEMA_NAME,
-     .description = "Name of the operator action. Each run enables either all actions with the "
-                    "same name or none of them. Default: the value of 'signal'",
+     .description = "Name of this operator action, an administrative command that squall sends at "
+                    "random times. Each run uses a random subset of the actions. Actions with the "
+                    "same name are used or left out together. Default: the value of 'signal'",
      .example = "membership"},
     {.name = "role",
      .type = SCHEMA_CHOICE,
@@ -38,22 +39,24 @@ static const struct schema_key action_keys[] = {
     {.name = "value",
      .type = SCHEMA_COUNT,
      .word = "node",
-     .description = "Integer argument of the command. The value 'node' passes a node's number "
-                    "instead, such as 2 for the group's second node. Only the first 5 nodes are "
-                    "used",
+     .description = "Integer argument of the command. With 'value: node', the argument is the "
+                    "number of a node, such as 2 for the group's second node. squall then "
+                    "schedules the command separately for each node number, from 1 to at most 5",
      .example = "node"},
     {.name = "every",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 10000,
-     .description = "Mean time between two commands, as a multiple of the fault model's "
-                    "'timeout'. Each seed multiplies this time by 1, 2 or 4",
+     .description = "Mean time between two sends of this administrative command. The unit is "
+                    "'faultModel.timeout', the time that the system needs to detect a failure. For "
+                    "each run, squall multiplies the mean by a random factor of 1, 2 or 4",
      .example = "5"},
     {.name = "unless",
      .type = SCHEMA_TEXT,
-     .description = "Option value with which the operator action is unsafe, written as "
-                    "OPTION=VALUE. Runs with that value do not send the command",
+     .description = "Configuration of the tested system in which this administrative command is "
+                    "unsafe, written as OPTION=VALUE. squall does not send the command in runs in "
+                    "which the system's option has that value",
      .example = "reads=lease"},
 };
 static const struct schema_object action_object = OBJECT("operatorAction", action_keys);
@@ -93,7 +96,8 @@ static const struct schema_key mix_keys[] = {
     {.name = "enabled",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description = "Whether the fault mix is used",
+     .description = "Whether squall injects a random mix of the faults that the system claims to "
+                    "tolerate",
      .example = "false"},
     {.name = "add",
      .form = SCHEMA_LIST,
@@ -105,26 +109,29 @@ static const struct schema_key mix_keys[] = {
     {.name = "skip",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
-     .description = "Parts to leave out of the fault mix. Each entry names a kind of fault "
-                    "(partition), a single fault (kill-leader), an operator action or an option. "
-                    "The entries 'actions' and 'options' leave out all operator actions and all "
-                    "options",
+     .description = "Exclusions from random fault testing. By default, squall injects random "
+                    "faults, sends administrative commands such as a leadership transfer, and "
+                    "randomizes configuration options of the system. Each entry excludes a kind of "
+                    "fault (partition), a single fault (kill-leader), a command or an option. The "
+                    "entry 'actions' excludes all commands, and the entry 'options' stops all "
+                    "options from being randomized",
      .example = "[partition, kill-leader]"},
     {.name = "timeout",
      .type = SCHEMA_DURATION,
      .min = 100000,
      .max = HOUR,
      .description = "Time scale of the fault mix. A shorter time makes faults more frequent and "
-                    "shorter. Default: the longest 'timeout' in the fault models of the system. "
-                    "The mix uses at most a "
-                    "tenth of the time between the warm-up and the quiet period",
+                    "shorter. Default: the longest time that any group of nodes needs to detect a "
+                    "failure, as declared in 'faultModel.timeout'. The mix uses at most a tenth of "
+                    "the time between the warm-up and the quiet period",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
      .description = "Time without faults at the end of each run, in which the system can recover "
-                    "before the liveness checks are evaluated. Default: 25 times 'timeout', but at "
-                    "most a third of the run",
+                    "before the liveness checks are evaluated. Default: 25 times "
+                    "'faultMix.timeout', the time scale of the random faults, but at most a third "
+                    "of the run",
      .example = "2s"},
 };
 const struct schema_object mix_object = OBJECT_SHORT("faultMix", mix_keys, "enabled");

@@ -53,9 +53,8 @@
     "chooses the deadline"
 
 #define AWS_RULE(cost)                                                                             \
-    "timeouts are retried at a cost of " cost                                                      \
-    " of each client's 500 tokens, and retries stop when the tokens run out (botocore, "           \
-    "retries/standard.py)"
+    "each client has a retry budget of 500 tokens. Retrying a timeout costs " cost                 \
+    " tokens, and retries stop when the tokens run out (botocore, retries/standard.py)"
 #define AWS_PACED ". Throttling errors also slow down first attempts (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
@@ -82,8 +81,8 @@
     "minRate: 0.5/s}"
 
 #define ENVOY_RULE                                                                                 \
-    "if a per-attempt timeout (per_try_timeout) is set, slow requests are retried once, and each " \
-    "client limits concurrent retries to "
+    "if a per-attempt timeout (per_try_timeout) is set, slow requests are retried once. Each "     \
+    "client always limits concurrent retries to "
 #define ENVOY_TIMES TIMES("none", "15s")
 #define ENVOY_RETRIES                                                                              \
     "maxAttempts: 2, backoff: exponential, initialBackoff: 25ms, maxBackoff: 250ms, "              \
@@ -253,9 +252,9 @@
       "20% of calls plus 10 per second (RetryBudget.scala)",                                       \
       "The default retry policy of clients of the RPC library Finagle (source: Retries.scala, "    \
       "RequeueFilter.scala and RetryBudget.scala). A request that was never sent, or that the "    \
-      "server rejected (a nack), is retried immediately. One call makes at most 20 retries. That " \
-      "is 20% of the 100 retries that the retry budget always allows in 10s. The retry budget "    \
-      "allows retries for 20% of the calls in the last 10s, plus 10 retries per second. Finagle "  \
+      "server rejected (a nack), is retried immediately. The retry budget allows retries for 20% " \
+      "of the calls in the last 10s, plus 10 retries per second. It therefore always allows 100 "  \
+      "retries in 10s. One call may use 20% of those, so it makes at most 20 retries. Finagle "    \
       "has no default timeout, so the preset's 5s deadline represents a deadline set by the "      \
       "application",                                                                               \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
@@ -273,13 +272,13 @@
     X("dotnet",                                                                                    \
       "timeouts are retried 3 times, and the circuit breaker opens for 5s when 10% of 100 "        \
       "attempts fail (HttpCircuitBreakerStrategyOptions)",                                         \
-      "The policy of .NET's AddStandardResilienceHandler, which "                                  \
-      "Microsoft.Extensions.Http.Resilience builds on the retry library Polly. The .NET handler "  \
-      "allows 1000 concurrent calls, 30s per call and 10s per attempt. The handler retries "       \
-      "timeouts, refused connections and the HTTP statuses 5xx, 408 and 429. Its 3 retries come "  \
-      "about 2s, 4s and 8s after the first failure, unless the server sends Retry-After. The "     \
-      "circuit breaker opens for 5s when 10% of at least 100 attempts in 30s fail. A blocked "     \
-      "call is not retried",                                                                       \
+      "The policy of .NET's AddStandardResilienceHandler, from the package "                       \
+      "Microsoft.Extensions.Http.Resilience. The handler is based on the retry library Polly. "    \
+      "The handler allows 1000 concurrent calls. A call, including all its retries, times out "    \
+      "after 30s. Each single attempt times out after 10s. The handler retries timeouts, refused " \
+      "connections and the HTTP statuses 5xx, 408 and 429. Its 3 retries come about 2s, 4s and "   \
+      "8s after the first failure, unless the server sends Retry-After. The circuit breaker "      \
+      "opens for 5s when 10% of at least 100 attempts in 30s fail. A blocked call is not retried", \
       DOTNET, NULL, 0)                                                                             \
     X("hystrix",                                                                                   \
       "nothing is retried, and the circuit breaker opens for 5s when 50% of 20 calls fail "        \

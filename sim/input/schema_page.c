@@ -96,7 +96,9 @@ static void add_value(struct text *text, const struct schema_key *key)
     } else {
         *mapping = '\0';
         text_add_escaped(text, text_of(&type), escapes);
+        text_add(text, key->form == SCHEMA_EITHER ? "mapping of " : "");
         add_link(text, key->object);
+        text_add(text, key->form == SCHEMA_EITHER ? " keys" : "");
         text_add_escaped(text, mapping + strlen("mapping"), escapes);
     }
     text_release(&type);
