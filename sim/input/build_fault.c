@@ -121,6 +121,9 @@ static void check_action_keys(struct build *build, struct view view, const struc
         !view_has(view, "drift")) {
         build_complain(build, view, NULL, "the action 'clock' needs 'timeOffset' or 'drift'");
     }
+    if (view_number(view, "sites", 1) == 0 || view_number(view, "calls", 1) == 0) {
+        build_complain(build, view, NULL, "'sites' and 'calls' must be above 0%%");
+    }
 }
 
 /* `key` holds the mode's number: "value", or "count" where that means something else. */

@@ -103,4 +103,5 @@ expect 0 '!usual-reply' -- known "$quiet"
 expect 1 'usual-reply \.+ failed in ([7-9]|1[0-9]|2[0-4]) of 60 runs' -- known "$quiet" --set "$bug}]"
 expect 1 'usual-reply \.+ failed in 60 of 60 runs' 'buggify calls answered with true' -- \
     known "$quiet" --set "$bug, sites: 100%}]"
+expect 2 "must be above 0%" -- known "$quiet" --set "$bug, sites: 0%}]"
 finish

@@ -226,7 +226,8 @@ TEST(measure, every_row_of_the_checks_has_its_name_in_the_catalog)
     for (uint32_t i = 0; i < CHECK_COUNT; i++) {
         CHECK_TEXT(checks_names[i], check_table[i].name);
         CHECK(check_table[i].ops->on_life != NULL || check_table[i].ops->sees != 0 ||
-              check_table[i].ops->on_complete != NULL || check_table[i].ops->finish != NULL);
+              check_table[i].ops->on_complete != NULL || check_table[i].ops->finish != NULL ||
+              check_table[i].ops->on_held != NULL);
     }
     CHECK(checks_names[CHECK_COUNT] == NULL);
 }

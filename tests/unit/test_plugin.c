@@ -121,7 +121,7 @@ TEST(plugin, version_16_has_tables_of_these_sizes)
     CHECK_EQUAL(sizeof(struct sq_rand_ops), 3 * pointer);
     CHECK_EQUAL(sizeof(struct sq_mem_ops), 7 * pointer);
     CHECK_EQUAL(sizeof(struct sq_call_ops), 6 * pointer);
-    CHECK_EQUAL(sizeof(struct sq_trace_ops), 10 * pointer);
+    CHECK_EQUAL(sizeof(struct sq_trace_ops), 11 * pointer);
     CHECK_EQUAL(sizeof(struct sq_request), 48);
     CHECK_EQUAL(sizeof(struct sq_call_options), 72);
     CHECK_EQUAL(sizeof(struct sq_reply_options), 64);
