@@ -40,11 +40,11 @@ const char *metastability_description(const char *name)
         "the system does not recover from a temporary fault or load spike, even after a mitigation "
         "such as load shedding",
         "the system recovers only partly from a temporary fault or load spike",
-        "the system cannot serve the load even without the triggering fault or load spike",
+        "the system cannot serve the load even when no temporary fault or load spike is injected",
         "the system does not recover, and squall could not determine whether a mitigation would "
         "end the overload",
-        "the run's verdict in the recovery test differs from the verdict that 'expect.verdicts' "
-        "lists",
+        "the outcome of a temporary overload, such as 'stable' or 'metastable', differs from the "
+        "outcome that the scenario lists in 'expect.verdicts'",
     };
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         if (strcmp(metastability_checks[i], name) == 0) {

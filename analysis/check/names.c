@@ -31,8 +31,8 @@ const struct sq_name checks_shown[] = {
     {SQ_NAME_GAUGE, FRESHNESS_VERSIONS,
      "number of acknowledged writes to the same key that a read definitely missed"},
     {SQ_NAME_GAUGE, FRESHNESS_AGE,
-     "time since the value that a read returned was overwritten, in microseconds. A read of the "
-     "current value reports 0"},
+     "staleness of a read, in microseconds: how long ago a newer write replaced the returned "
+     "value. A read of the current value reports 0"},
     {SQ_NAME_COUNTER, FRESHNESS_LOST,
      "lost writes: acknowledged writes that are missing at the end and were not overwritten"},
     {SQ_NAME_GAUGE, TAKES_AGAIN,

@@ -343,11 +343,11 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
-     .description = "suspends log truncation if the signal's `value` is 0, as a blocked snapshot "
-                    "does, and resumes truncation if it is 1"},
+     .description = "with `value: 0`, this command suspends log truncation, which simulates a "
+                    "blocked snapshot. With `value: 1`, it resumes truncation"},
     {.name = "compact",
      .description =
-         "compacts the Raft log by copying it into a new file. The signal's `value` is ignored"},
+         "compacts the Raft log by copying it into a new file. The command takes no argument"},
 };
 
 static const struct sq_name names[] = {

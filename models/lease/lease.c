@@ -50,22 +50,23 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
-                       "group that grants the leases. The default is the group named in this "
-                       "group's `client.target`"},
+                       "group of nodes that grants the leases. The calling nodes need the same "
+                       "name in their `client.target` setting"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
-                           "duration of a lease. With 0, a lease lasts until the node restarts"},
+                           "duration of a lease. With 0, a lease lasts until the node that holds "
+                           "it restarts"},
     [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
                              "how long before its lease expires a member renews it"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
                             "how long a lease holder waits to request a lease again after a "
                             "request and all its retries have failed"},
     [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-                          "period after the first boot over which the lease holders evenly spread "
-                          "their first lease requests"},
+                          "how long the simulated servers take to join after the first boot. Their "
+                          "first lease requests are spread evenly over this time"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "period over which the lease holders spread their lease requests evenly after a node "
-         "restart"},
+         "how long the simulated servers take to rejoin after their node restarts and loses their "
+         "leases. Their new lease requests are spread evenly over this time"},
 };
 
 #define MILLION INT64_C(1000000)
@@ -261,9 +262,9 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lapse",
-     .description = "revokes a fraction of the leases. The signal's `value` is that fraction in "
-                    "parts per million, so 10000 revokes 1%. The affected lease holders request "
-                    "new leases immediately"},
+     .description = "revokes a fraction of the leases. The command's argument `value` is that "
+                    "fraction in parts per million, so 10000 revokes 1%. The affected lease "
+                    "holders request new leases immediately"},
 };
 
 static const struct sq_name names[] = {
@@ -279,12 +280,13 @@ const struct sq_model model_fleet = {
     .name = "fleet",
     .version = "1",
     .description =
-        "Each node simulates many lease holders (members), each of which needs a time-limited "
-        "lease from another group of nodes. The model simulates lease renewals, memberships and "
-        "mass restarts. Each key belongs to one member (the key modulo `members`), and a read "
-        "succeeds only while that member holds a lease. If a `server` with deterministic service "
-        "times grants the leases, the results match `squall predict --law batch`. Leases do not "
-        "survive a restart, and updates are not stored.",
+        "A fleet of servers (members) that may serve requests only while they hold a lease from a "
+        "lease manager. One node simulates many members, and another group of nodes grants the "
+        "leases. The model simulates lease renewals, memberships and mass restarts. Each key "
+        "belongs to one member (the key modulo `members`), and a read succeeds only while that "
+        "member holds a lease. If a `server` with deterministic service times grants the leases, "
+        "the results match `squall predict --law batch`. Leases do not survive a restart, and "
+        "updates are not stored.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

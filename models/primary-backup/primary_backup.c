@@ -101,7 +101,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
     [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-                           "wait that a backup adds to `leaseTimeout` for each node before it"},
+        "extra delay before a backup takes over, added once for each node with a lower number"},
     [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
                               "with `acks: async`, how long the primary batches writes"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
@@ -121,7 +121,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
                          "whether a retried request is recognized and applied only once"},
     [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-                      "whether a read waits until its data is on the backups (stable) or not"},
+        "whether a read waits until the writes that it saw are replicated (stable) or not (local)"},
 };
 
 enum timer {
@@ -1003,9 +1003,9 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_name names[] = {
-    {SQ_NAME_PROBE, "primary-backup.first-primary", "a node became primary of an empty store"},
-    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node became primary of a non-empty store"},
-    {SQ_NAME_PROBE, "primary-backup.fenced", "a primary that reached no backup rejected a request"},
+    {SQ_NAME_PROBE, "primary-backup.first-primary", "a node that had no data yet became primary"},
+    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node with data took over as primary"},
+    {SQ_NAME_PROBE, "primary-backup.fenced", "an isolated primary rejected a request"},
     {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup loaded a full copy of the database"},
     {SQ_NAME_PROBE, "primary-backup.transaction-failed", "an SQLite transaction failed"},
     {SQ_NAME_INVARIANT, "primary-backup.well-formed", "no message from the primary is truncated"},

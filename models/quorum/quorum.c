@@ -80,7 +80,8 @@ enum hints { HINTS_NONE, HINTS_COORDINATOR, HINTS_SLOPPY };
 enum storage { STORAGE_MEMORY, STORAGE_DISK };
 enum observe { OBSERVE_NONE, OBSERVE_REPLICAS };
 
-#define LAW_FORM                                                                                   \
+#define LAW_FORM(letter)                                                                           \
+    ". The paper on Probabilistically Bounded Staleness calls this delay " letter                  \
     ". The value is a mixture of constant, uniform, exponential and pareto distributions, such "   \
     "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms'"
 
@@ -92,8 +93,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_READ_QUORUM] = {"readQuorum", SQ_OPTION_COUNT, "2", "1..replicas",
                             "number of replicas that must respond to a read (the read quorum R)"},
     [OPTION_READ_REPAIR] = {"readRepair", SQ_OPTION_CHOICE, "async", "none|async|blocking",
-                            "when a read sends the newest version to stale replicas: never (none), "
-                            "after responding (async), or before responding (blocking)"},
+        "whether a read repairs stale replicas by sending them the newest version: not at all "
+        "(none), after responding (async), or before responding (blocking)"},
     [OPTION_HINTS] = {"hints", SQ_OPTION_CHOICE, "coordinator", "none|coordinator|sloppy",
                       "which node keeps the writes for an unresponsive replica and delivers them "
                       "later (hinted handoff). With `sloppy`, the next nodes on the ring store the "
@@ -112,17 +113,16 @@ static const struct sq_option options[OPTION_COUNT] = {
                               "maximum number of in-flight operations per coordinator. Further "
                               "requests get the error `overloaded`"},
     [OPTION_WRITE_DELAY] = {"writeDelay", SQ_OPTION_TEXT, "", NULL,
-                            "delay of a write on its way to a replica, called W in the paper on "
-                            "Probabilistically Bounded Staleness (PBS)" LAW_FORM},
+                            "delay of a write on its way to a replica" LAW_FORM("W")},
     [OPTION_ACK_DELAY] = {"ackDelay", SQ_OPTION_TEXT, "", NULL,
-                          "like `writeDelay`, but for a replica's acknowledgement (A in PBS)"},
+                          "delay of a replica's acknowledgement of a write" LAW_FORM("A")},
     [OPTION_READ_DELAY] = {"readDelay", SQ_OPTION_TEXT, "", NULL,
-                           "like `writeDelay`, but for a read sent to a replica (R in PBS)"},
+                           "delay of a read on its way to a replica" LAW_FORM("R")},
     [OPTION_RESPONSE_DELAY] = {"responseDelay", SQ_OPTION_TEXT, "", NULL,
-                               "like `writeDelay`, but for a read's response (S in PBS)"},
+                               "delay of a replica's response to a read" LAW_FORM("S")},
     [OPTION_OBSERVE] = {"observe", SQ_OPTION_CHOICE, "none", "none|replicas",
-                        "with `observe: replicas`, each replica records when writes and reads "
-                        "arrive. A threshold on the metric `visibility` needs these records"},
+        "with `observe: replicas`, each replica records when writes and reads arrive. The metric "
+        "`visibility`, which measures how long reads stay stale, needs these records"},
 };
 
 /* ------------------------------------------------------------------------------------- messages */

@@ -78,9 +78,9 @@ static const struct sq_option options[OPTION_COUNT] = {
      "whether the store recognizes a retried request and applies it only once. With false, a "
      "retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
-     "isolation level. With `snapshot`, the transactions of a batch (see `batch`) all read the "
-     "data as it was before that batch. If two of them write the same key, the later one reads the "
-     "current data instead"},
+     "isolation level. A node applies several transactions at a time. With `snapshot`, they all "
+     "read the same snapshot, taken before any of them. A transaction that writes the same key as "
+     "an earlier one does not use the snapshot, and instead runs after that transaction"},
 };
 
 enum item_kind {

@@ -63,7 +63,8 @@ enum {
         {SQ_NAME_INVARIANT, "raft.append-follows-log",                                             \
          "each entry has the same index on disk as in memory"},                                    \
         {SQ_NAME_INVARIANT, "raft.stays-available",                                                \
-         "libraft becomes unavailable only after a disk error"},                                   \
+         "the Raft library must not shut a node down (state RAFT_UNAVAILABLE) unless a disk "      \
+         "operation has failed"},                                                                  \
         BOLT_NAMES
 
 #define REPLICA_OPTIONS                                                                            \
@@ -77,8 +78,8 @@ enum {
          "number of log entries applied between two snapshots"},                                   \
         {"snapshotTrailing", SQ_OPTION_COUNT, "2048", NULL,                                        \
          "number of entries that remain in the log after a snapshot. With 0, the snapshot "        \
-         "replaces the whole log, so a power loss loses the entries that arrived while the "       \
-         "snapshot was being written"},                                                            \
+         "replaces the whole log, including the entries that arrived while the snapshot was "      \
+         "being written. Those entries then exist only in memory, so a power loss loses them"},    \
         {"preVote", SQ_OPTION_BOOLEAN, "false", NULL,                                              \
          "run a pre-vote round before starting an election"},                                      \
         {"segmentSize", SQ_OPTION_SIZE, "1MiB", NULL,                                              \
@@ -106,8 +107,8 @@ enum {
          "with `logStore: bolt`, the number of nodes that start with an aged log file, counted "   \
          "from the first node. An aged file was once large and now has `agedPages` free pages"},   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
-         "with `logStore: bolt`, the number of free pages in each aged log file (see "             \
-         "`agedNodes`) at the first boot"},                                                        \
+         "initial number of free pages in a BoltDB log file that simulates long use. Such files "  \
+         "need `logStore: bolt`, and `agedNodes` sets how many nodes have one"},                   \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
          "with `logStore: bolt`, CPU time per transaction"},                                       \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
@@ -117,7 +118,8 @@ enum {
          "selects `heartbeatTimeout`, the interval that libraft requests"},                        \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
          "number of nodes that form the initial cluster, counted from the first node. The other "  \
-         "nodes join only after the signal `add`. With 0, all nodes form the initial cluster"},    \
+         "nodes join only when a fault in the scenario sends the command `add` to the leader. "    \
+         "With 0, all nodes form the initial cluster"},                                            \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
          "maximum number of log replication rounds that a node gets to catch up before the "       \
          "leader gives up promoting it to voter"},                                                 \

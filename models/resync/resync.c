@@ -205,7 +205,7 @@ static const struct sq_name names[] = {
     {SQ_NAME_COUNTER, "resync.full", "full resyncs started"},
     {SQ_NAME_COUNTER, "resync.partial", "partial resyncs"},
     {SQ_NAME_COUNTER, "resync.overflow",
-     "replicas disconnected because their output buffer overflowed"},
+     "number of times that a replica was disconnected because its output buffer overflowed"},
     {SQ_NAME_PROBE, "resync.overflow",
      "a replica was disconnected because its output buffer overflowed"},
 };

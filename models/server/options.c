@@ -13,9 +13,9 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "mean by up to this fraction. With `serviceLaw: lognormal`, `serviceSpread` is the "
          "standard deviation of the logarithm of the service time (100% means 1)"},
     [OPTION_SERVERS] = {"servers", SQ_OPTION_COUNT, "1", "1..",
-                        "number of workers. With `uses: processor`, each worker needs a CPU core, "
-                        "and message handling competes with the workers unless the costs in "
-                        "`host.cpu` are 0"},
+                        "number of workers. By default, each busy worker occupies a CPU core. "
+                        "Sending and receiving messages competes for the same cores, unless you "
+                        "set its CPU time to 0 in `host.cpu`"},
     [OPTION_WORKER_SELECTION] = {"workerSelection", SQ_OPTION_CHOICE, "mru", "mru|lru|random",
                                  "which idle worker gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
@@ -34,8 +34,9 @@ const struct sq_option server_options[OPTION_COUNT] = {
                             "in the server when service begins. With 10% and 5 other requests, "
                             "service takes 50% longer"},
     [OPTION_SLOWDOWN] = {"slowdown", SQ_OPTION_COUNT, "1", "1..10000",
-                         "factor by which the service time grows if all other workers are busy "
-                         "when service begins"},
+                         "largest factor by which contention lengthens the service time. A request "
+                         "gets the full factor if all other workers are busy when its service "
+                         "begins, and a smaller factor if only some are"},
     [OPTION_SLOWDOWN_LAW] =
         {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
          "how the service time grows toward the factor `slowdown` as more workers become busy"},
@@ -45,9 +46,9 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_QUEUE_LIMIT] =
         {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
          "maximum number of requests in the server, queued or in service. The value 0 means no "
-         "limit. If the workers keep all cores busy (`uses: processor`) and receiving a message "
-         "costs CPU time (`host.cpu.perMessage`), requests first wait in the host's input queue "
-         "(`host.queue`)"},
+         "limit. The limit does not count requests that still wait in the host's input queue, "
+         "`host.queue`. Requests wait there if receiving them costs CPU time and the workers keep "
+         "all cores busy"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
          "what happens to a request that finds the queue full or that `discipline: codel` drops: "
@@ -85,10 +86,12 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_LIMIT] = {"limit", SQ_OPTION_COUNT, "20", NULL, "initial concurrency limit"},
     [OPTION_LIMIT_MIN] = {"limitMin", SQ_OPTION_COUNT, "0", "..limitMax",
                           "lowest value to which the limiter may reduce the concurrency limit. The "
-                          "value 0 selects 20, or 1 with `limiter: vegas`"},
+                          "value 0 selects the limiter's own minimum, which is 1 for `vegas` and "
+                          "20 for the others"},
     [OPTION_LIMIT_MAX] = {"limitMax", SQ_OPTION_COUNT, "0", NULL,
                           "highest value to which the limiter may raise the concurrency limit. The "
-                          "value 0 selects 200, or 1000 with `limiter: vegas`"},
+                          "value 0 selects the limiter's own maximum, which is 1000 for `vegas` "
+                          "and 200 for the others"},
     [OPTION_RATE] =
         {"rate", SQ_OPTION_RATE, "0/s", NULL,
          "maximum rate of requests that the server accepts, enforced by a token bucket. The value "

@@ -47,7 +47,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The default is the group named in this group's `client.target`"},
+         "group of backend nodes. The calling nodes need the same name in their `client.target` "
+         "setting"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how the load balancer selects a node for a request among those that are "
@@ -350,10 +351,10 @@ const struct sq_model model_balancer = {
     .name = "balancer",
     .version = "1",
     .description =
-        "A load balancer with health checks, outlier ejection and a panic threshold. The balancer "
-        "sends requests only to nodes that are healthy and not ejected, unless too few such nodes "
-        "remain. A health check is an ordinary read that waits in the node's queue, so an "
-        "overloaded node can fail it.",
+        "A load balancer that avoids nodes that fail health checks or return repeated errors. If "
+        "too few nodes remain, the balancer sends requests to all nodes, like Envoy's panic mode. "
+        "A health check is an ordinary read that waits in the node's queue, so an overloaded node "
+        "can fail it.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

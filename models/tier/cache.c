@@ -62,7 +62,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The default is the group named in this group's `client.target`"},
+         "group of backend nodes. The calling nodes need the same name in their `client.target` "
+         "setting"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, above which the least recently used key "
                          "is evicted. With 0, nothing is cached"},
@@ -308,8 +309,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "flush", .description =
-     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` is "
-     "0"},
+     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` "
+     "is 0. For example, a fault with `signal: flush` and `value: 100` evicts the keys 0 to 99"},
 };
 
 static const struct sq_name names[] = {

@@ -120,8 +120,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "flush", .description =
-     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` is "
-     "0"},
+     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` "
+     "is 0. For example, a fault with `signal: flush` and `value: 100` evicts the keys 0 to 99"},
 };
 
 static const struct sq_name names[] = {
@@ -139,9 +139,10 @@ const struct sq_model model_memcache = {
     .name = "memcache",
     .version = "1",
     .description =
-        "An in-memory cache that its clients fill, for use with `look-aside`. The cache keeps a "
-        "value until the value is evicted, expires or is flushed, and never contacts a database. "
-        "The cache gives no consistency guarantee, and a crashed node restarts empty.",
+        "An in-memory cache that its clients fill, like memcached. The model `look-aside` "
+        "simulates such a client. The cache keeps a value until the value is evicted, expires or "
+        "is flushed, and never contacts a database. The cache gives no consistency guarantee, and "
+        "a crashed node restarts empty.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -44,8 +44,9 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group of nodes that the pool connects to, in which each node represents one network "
-         "link. The default is the group named in this group's `client.target`"},
+         "group of nodes that receives the pool's queries. Each of these nodes stands in for one "
+         "network path to the backend, so a busy node simulates a congested link. The calling "
+         "nodes need the same name in their `client.target` setting"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "which idle connection the pool uses next: the least recently used "
                           "(lru), the most recently used (mru), or a random one"},
@@ -321,7 +322,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_name names[] = {
     {SQ_NAME_GAUGE, "pool.connections", "open connections"},
     {SQ_NAME_GAUGE, "pool.busiest-link-share",
-     "fraction of 128 consecutive queries that used the busiest link, in thousandths"},
+     "share of the last 128 queries that went over the busiest network link, where 1000 means all "
+     "of them"},
     {SQ_NAME_PROBE, "pool.exhausted", "a query waited for a connection"},
     {SQ_NAME_PROBE, "pool.closed-after-timeout",
      "a connection was closed because its query timed out"},

@@ -26,8 +26,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group that requests are forwarded to. The default is the group named in "
-                       "this group's `client.target`"},
+                       "group of nodes to which this model forwards requests. The calling nodes "
+                       "need the same name in their `client.target` setting"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
                               "maximum number of requests waiting for the `target` group. Further "
                               "requests get the error `overloaded`"},

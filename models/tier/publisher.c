@@ -38,8 +38,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group that requests are forwarded to. The default is the group named in "
-                       "this group's `client.target`"},
+                       "group of nodes to which this model forwards requests. The calling nodes "
+                       "need the same name in their `client.target` setting"},
     [OPTION_STREAMING] =
         {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
          "whether a write is acknowledged only after it has been published to all subscribers. "
@@ -198,7 +198,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "streaming",
      .description =
-         "turns the option `streaming` on if the signal's `value` is 1, and off if it is 0"},
+         "with `value: 1`, this command makes writes wait until they are published to subscribers. "
+         "With `value: 0`, writes do not wait. The command overrides the option `streaming`"},
 };
 
 static const struct sq_name names[] = {
@@ -214,11 +215,12 @@ const struct sq_model model_publisher = {
     .name = "publisher",
     .version = "1",
     .description =
-        "A service in front of a store that publishes writes to subscribers, one at a time, before "
-        "it acknowledges them. The CPU time of a write is `publishCost`, plus `subscriberCost` per "
-        "subscriber, plus `contentionCost` per queued write. The model reproduces the resulting "
-        "throughput ceiling and the coherence term of the Universal Scalability Law. Only the cost "
-        "is simulated: no message is delivered to subscribers.",
+        "A service that forwards each write to a store, and publishes the write to subscribers "
+        "before acknowledging it. Only one write is published at a time. The CPU time of a write "
+        "is `publishCost`, plus `subscriberCost` per subscriber, plus `contentionCost` per queued "
+        "write. The model reproduces the resulting throughput ceiling and the coherence term of "
+        "the Universal Scalability Law. Only the cost is simulated: no message is delivered to "
+        "subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -43,8 +43,9 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group in which each node holds one data shard. The default is the group "
-                       "named in this group's `client.target`"},
+                       "group of backend nodes that the frontend queries. Each backend node holds "
+                       "one data shard. The calling nodes need the same name in their "
+                       "`client.target` setting"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "which data shards a read queries: all of them (all), or only the shard "
                         "that owns the key (one)"},
@@ -58,7 +59,7 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
          "with `fanOut: all` and no `quorum`, a read waits until every shard has responded or "
          "failed. The read succeeds if at least this fraction of the shards responded. The value "
-         "0% turns partial results off"},
+         "0% is special: it turns partial results off, so all shards must respond"},
 };
 
 enum { FAN_OUT_ALL, FAN_OUT_ONE };
@@ -245,8 +246,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "fan-out",
-     .description = "makes later reads query only one shard if the signal's `value` is 1, and all "
-                    "shards otherwise"},
+     .description = "makes later reads query only one shard if the command's argument `value` is "
+                    "1, and all shards otherwise"},
 };
 
 static const struct sq_name names[] = {

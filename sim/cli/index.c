@@ -135,7 +135,9 @@ static void add_checks(struct index *index)
     add_check(index, "plugin");
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         const char *name = metastability_checks[i];
-        struct index_entry *entry = add(index, INDEX_CHECK, name, metastability_description(name));
+        const char *description =
+            arena_printf(&index->arena, "this check fails if %s", metastability_description(name));
+        struct index_entry *entry = add(index, INDEX_CHECK, name, description);
         entry->detail = "recovery test";
         entry->owner = "'metastability'";
     }

@@ -88,6 +88,21 @@ static bool print_keys(struct err *err)
 
 /* ------------------------------------------------------------------------------- models */
 
+/* A single range that excludes its end, "1ms..<downPeriod", is written in words. */
+static void add_range(struct text *type, const char *range)
+{
+    const char *dots = strstr(range, "..<");
+    if (dots == NULL || strchr(range, '|') != NULL) {
+        text_printf(type, ", in `%s`", range);
+        return;
+    }
+    if (dots > range) {
+        text_printf(type, ", at least `%.*s`", (int)(dots - range), range);
+    }
+    const char *end = dots + strlen("..<");
+    text_printf(type, ", less than %s`%s`", isalpha((unsigned char)*end) ? "the option " : "", end);
+}
+
 static void print_options(const struct sq_model *model)
 {
     struct text type;
@@ -101,7 +116,7 @@ static void print_options(const struct sq_model *model)
         text_clear(&type);
         schema_add_type(&type, &key);
         if (option->choices != NULL && option->type != SQ_OPTION_CHOICE) {
-            text_printf(&type, ", in `%s`", option->choices);
+            add_range(&type, option->choices);
         }
         printf("|");
         reference_code_cell(option->name);
@@ -181,9 +196,10 @@ static bool print_models(struct err *err)
     const struct index_entry *entry = NULL;
     (void)err;
     printf("A model is the code that a node runs. Select it with `system.model` and configure it "
-           "with `system.options`. Faults can select nodes by role and send them signals. "
-           "[checks.md](checks.md) describes the workloads, invariants, probes, gauges and "
-           "counters. `squall explain model.NAME` prints one model.\n");
+           "with `system.options`. Faults can select nodes by role and send them signals. A signal "
+           "is not a Unix signal, but a command that the model defines, with an integer argument "
+           "`value`. [checks.md](checks.md) describes the workloads, invariants, probes, gauges "
+           "and counters. `squall explain model.NAME` prints one model.\n");
     print_table_head("Model | Description");
     index_init(&index);
     for (uint32_t at = 0; (entry = index_next(&index, INDEX_MODEL, &at)) != NULL;) {
@@ -219,13 +235,14 @@ static const struct section {
      "Evidence", "Only with"},
     {INDEX_PROBE, "Coverage probes",
      "`sometimes: {probe: NAME}` requires that the event occurs in at least one run.", NULL,
-     "Models"},
+     "Reported by the models"},
     {INDEX_METRIC, "Threshold metrics",
      "`thresholds` maps a metric to conditions, such as `latency: [\"p(99) < 250ms\"]`.",
      "Aggregations", NULL},
-    {INDEX_GAUGE, "Gauges", "A threshold on `gauge{name:NAME}` limits a gauge.", NULL, "Models"},
+    {INDEX_GAUGE, "Gauges", "A threshold on `gauge{name:NAME}` limits a gauge.", NULL,
+     "Reported by the models"},
     {INDEX_COUNTER, "Counters", "A threshold on `counter{name:NAME}` limits a counter.", NULL,
-     "Models"},
+     "Reported by the models"},
     {INDEX_FAULT, "Faults",
      "These are the values of `action` in `faults`. [scenario.md](scenario.md) describes their "
      "keys, and the keys that choose the time and the nodes.",

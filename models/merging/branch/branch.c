@@ -37,7 +37,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] =
         {"type", SQ_OPTION_TEXT, "register", NULL,
          "data type of the values, which determines how concurrent updates merge. With `tree`, "
-         "each stored value is a tree of 10 keys, and each key has its own type"},
+         "keys are stored in groups of 10, and the first update of a key selects its type. For "
+         "example, an increment makes the key a counter"},
     BRANCH_OPTIONS,
 };
 
@@ -332,7 +333,8 @@ void branch_post(struct branch *branch, int64_t value)
 
 static const struct sq_signal signals[] = {
     {"checkout",
-     "creates a new commit that restores the data as it was `value` commits ago", NULL, NULL},
+     "creates a new commit that restores the data of an earlier commit. The command's argument "
+     "`value` is the number of commits to go back", NULL, NULL},
     BRANCH_SIGNALS,
 };
 

@@ -50,15 +50,16 @@ enum branch_option {
                                "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which commits the `squash` signal may remove from the history. With `known`, a commit "   \
-        "is removed only if all nodes have had it for at least 10 rounds of pulls. With `any`, "   \
-        "the squash also removes commits that an unreachable node needs. That node may then "      \
-        "share no ancestor commit with the others, so merges count increments twice"}
+        "which old commits a node may remove from its git history when a fault sends it the "      \
+        "command `squash`. With `known`, the node removes a commit only if all nodes have had it " \
+        "during the node's last 10 periodic git pulls. With `any`, the node may even remove the "  \
+        "last commit that it shares with a disconnected node. A later merge with that node then "  \
+        "has no common ancestor, and can apply the same counter increment twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
-     "removes the commits that are more than `value` generations behind the newest commit, "       \
-     "leaving a shallow repository",                                                               \
+     "removes old commits from the node's git repository, as in a shallow clone. The command's "   \
+     "argument `value` is the depth of history to keep behind the newest commit",                  \
      NULL, NULL},                                                                                  \
     {                                                                                              \
         "collect",                                                                                 \
@@ -76,7 +77,8 @@ enum branch_option {
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
          "number of merges of two histories. Several nodes may create the same merge"},            \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
-         "merges whose common ancestor may have been removed by the `squash` signal"},             \
+         "number of merges of two git histories that found no common ancestor commit, for "        \
+         "example because old commits had been removed"},                                          \
         {SQ_NAME_COUNTER, "branch.sent-bytes", "bytes sent to other nodes"},                       \
         {SQ_NAME_COUNTER, "branch.collected", "unreachable objects that were removed"},            \
         {SQ_NAME_COUNTER, "branch.replaced-heads",                                                 \
@@ -84,8 +86,8 @@ enum branch_option {
          "incomplete"},                                                                            \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
-            "a merge fell back to an older common ancestor, because the two histories had too "    \
-            "many nested criss-cross merges"},                                                     \
+            "a git merge used an older common ancestor instead of the nearest ones, because the "  \
+            "two branches had merged each other concurrently too many times in a row"},            \
     {                                                                                              \
         SQ_NAME_PROBE, "branch.criss-cross",                                                       \
             "two histories had several merge bases (a criss-cross merge)"                          \

@@ -63,10 +63,11 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
     [CONTENT_POINTER_LIFE] =
         {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
          "how long a node caches the pointer to the newest version of the store. With 0s, every "
-         "read asks the publisher for the newest version"},
+         "read asks the first node, which publishes new versions, for the newest one"},
     [CONTENT_STALE_READS] = {"staleReads", SQ_OPTION_BOOLEAN, "true", NULL,
-                             "serve reads from an old version of the store when the publisher does "
-                             "not respond. With false, such reads fail"},
+                             "serve reads from an old version of the store when the first node, "
+                             "which publishes new versions, does not respond. With false, such "
+                             "reads fail"},
     [CONTENT_WARM] = {"warm", SQ_OPTION_COUNT, "0", "0..100000",
                       "number of keys in the initial version of the store, which every node has "
                       "from the start"},
@@ -524,8 +525,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lie",
-     .description = "if the signal's `value` is 1, the node sends corrupt objects to other nodes "
-                    "until it restarts or gets the signal with `value` 0"},
+     .description = "with `value: 1`, this command makes the node send corrupt objects to other "
+                    "nodes until it restarts or gets the command with `value: 0`"},
 };
 
 static const struct sq_name names[] = {
@@ -535,7 +536,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_COUNTER, "content.lies", "responses that did not match the requested hash"},
     {SQ_NAME_PROBE, "content.lie-found", "a response did not match the requested hash"},
     {SQ_NAME_PROBE, "content.publisher-silent",
-     "the publisher did not respond to a query for the newest version of the store"},
+     "the first node, which handles all updates, did not respond when another node asked for the "
+     "newest version of the data"},
 };
 
 const struct sq_model model_content = {

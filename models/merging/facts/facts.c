@@ -45,16 +45,19 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
                      "nodes' wall clocks so that the last writer wins (clocks)"},
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
-                     "Datalog statements for the signal 'say', such as 'member(bob, staff) from "
-                     "10s for ann. not member(bob, staff) from 24s until 2h.' The keyword 'for' "
-                     "restricts who may read a fact, and times count from the start of the run"},
+                     "Datalog statements that a node stores when a fault sends it the command "
+                     "'say'. Each statement ends with a period. For example, 'member(bob, staff) "
+                     "from 10s until 2h for ann.' says that bob belongs to staff during that time, "
+                     "and that only the user ann may read this fact. A leading 'not' retracts a "
+                     "fact. Times count from the start of the run"},
     [FACTS_QUESTIONS] =
         {"questions", SQ_OPTION_TEXT, "", NULL,
-         "Datalog queries for the signal 'ask', with the rules that they need, such as "
-         "'member(Who, staff) at 30s known 30s as ann?'. The keyword 'at' gives the time at which "
-         "a fact must be valid, and 'known' gives the time by which the node must have learned the "
-         "fact (default: now). The keyword 'as' names the user who asks. Datalog variables begin "
-         "with a capital letter, and rules cannot use 'not'"},
+         "Datalog queries that a node evaluates when a fault sends it the command 'ask', and any "
+         "rules that they use. For example, 'member(Who, staff) at 30s known 40s as ann?' asks who "
+         "belonged to staff at 30s. The clause 'known 40s' uses only the facts that the node had "
+         "learned by 40s. Both times default to the current time. The clause 'as ann' includes the "
+         "facts that only the user ann may read. Datalog variables begin with a capital letter, "
+         "and rules cannot use 'not'"},
     [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
                      "maximum number of fact comparisons per query. A query that reaches this "
                      "limit ends with partial results"},
@@ -557,12 +560,12 @@ static void ask(struct branch *branch, int64_t number)
 
 static const struct sq_signal signals[] = {
     {"say",
-     "the node stores one Datalog statement from the option 'facts'. The signal's `value` is the "
-     "position of that statement, starting at 1",
+     "the node stores one Datalog statement from the option 'facts'. The command's argument "
+     "`value` is the position of that statement, starting at 1",
      NULL, NULL},
     {"ask",
-     "the node evaluates one Datalog query from the option 'questions'. The signal's `value` is "
-     "the position of that query, starting at 1",
+     "the node evaluates one Datalog query from the option 'questions'. The command's argument "
+     "`value` is the position of that query, starting at 1",
      NULL, NULL},
     BRANCH_SIGNALS,
 };
@@ -617,10 +620,11 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "number of lost updates (see `facts.lost`) that were hidden by an outdated value. A value is "
-     "outdated if another update has already replaced it"},
+     "number of lost updates (see `facts.lost`) where reads return an outdated value instead of "
+     "the update. A value is outdated if another update has already replaced it"},
     {SQ_NAME_COUNTER, "facts.beside",
-     "number of updates that were kept alongside a concurrent update to the same key"},
+     "number of updates that conflicted with a concurrent update to the same key, where the store "
+     "kept both versions"},
     {SQ_NAME_INVARIANT, "facts.understood",
      "the Datalog text in the options 'facts' and 'questions' is valid"},
     {SQ_NAME_COUNTER, "facts.given-up", "queries that exceeded 'stepsMax'"},

@@ -46,9 +46,9 @@ enum {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] = {"type", SQ_OPTION_CHOICE, "register", "register|counter|set|log|queue",
-                     "how the continuous query combines the changes to a key. The type `register` "
-                     "keeps the latest value, `counter` keeps the sum, and the other types keep "
-                     "the elements that were added and not removed"},
+                     "how a node computes a key's value from the logged changes to that key. The "
+                     "type `register` keeps the latest value, `counter` keeps the sum, and the "
+                     "other types keep the elements that were added and not removed"},
     [OPTION_TOPOLOGY] = {"topology", SQ_OPTION_CHOICE, "all", GOSSIP_TOPOLOGIES,
                          "which nodes subscribe to each other: every pair (all), or only "
                          "neighbours, which forward the changes that they receive"},
@@ -56,8 +56,9 @@ static const struct sq_option options[OPTION_COUNT] = {
                          "how often a node announces its log position, so that its peers can "
                          "request the changes that they missed"},
     [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "time without a message from a peer after which a node's responses "
-                            "report that peer's data as missing"},
+                            "how long another node may be silent before its data counts as "
+                            "missing. Each response to a client reports the fraction of the nodes "
+                            "whose data it includes"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
                             "minimum fraction of the nodes whose data a response must include. A "
                             "node rejects reads if the data of too many peers is missing (see "
@@ -67,18 +68,21 @@ static const struct sq_option options[OPTION_COUNT] = {
                         "in the page cache (written), which a power loss discards"},
     [OPTION_CONSUMER] =
         {"consumer", SQ_OPTION_GROUP, "", NULL,
-         "group that receives the query results. Each node publishes to the node with the same "
-         "index in that group. If no group is given, results are not published"},
+         "group that receives the query results. The first node of this model sends its results to "
+         "the first node of that group, the second to the second, and so on. If no group is given, "
+         "results are not published"},
     [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
                          "number of consecutive keys whose values are summed into one result. With "
                          "10, keys 0 to 9 form result 0, and keys 10 to 19 form result 1"},
     [OPTION_RESULT_RATE] =
         {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
-         "maximum rate at which a consumer gets results. All changes since the previous result are "
-         "combined into one result. The value 0/s means no limit"},
+         "maximum rate at which a node sends query results to its subscriber. If the data changes "
+         "faster, the subscriber skips the intermediate versions of a result. The value 0/s means "
+         "no limit"},
     [OPTION_REMIND_AFTER] =
         {"remindAfter", SQ_OPTION_DURATION, "1s", "1ms..1d",
-         "delay before the current result is resent after a consumer rejected it or timed out"},
+         "how long a node waits to resend a query result that its subscriber rejected or did not "
+         "acknowledge in time. The node resends the latest version"},
 };
 
 enum { TIMER_HEARTBEAT, TIMER_REMINDER }; /* from TIMER_REMINDER on: a result */
@@ -482,8 +486,9 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"ignore",
-     "if the signal's `value` is 1, the node's consumer stops accepting results. If the value is "
-     "0, the consumer resumes with the latest version of each missed result",
+     "with `value: 1`, this command makes the subscriber to the node's continuous queries stop "
+     "accepting query results. With `value: 0`, the subscriber resumes and gets the latest result "
+     "of each query that changed",
      NULL, NULL},
 };
 

@@ -50,25 +50,29 @@ void results_tick(struct results *results);
 
 /* For sq_model.names. */
 #define RESULTS_NAMES                                                                              \
-    {SQ_NAME_COUNTER, "living.results", "results accepted by a consumer"},                         \
+    {SQ_NAME_COUNTER, "living.results", "number of query results that a subscriber accepted"},     \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "number of changes that got no result of their own, because they were combined with a "   \
-         "later change"},                                                                          \
+         "number of intermediate versions of a query result that a subscriber skipped, because "   \
+         "it received a later version instead"},                                                   \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
-         "results that a consumer rejected or did not acknowledge in time"},                       \
-        {SQ_NAME_COUNTER, "living.reminders", "results resent to a consumer"},                     \
+         "number of query results that a subscriber rejected or did not acknowledge in time"},     \
+        {SQ_NAME_COUNTER, "living.reminders", "number of query results resent to a subscriber"},   \
         {SQ_NAME_GAUGE, "living.result-age-us",                                                    \
-         "age of the oldest change in a query result when a consumer receives that result, in "    \
-         "microseconds"},                                                                          \
+         "time from an update until a subscriber receives a query result that includes it, in "    \
+         "microseconds. If the result includes several new updates, the oldest counts"},           \
         {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
-         "number of query results whose latest version a consumer has not received"},              \
+         "number of continuous queries whose latest result the node's subscriber has not yet "     \
+         "received"},                                                                              \
         {SQ_NAME_INVARIANT, "living.result-is-sum",                                                \
-         "each published query result is the sum of the values of the keys that it covers"},       \
+         "each sum that a node sends to a subscriber equals the total of the values in the "       \
+         "summed range of keys"},                                                                  \
         {SQ_NAME_INVARIANT, "living.published-once",                                               \
-         "a consumer never accepts the same change of a view twice"},                              \
+         "a subscriber to a continuous query never accepts the same version of the query's "       \
+         "result twice"},                                                                          \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.failure-reminded",                                              \
-            "every result that a consumer did not accept is resent"                                \
+            "if a subscriber rejects a query result or does not acknowledge it in time, the node " \
+            "resends that result"                                                                  \
     }
 
 #endif

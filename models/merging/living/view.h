@@ -74,7 +74,8 @@ void views_log(struct views *views, const struct views_request *request, struct 
 #define VIEWS_NAMES                                                                                \
     {SQ_NAME_COUNTER, "living.conflicts", "concurrent writes merged into a register"},             \
         {SQ_NAME_COUNTER, "living.late-changes",                                                   \
-         "changes that arrived out of order and caused a view to be recomputed"},                  \
+         "number of updates that arrived out of order, so that a node recomputed the key's value " \
+         "from its log"},                                                                          \
     {                                                                                              \
         SQ_NAME_INVARIANT, "living.view-is-fold",                                                  \
             "replaying a key's changes from the node's log gives the same value as that key's "    \

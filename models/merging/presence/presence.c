@@ -518,8 +518,8 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"stop",
-     "the node notifies its peers and exits, and restarts when the fault ends. The signal's "
-     "`value` is ignored",
+     "the node notifies its peers and exits. It restarts at the end of the fault that sent this "
+     "command. The command takes no argument",
      NULL, NULL},
 };
 

@@ -35,11 +35,14 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
          "committed since it began. With `merge`, the changes are combined, but the transaction "
          "aborts with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
-                   "data type of the values, as in the model `branch`. With `tree`, each value "
-                   "gets the type that the first operation on it needs"},
+                   "data type of the values, such as `register` or `counter`, which determines how "
+                   "concurrent updates merge. With `type: tree`, the first update of a key selects "
+                   "its type. For example, an increment makes the key a counter"},
     [TREE_MERGE_VALUES] = {"mergeValues", SQ_OPTION_BOOLEAN, "false", NULL,
-                           "with `strategy: merge`, merge compatible changes to the same value "
-                           "according to its data type instead of aborting"},
+                           "whether concurrent transactions that change the same value can both "
+                           "commit if their changes are compatible, such as two increments of a "
+                           "counter. With false, the later transaction aborts. This option needs "
+                           "`strategy: merge`"},
     [TREE_STEP_TIME] = {"stepTime", SQ_OPTION_DURATION, "1ms", NULL,
                         "time that a client waits between two operations of an open transaction"},
     [TREE_OPEN_MAX] =
@@ -49,8 +52,9 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                     "sync all data before responding. With false, data survives a process crash "
                     "but not a power loss, as on a tmpfs"},
     [TREE_KEEP_WATCHES] = {"keepWatches", SQ_OPTION_BOOLEAN, "true", NULL,
-                           "store watches and their last delivered revision on disk. With false, a "
-                           "restart loses all watches"},
+                           "whether subscriptions to changes (watches) are saved on disk, each "
+                           "with the last change that was delivered to it. With false, a restart "
+                           "loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
                        "how often the store resends unacknowledged watch events and records which "
                        "events it has delivered. Watchers poll for missed events at the same "
@@ -219,7 +223,8 @@ static const struct sq_name names[] = {
      "newest revision of the store or, on a watching node, the last revision that the node was "
      "notified of"},
     {SQ_NAME_GAUGE, "tree.lost",
-     "number of committed transactions that another transaction overwrote under `strategy: set`"},
+     "number of committed transactions whose changes a concurrent transaction overwrote. Such "
+     "losses occur with the option `strategy: set`, which commits without checking for conflicts"},
     {SQ_NAME_COUNTER, "tree.committed", "committed transactions that changed data"},
     {SQ_NAME_COUNTER, "tree.aborted", "transactions aborted because of a concurrent commit"},
     {SQ_NAME_COUNTER, "tree.merged", "transactions merged with concurrent ones"},
@@ -236,12 +241,13 @@ const struct sq_model model_tree = {
     .name = "tree",
     .version = "1",
     .description =
-        "A configuration tree with transactions and change notifications, like XenStore on Irmin. "
-        "The first node is the store, and each other node watches its own subtree. Acknowledged "
-        "transactions are durable, `strategy: merge` gives snapshot isolation, `strategy: "
-        "test-and-set` gives serializability, and watched changes are delivered at least once. "
-        "Retried transactions are not deduplicated, and a watcher may see only the newest of "
-        "several changes.",
+        "A hierarchical key-value store for configuration data, with transactions and change "
+        "notifications. It imitates Xen's configuration store XenStore, backed by the git-like "
+        "database Irmin. The first node is the store, and each other node watches its own subtree. "
+        "Acknowledged transactions are durable, `strategy: merge` gives snapshot isolation, "
+        "`strategy: test-and-set` gives serializability, and watched changes are delivered at "
+        "least once. Retried transactions are not deduplicated, and a watcher may see only the "
+        "newest of several changes.",
     .options = options,
     .option_count = TREE_OPTION_COUNT,
     .boot = boot,
