@@ -142,8 +142,9 @@ static void print_check(const struct page *page, const struct outcome_check *che
         return;
     }
     fprintf(page->out, "    %s ", mark(page, is_bad ? MARK_BAD : is_open ? MARK_OPEN : MARK_GOOD));
-    /* The checks of recovery are named after the result that must not occur. */
+    /* Crashes and the checks of recovery are named after the result that must not occur. */
     const bool is_never =
+        strncmp(check->name, "crash:", strlen("crash:")) == 0 ||
         strcmp(check->name, EPISODE_CHECK) == 0 ||
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);

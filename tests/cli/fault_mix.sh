@@ -49,6 +49,8 @@ for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'
     esac
     expect 0 'kill +.random mix. |partition +.random mix. |pause +.random mix. ' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
 done
+squall gate out-raft | grep -o '[^ ]* *(random mix)' | sort | uniq -c >rows
+holds 'the faults of the mix share one row per action' awk '$1 > 1 { exit 1 } END { exit NR == 0 }' rows
 
 mixed quorum.yaml '{model: quorum, nodes: 3}'
 drawn quorum.yaml >all

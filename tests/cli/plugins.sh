@@ -38,7 +38,7 @@ for how in loop block; do
 done
 expect 0 'n1 +cpu' 'stopped' -- sh -c "$before"
 # What a checker saw before is not lost with the process, nor with arms that hang after the run.
-expect 1 'broken.never: the key came$' '✗ always +broken.never \.+ failed in 1' '✗ always +crash:SIGSEGV \.+ failed in 1' -- \
+expect 1 'broken.never: the key came$' '✗ always +broken.never \.+ failed in 1' '✗ never +crash:SIGSEGV \.+ failed in 1' -- \
     squall run broken.yaml --set system.options.says=true --out s-segfault
 expect 1 '9 of 9' '^ *hang, after broken.never: the key came$' '✗ always +broken.never \.+ failed in 1' -- \
     squall run broken.yaml --set system.options.how=loop --set system.options.says=true --out s-loop
