@@ -43,8 +43,9 @@ const char *metastability_description(const char *name)
         "the system cannot serve the load even when no temporary fault or load spike is injected",
         "the system does not recover, and squall could not determine whether a mitigation would "
         "end the overload",
-        "the outcome of a temporary overload, such as 'stable' or 'metastable', differs from the "
-        "outcome that the scenario lists in 'expect.verdicts'",
+        "the system gets a different verdict than the scenario lists in 'expect.verdicts'. A "
+        "verdict, such as 'stable' or 'metastable', says whether the system recovers from a "
+        "temporary overload",
     };
     for (uint32_t i = 0; metastability_checks[i] != NULL; i++) {
         if (strcmp(metastability_checks[i], name) == 0) {

@@ -41,7 +41,8 @@ const struct sq_name checks_shown[] = {
      "time from the loss of a leader to the election of the next, in microseconds"},
     {SQ_NAME_COUNTER, ELECTIONS_SPLIT, "number of Raft terms in which no leader was elected"},
     {SQ_NAME_GAUGE, AGREEMENT_TIME,
-     "time for all nodes to converge after they diverged or the last fault ended, in microseconds"},
+     "time until all nodes have the same state again, in microseconds. It is measured from when "
+     "their states diverged or from the end of the last fault, whichever is later"},
     {SQ_NAME_GAUGE, PRESENCE_GHOSTS,
      "number of users that a node shows as online although they have left"},
     {SQ_NAME_GAUGE, PRESENCE_MISSING, "number of online users that a node does not show"},

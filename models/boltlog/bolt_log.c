@@ -343,8 +343,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
-     .description = "with `value: 0`, this command suspends log truncation, which simulates a "
-                    "blocked snapshot. With `value: 1`, it resumes truncation"},
+     .description = "suspends or resumes log truncation. The argument `value: 0` suspends it, "
+                    "which simulates a blocked snapshot. The argument `value: 1` resumes it"},
     {.name = "compact",
      .description =
          "compacts the Raft log by copying it into a new file. The command takes no argument"},

@@ -50,8 +50,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
-                       "group of nodes that grants the leases. The calling nodes need the same "
-                       "name in their `client.target` setting"},
+                       "group of nodes that grants the leases. The nodes that run this model must "
+                       "also have their `client.target` setting set to this group's name"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
                            "duration of a lease. With 0, a lease lasts until the node that holds "
                            "it restarts"},
@@ -61,12 +61,14 @@ static const struct sq_option options[OPTION_COUNT] = {
                             "how long a lease holder waits to request a lease again after a "
                             "request and all its retries have failed"},
     [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-                          "how long the simulated servers take to join after the first boot. Their "
-                          "first lease requests are spread evenly over this time"},
+                          "time over which the initial lease requests are spread evenly when a "
+                          "node first boots. Each node simulates many servers, and each server "
+                          "needs a lease from the lease manager before it may serve requests"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "how long the simulated servers take to rejoin after their node restarts and loses their "
-         "leases. Their new lease requests are spread evenly over this time"},
+         "time over which the requests for new leases are spread evenly after a node restarts. "
+         "Each node simulates many servers, each of which needs a lease from the lease manager. A "
+         "restart discards all of these leases"},
 };
 
 #define MILLION INT64_C(1000000)

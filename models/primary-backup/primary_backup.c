@@ -101,7 +101,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
     [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-        "extra delay before a backup takes over, added once for each node with a lower number"},
+        "extra wait before takeover: the 2nd node waits this long, the 3rd twice as long, etc."},
     [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
                               "with `acks: async`, how long the primary batches writes"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
@@ -1004,7 +1004,7 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "primary-backup.first-primary", "a node that had no data yet became primary"},
-    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node with data took over as primary"},
+    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node holding earlier writes became primary"},
     {SQ_NAME_PROBE, "primary-backup.fenced", "an isolated primary rejected a request"},
     {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup loaded a full copy of the database"},
     {SQ_NAME_PROBE, "primary-backup.transaction-failed", "an SQLite transaction failed"},

@@ -41,15 +41,16 @@
          NULL},                                                                                    \
     {                                                                                              \
         "stop",                                                                                    \
-            "the process shuts down cleanly (raft_close) and restarts at the end of the "          \
-            "fault that sent this command",                                                        \
+            "the process shuts down cleanly (raft_close). It restarts after the `duration` that "  \
+            "the scenario gives for this signal",                                                  \
             NULL, NULL                                                                             \
     }
 
 /* The probes that these actions report. */
 #define OPERATOR_NAMES                                                                             \
     {SQ_NAME_PROBE, "raft.membership-changed",                                                     \
-     "a membership change requested by a signal was committed"},                                   \
+     "the cluster committed a membership change that the scenario had requested, such as adding "  \
+     "a node"},                                                                                    \
     {                                                                                              \
         SQ_NAME_PROBE, "raft.transferred",                                                         \
             "a leadership transfer succeeded: the old leader saw its chosen successor become "     \

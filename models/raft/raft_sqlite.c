@@ -78,9 +78,10 @@ static const struct sq_option options[OPTION_COUNT] = {
      "whether the store recognizes a retried request and applies it only once. With false, a "
      "retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
-     "isolation level. A node applies several transactions at a time. With `snapshot`, they all "
-     "read the same snapshot, taken before any of them. A transaction that writes the same key as "
-     "an earlier one does not use the snapshot, and instead runs after that transaction"},
+     "isolation level. A node executes the transactions from the Raft log in batches. With "
+     "`snapshot`, the transactions of a batch all read the database as it was before the batch. If "
+     "two transactions of a batch write the same key, the later one instead reads the database as "
+     "the preceding transactions left it"},
 };
 
 enum item_kind {

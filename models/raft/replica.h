@@ -77,9 +77,10 @@ enum {
         {"snapshotThreshold", SQ_OPTION_COUNT, "1024", "1..",                                      \
          "number of log entries applied between two snapshots"},                                   \
         {"snapshotTrailing", SQ_OPTION_COUNT, "2048", NULL,                                        \
-         "number of entries that remain in the log after a snapshot. With 0, the snapshot "        \
-         "replaces the whole log, including the entries that arrived while the snapshot was "      \
-         "being written. Those entries then exist only in memory, so a power loss loses them"},    \
+         "number of entries that remain in the log after a snapshot. With 0, saving a snapshot "   \
+         "deletes the whole log on disk. Entries that arrived while the snapshot was being "       \
+         "written are then in neither the snapshot nor the log on disk, so a power loss loses "    \
+         "them"},                                                                                  \
         {"preVote", SQ_OPTION_BOOLEAN, "false", NULL,                                              \
          "run a pre-vote round before starting an election"},                                      \
         {"segmentSize", SQ_OPTION_SIZE, "1MiB", NULL,                                              \
@@ -107,8 +108,9 @@ enum {
          "with `logStore: bolt`, the number of nodes that start with an aged log file, counted "   \
          "from the first node. An aged file was once large and now has `agedPages` free pages"},   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
-         "initial number of free pages in a BoltDB log file that simulates long use. Such files "  \
-         "need `logStore: bolt`, and `agedNodes` sets how many nodes have one"},                   \
+         "number of free pages that an aged BoltDB log file starts with. An aged file imitates a " \
+         "log that once grew large and was then truncated, which left many pages free. With "      \
+         "`logStore: bolt`, the option `agedNodes` sets how many nodes start with an aged file"},  \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
          "with `logStore: bolt`, CPU time per transaction"},                                       \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \

@@ -15,7 +15,7 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_SERVERS] = {"servers", SQ_OPTION_COUNT, "1", "1..",
                         "number of workers. By default, each busy worker occupies a CPU core. "
                         "Sending and receiving messages competes for the same cores, unless you "
-                        "set its CPU time to 0 in `host.cpu`"},
+                        "set the CPU cost of messages to 0 in `host.cpu`"},
     [OPTION_WORKER_SELECTION] = {"workerSelection", SQ_OPTION_CHOICE, "mru", "mru|lru|random",
                                  "which idle worker gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
@@ -39,7 +39,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
                          "begins, and a smaller factor if only some are"},
     [OPTION_SLOWDOWN_LAW] =
         {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
-         "how the service time grows toward the factor `slowdown` as more workers become busy"},
+         "shape of the curve along which the service time grows as more workers become busy. When "
+         "all workers are busy, the service time is `slowdown` times its normal value"},
     [OPTION_ERRORS] =
         {"errors", SQ_OPTION_PERCENT, "0%", NULL,
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
@@ -47,13 +48,14 @@ const struct sq_option server_options[OPTION_COUNT] = {
         {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
          "maximum number of requests in the server, queued or in service. The value 0 means no "
          "limit. The limit does not count requests that still wait in the host's input queue, "
-         "`host.queue`. Requests wait there if receiving them costs CPU time and the workers keep "
-         "all cores busy"},
+         "`host.queue`. If receiving a request costs CPU time, the request waits in that input "
+         "queue until a core is free to receive it"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
-         "what happens to a request that finds the queue full or that `discipline: codel` drops: "
-         "the server discards it silently (`drop`) or responds with the error `overloaded` "
-         "(`reject`). A full LIFO queue drops its oldest request instead of the new one"},
+         "what happens to a request when the queue is full. With `drop`, the server discards the "
+         "request silently. With `reject`, it responds with the error `overloaded`. The same "
+         "choice applies to requests that `discipline: codel` removes from the queue. A full LIFO "
+         "queue drops its oldest request instead of the new one"},
     [OPTION_DISCIPLINE] =
         {"discipline", SQ_OPTION_CHOICE, "fifo", "fifo|lifo|codel|deadline",
          "order in which queued requests are served. `codel` is FIFO but drops requests to limit "

@@ -89,8 +89,9 @@ static const struct sq_option options[OPTION_COUNT] = {
                                     "mean time that each checkpointing connection (see "
                                     "`checkpointers`) waits between two checkpoints"},
     [OPTION_BACKUP_INTERVAL] = {"backupInterval", SQ_OPTION_DURATION, "0s", "0s..1h",
-                                "mean time between backups, which an additional connection creates "
-                                "and verifies. The value 0s turns backups off"},
+                                "mean time between backups. A background task with its own SQLite "
+                                "connection copies the database and checks the copy's integrity. "
+                                "The value 0s turns backups off"},
 };
 
 struct waiting {

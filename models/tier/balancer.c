@@ -47,8 +47,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The calling nodes need the same name in their `client.target` "
-         "setting"},
+         "group of backend nodes. The nodes that run this model must also have their "
+         "`client.target` setting set to this group's name"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how the load balancer selects a node for a request among those that are "

@@ -62,8 +62,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The calling nodes need the same name in their `client.target` "
-         "setting"},
+         "group of backend nodes. The nodes that run this model must also have their "
+         "`client.target` setting set to this group's name"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, above which the least recently used key "
                          "is evicted. With 0, nothing is cached"},
@@ -71,8 +71,9 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"lease", SQ_OPTION_BOOLEAN, "true", NULL,
          "do not cache the result of a read if its key was updated while the read was in flight"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "maximum number of requests waiting for the `target` group. Further "
-                              "requests get the error `overloaded`"},
+                              "maximum number of requests that await a response from the backend "
+                              "nodes named in the option `target`. Further requests get the error "
+                              "`overloaded`"},
     [OPTION_SINGLE_FLIGHT] =
         {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
          "coalesce concurrent misses on the same key into one request to the target"},

@@ -48,13 +48,13 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes. The group that runs this model must also name it "
-                      "as a `target` in its `clients` setting, which holds the timeouts and "
-                      "retries of outgoing calls"},
+                      "group of `memcache` nodes. The nodes that run this model also need an entry "
+                      "in their `clients` setting with this name as its `target`. That entry sets "
+                      "the timeouts and retries of the calls"},
     [OPTION_DATABASE] = {"database", SQ_OPTION_GROUP, "store", NULL,
-                         "group that is queried on a cache miss. The group that runs this model "
-                         "must also name it as a `target` in its `clients` setting, which holds "
-                         "the timeouts and retries of outgoing calls"},
+                         "group that is queried on a cache miss. The nodes that run this model "
+                         "also need an entry in their `clients` setting with this name as its "
+                         "`target`. That entry sets the timeouts and retries of the calls"},
     [OPTION_QUERIES_PER_MISS] =
         {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
          "number of database queries that each cache miss makes, one after another (at least 1)"},

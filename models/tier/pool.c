@@ -44,9 +44,10 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group of nodes that receives the pool's queries. Each of these nodes stands in for one "
-         "network path to the backend, so a busy node simulates a congested link. The calling "
-         "nodes need the same name in their `client.target` setting"},
+         "group of nodes to which the application's connection pool sends queries. The model "
+         "treats each of these nodes as one network link to a database. Queries that queue at a "
+         "node thus represent congestion on that link. The nodes that run this model must also "
+         "have their `client.target` setting set to this group's name"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "which idle connection the pool uses next: the least recently used "
                           "(lru), the most recently used (mru), or a random one"},

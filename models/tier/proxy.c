@@ -26,11 +26,13 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. The calling nodes "
-                       "need the same name in their `client.target` setting"},
+                       "group of nodes to which this model forwards requests. The nodes that run "
+                       "this model must also have their `client.target` setting set to this "
+                       "group's name"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "maximum number of requests waiting for the `target` group. Further "
-                              "requests get the error `overloaded`"},
+                              "maximum number of requests that await a response from the backend "
+                              "nodes named in the option `target`. Further requests get the error "
+                              "`overloaded`"},
 };
 
 struct proxy {

@@ -38,8 +38,9 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. The calling nodes "
-                       "need the same name in their `client.target` setting"},
+                       "group of nodes to which this model forwards requests. The nodes that run "
+                       "this model must also have their `client.target` setting set to this "
+                       "group's name"},
     [OPTION_STREAMING] =
         {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
          "whether a write is acknowledged only after it has been published to all subscribers. "
@@ -198,8 +199,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "streaming",
      .description =
-         "with `value: 1`, this command makes writes wait until they are published to subscribers. "
-         "With `value: 0`, writes do not wait. The command overrides the option `streaming`"},
+         "changes the option `streaming` during a run. With the argument `value: 1`, writes wait "
+         "until they are published to subscribers. With `value: 0`, writes do not wait"},
 };
 
 static const struct sq_name names[] = {

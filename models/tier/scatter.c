@@ -44,8 +44,8 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
                        "group of backend nodes that the frontend queries. Each backend node holds "
-                       "one data shard. The calling nodes need the same name in their "
-                       "`client.target` setting"},
+                       "one data shard. The nodes that run this model must also have their "
+                       "`client.target` setting set to this group's name"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "which data shards a read queries: all of them (all), or only the shard "
                         "that owns the key (one)"},

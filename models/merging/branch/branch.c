@@ -37,8 +37,9 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TYPE] =
         {"type", SQ_OPTION_TEXT, "register", NULL,
          "data type of the values, which determines how concurrent updates merge. With `tree`, "
-         "keys are stored in groups of 10, and the first update of a key selects its type. For "
-         "example, an increment makes the key a counter"},
+         "each key gets its own data type from its first update. For example, an increment makes "
+         "the key a counter. The setting `tree` also stores every 10 keys together as one nested "
+         "value"},
     BRANCH_OPTIONS,
 };
 

@@ -50,11 +50,13 @@ enum branch_option {
                                "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which old commits a node may remove from its git history when a fault sends it the "      \
-        "command `squash`. With `known`, the node removes a commit only if all nodes have had it " \
-        "during the node's last 10 periodic git pulls. With `any`, the node may even remove the "  \
-        "last commit that it shares with a disconnected node. A later merge with that node then "  \
-        "has no common ancestor, and can apply the same counter increment twice"}
+        "which old commits the command `squash` may remove. Each node keeps its data in a git "    \
+        "repository and periodically pulls from the other nodes. With `known`, a node removes a "  \
+        "commit only if it already knew 10 pulls ago that all nodes had that commit. With `any`, " \
+        "a node may even remove commits that it needs to merge with a disconnected peer. When "    \
+        "the peer returns, their merge finds no common ancestor and treats all data on both "      \
+        "sides as new. An increment that both sides had already applied to a counter then counts " \
+        "twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
@@ -72,10 +74,11 @@ enum branch_option {
     {SQ_NAME_GAUGE, "branch.generation",                                                           \
      "length of the longest path from the first commit to the newest commit"},                     \
         {SQ_NAME_GAUGE, "branch.kept-bytes",                                                       \
-         "bytes of objects left after a squash or garbage collection"},                            \
+         "size of a node's git repository after the node removes old commits or unreachable "      \
+         "objects, in bytes"},                                                                     \
         {SQ_NAME_COUNTER, "branch.commits", "commits created for requests"},                       \
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
-         "number of merges of two histories. Several nodes may create the same merge"},            \
+         "number of merges of two git branches. Several nodes may create the same merge"},         \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
          "number of merges of two git histories that found no common ancestor commit, for "        \
          "example because old commits had been removed"},                                          \
@@ -86,11 +89,12 @@ enum branch_option {
          "incomplete"},                                                                            \
         HISTORY_FLAW_MAP(BRANCH_FLAW){                                                             \
             SQ_NAME_PROBE, "branch.approximated",                                                  \
-            "a git merge used an older common ancestor instead of the nearest ones, because the "  \
-            "two branches had merged each other concurrently too many times in a row"},            \
+            "a git merge used an older common ancestor as its base, because finding the exact "    \
+            "base exceeded a recursion limit. This happens after a long series of criss-cross "    \
+            "merges, in which two nodes merge each other's commits at the same time"},             \
     {                                                                                              \
         SQ_NAME_PROBE, "branch.criss-cross",                                                       \
-            "two histories had several merge bases (a criss-cross merge)"                          \
+            "two git branches had several merge bases (a criss-cross merge)"                       \
     }
 
 enum branch_topology { TOPOLOGY_ALL, TOPOLOGY_HUB };

@@ -525,8 +525,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lie",
-     .description = "with `value: 1`, this command makes the node send corrupt objects to other "
-                    "nodes until it restarts or gets the command with `value: 0`"},
+     .description = "makes the node send corrupt objects to other nodes. The argument `value: 1` "
+                    "turns this on, and `value: 0` or a restart turns it off"},
 };
 
 static const struct sq_name names[] = {

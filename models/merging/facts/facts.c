@@ -45,19 +45,20 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
                      "nodes' wall clocks so that the last writer wins (clocks)"},
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
-                     "Datalog statements that a node stores when a fault sends it the command "
-                     "'say'. Each statement ends with a period. For example, 'member(bob, staff) "
-                     "from 10s until 2h for ann.' says that bob belongs to staff during that time, "
-                     "and that only the user ann may read this fact. A leading 'not' retracts a "
-                     "fact. Times count from the start of the run"},
+                     "Datalog statements for the nodes to store. The scenario makes a node store "
+                     "one by scheduling the command 'say' under 'faults'. Each statement ends with "
+                     "a period. For example, 'member(bob, staff) from 10s until 2h for ann.' says "
+                     "that bob belongs to staff during that time, and that only the user ann may "
+                     "read this fact. A leading 'not' retracts a fact. Times count from the start "
+                     "of the run"},
     [FACTS_QUESTIONS] =
         {"questions", SQ_OPTION_TEXT, "", NULL,
-         "Datalog queries that a node evaluates when a fault sends it the command 'ask', and any "
-         "rules that they use. For example, 'member(Who, staff) at 30s known 40s as ann?' asks who "
-         "belonged to staff at 30s. The clause 'known 40s' uses only the facts that the node had "
-         "learned by 40s. Both times default to the current time. The clause 'as ann' includes the "
-         "facts that only the user ann may read. Datalog variables begin with a capital letter, "
-         "and rules cannot use 'not'"},
+         "Datalog queries and the rules that they use. The scenario makes a node evaluate a query "
+         "by scheduling the command 'ask' under 'faults'. For example, 'member(Who, staff) at 30s "
+         "known 40s as ann?' asks who belonged to staff at 30s. The clause 'known 40s' uses only "
+         "the facts that the node had learned by 40s. Both times default to the current time. The "
+         "clause 'as ann' includes the facts that only the user ann may read. Datalog variables "
+         "begin with a capital letter, and rules cannot use 'not'"},
     [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
                      "maximum number of fact comparisons per query. A query that reaches this "
                      "limit ends with partial results"},
@@ -620,8 +621,8 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "number of lost updates (see `facts.lost`) where reads return an outdated value instead of "
-     "the update. A value is outdated if another update has already replaced it"},
+     "number of updates that readers cannot see because the store returns an already overwritten "
+     "value of the same key. The counter `facts.lost` includes these updates"},
     {SQ_NAME_COUNTER, "facts.beside",
      "number of updates that conflicted with a concurrent update to the same key, where the store "
      "kept both versions"},

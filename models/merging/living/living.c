@@ -56,9 +56,10 @@ static const struct sq_option options[OPTION_COUNT] = {
                          "how often a node announces its log position, so that its peers can "
                          "request the changes that they missed"},
     [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "how long another node may be silent before its data counts as "
-                            "missing. Each response to a client reports the fraction of the nodes "
-                            "whose data it includes"},
+                            "how long a peer may be silent before its updates count as missing. "
+                            "Every node accepts updates, and answers reads from its own copy of "
+                            "all nodes' updates. Each response reports how complete that copy is, "
+                            "as the fraction of nodes whose updates are not missing"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
                             "minimum fraction of the nodes whose data a response must include. A "
                             "node rejects reads if the data of too many peers is missing (see "
@@ -68,9 +69,10 @@ static const struct sq_option options[OPTION_COUNT] = {
                         "in the page cache (written), which a power loss discards"},
     [OPTION_CONSUMER] =
         {"consumer", SQ_OPTION_GROUP, "", NULL,
-         "group that receives the query results. The first node of this model sends its results to "
-         "the first node of that group, the second to the second, and so on. If no group is given, "
-         "results are not published"},
+         "group of nodes that subscribe to the results of continuous queries, which are updated "
+         "whenever the data changes. The nodes are paired in order: the nth node that runs this "
+         "model sends its results to the nth subscriber. If no group is given, results are not "
+         "published"},
     [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
                          "number of consecutive keys whose values are summed into one result. With "
                          "10, keys 0 to 9 form result 0, and keys 10 to 19 form result 1"},
@@ -486,9 +488,10 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"ignore",
-     "with `value: 1`, this command makes the subscriber to the node's continuous queries stop "
-     "accepting query results. With `value: 0`, the subscriber resumes and gets the latest result "
-     "of each query that changed",
+     "simulates an unresponsive subscriber. A node normally sends updated query results to its "
+     "subscriber whenever the data changes. With the argument `value: 1`, the subscriber stops "
+     "accepting them. With `value: 0`, the subscriber resumes and gets the latest result of each "
+     "query that changed",
      NULL, NULL},
 };
 

@@ -52,8 +52,9 @@ void results_tick(struct results *results);
 #define RESULTS_NAMES                                                                              \
     {SQ_NAME_COUNTER, "living.results", "number of query results that a subscriber accepted"},     \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "number of intermediate versions of a query result that a subscriber skipped, because "   \
-         "it received a later version instead"},                                                   \
+         "number of versions of a continuous query's result that were not delivered separately. "  \
+         "When the result changes several times between two deliveries to a subscriber, the "      \
+         "changes share one message with the latest version"},                                     \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
          "number of query results that a subscriber rejected or did not acknowledge in time"},     \
         {SQ_NAME_COUNTER, "living.reminders", "number of query results resent to a subscriber"},   \

@@ -51,13 +51,17 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
          "time without a message from a node after which it is removed permanently"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
-                       "number of broadcast periods for which a node collects its peers' version "
-                       "vectors before it requests the updates that it lacks"},
+                       "how often a node requests the updates that it has missed, as a multiple of "
+                       "the option `broadcastPeriod`. In between, the node collects its peers' "
+                       "version vectors, which show what it has missed"},
     [OPTION_DELTAS] = {"maxDeltaSize", SQ_OPTION_COUNT, "10000", "0..1073741824",
-                       "number of user departures that a node remembers individually. A peer that "
-                       "missed older departures gets the full state"},
+                       "number of recent user disconnections that a node keeps so that it can send "
+                       "them to a peer that missed them. A peer that missed older disconnections "
+                       "gets the full list of online users instead"},
     [OPTION_STAY] = {"stay", SQ_OPTION_DURATION, "1m", "1ms..365d",
-                     "how long a user stays connected after their latest update at a node"},
+                     "how long a user stays online after connecting to a node. In this model, each "
+                     "key represents a user, and each write to the key connects that user to the "
+                     "node that receives the write"},
 };
 
 enum { TIMER_HEARTBEAT, TIMER_PEOPLE }; /* from TIMER_PEOPLE on: the key of a person */
@@ -518,8 +522,8 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"stop",
-     "the node notifies its peers and exits. It restarts at the end of the fault that sent this "
-     "command. The command takes no argument",
+     "the node notifies its peers and exits. It restarts after the `duration` that the scenario "
+     "gives for this signal. The signal takes no argument",
      NULL, NULL},
 };
 

@@ -36,8 +36,9 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
          "aborts with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
                    "data type of the values, such as `register` or `counter`, which determines how "
-                   "concurrent updates merge. With `type: tree`, the first update of a key selects "
-                   "its type. For example, an increment makes the key a counter"},
+                   "concurrent updates merge. The special setting `tree` lets each key get its own "
+                   "data type from its first update. For example, an increment makes the key a "
+                   "counter"},
     [TREE_MERGE_VALUES] = {"mergeValues", SQ_OPTION_BOOLEAN, "false", NULL,
                            "whether concurrent transactions that change the same value can both "
                            "commit if their changes are compatible, such as two increments of a "
@@ -56,9 +57,10 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                            "with the last change that was delivered to it. With false, a restart "
                            "loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
-                       "how often the store resends unacknowledged watch events and records which "
-                       "events it has delivered. Watchers poll for missed events at the same "
-                       "interval"},
+                       "how often the store resends change notifications that a watcher has not "
+                       "acknowledged. The store also saves each watcher's position on disk this "
+                       "often, so that it can resume the notifications after a crash. Watchers "
+                       "poll for missed events at the same interval"},
 };
 
 /* One of the two. */
