@@ -35,11 +35,12 @@ static const struct schema_key placement_keys[] = {
          "How the replicas of each data chunk are assigned to nodes.\n      With 'random', the "
          "replicas are on any nodes.\n      With 'window', the nodes form a ring, and a chunk's "
          "other replicas are on the next N nodes after its first replica. The setting 'scatter' "
-         "gives N. squall assumes that there are enough chunks to use every placement that this "
-         "rule allows.\n      With 'copysets', each chunk is on one of a few fixed sets of nodes "
-         "(Cidon et al., ATC 2013). To form the sets, squall shuffles the nodes and splits them "
-         "into sets of 'replicas' nodes each. The number of such shuffles is 'scatter' divided by "
-         "one less than 'replicas'. With the defaults 'scatter: 10' and 'replicas: 3', there are 5 "
+         "gives N. squall assumes that every allowed set of nodes holds at least one chunk, so the "
+         "failure of any such set loses data.\n      With 'copysets', each chunk is on one of a "
+         "few fixed sets of nodes (Cidon et al., ATC 2013). To form the sets, squall shuffles the "
+         "nodes and splits them into sets of 'replicas' nodes each. squall repeats the shuffle to "
+         "form more sets. With the default 'replicas: 3', each shuffle gives a node 2 partners. "
+         "The default 'scatter: 10' asks for 10 partners per node, so there are 10 / 2 = 5 "
          "shuffles",
      .example = "copysets"},
     {.name = "nodes",
@@ -93,9 +94,10 @@ static const struct schema_key group_shock_keys[] = {
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of a machine's failures in which all other machines of its failure "
-                    "domain, such as its rack, fail at the same time. This percentage changes only "
-                    "how often machines fail together, not the availability of a single machine",
+     .description = "Percentage of machine failures that hit a whole failure domain, such as a "
+                    "rack. With 1%, 1 in 100 failures of a machine coincides with the failure of "
+                    "all other machines in its rack. This percentage changes only how often "
+                    "machines fail together, not the availability of a single machine",
      .example = "1%"},
 };
 static const struct schema_object group_shock_object =
@@ -235,7 +237,7 @@ static const struct schema_key service_keys[] = {
      .initial = "0s",
      .max = DAY,
      .description = "Mean time to elect a leader after the leader's machine fails or the quorum is "
-                    "restored. The value 0s means that the service has no leader",
+                    "restored. Use 0s for a leaderless service, which needs no elections",
      .example = "10s"},
 };
 static const struct schema_object service_object = OBJECT("service", service_keys);
@@ -280,8 +282,9 @@ static const struct schema_key episode_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "1s",
      .max = DAY,
-     .description = "Maximum random delay between the end of the settling time ('settle') and the "
-                    "measured failure or repair",
+     .description = "Maximum random delay before squall fails or repairs a machine to measure the "
+                    "resulting downtime. The delay starts after the system has had the time "
+                    "'settle' to reach a steady state",
      .example = "1s"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -297,12 +300,12 @@ static const struct schema_key episode_keys[] = {
      .initial = "4",
      .min = 0,
      .max = 1000,
-     .description = "Number of short trial runs for each class of failure or repair. An example of "
-                    "a class is the failure of the leader while 3 machines are up. The trial runs "
-                    "measure how much the downtime of each class varies, which decides how many "
-                    "further runs the class gets. The trial runs do not depend on the seed, so "
-                    "their results apply to every seed. The value 0 skips the trial runs, which "
-                    "saves CPU time with real servers. Without trial runs, frequent classes get "
+     .description = "Number of short trial runs for each kind of failure or repair, such as the "
+                    "failure of the leader while 3 machines are up. The more the downtime varies "
+                    "between the trial runs of one kind, the more further runs squall spends on "
+                    "that kind. The trial runs do not depend on the seed, so their results apply "
+                    "to every seed. The value 0 skips the trial runs, which saves CPU time with "
+                    "real servers. Without trial runs, frequent kinds of failure or repair get "
                     "more runs than rare ones",
      .example = "4"},
     {.name = "count",
@@ -376,15 +379,17 @@ static const struct schema_key detector_keys[] = {
      .description =
          "Name of the metric (gauge) in which the simulated system reports how many nodes it "
          "considers up. The failure detector reports an outage while the metric is below "
-         "'atLeast'. Set either 'gauge' or 'load', which detects outages from failed health checks",
+         "'atLeast'. To detect outages from failed health checks instead, omit 'gauge' and name "
+         "the stream of health-check requests in 'load'",
      .example = "balancer.available"},
     {.name = "atLeast",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = INT64_MAX,
-     .description = "The failure detector reports an outage while its gauge is below this value. "
-                    "The failure detector reports no outage until the model has reported the first "
-                    "value of the gauge",
+     .description = "Minimum number of nodes that the simulated system must consider up. The "
+                    "system publishes its count in the metric named by 'gauge'. The failure "
+                    "detector reports an outage while that count is below the minimum. The failure "
+                    "detector reports no outage until the system has published its first count",
      .example = "3"},
 };
 static const struct schema_object detector_object = OBJECT("detector", detector_keys);
@@ -461,8 +466,9 @@ static const struct schema_key availability_keys[] = {
          "List of the mean time to failure and mean time to repair of each machine, for machines "
          "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
          "'mttr', which give all machines the same failure and repair times. The list requires the "
-         "estimator 'exact' or 'decompose'. With this list, machines can fail together only "
-         "through outages of failure domains, such as zones or racks",
+         "estimator 'exact' or 'decompose'. The list can be combined with outages of failure "
+         "domains, such as zones or racks. It cannot be combined with 'shocks' or 'correlation', "
+         "the other ways to make machines fail together",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -499,7 +505,8 @@ static const struct schema_key availability_keys[] = {
      .description = "Correlation between the states (up or down) of any two machines. With a "
                     "correlation, the number of machines that are down has a beta-binomial "
                     "distribution. This setting requires 'estimator: exact'. The other estimators "
-                    "simulate the times of failures, which a correlation does not specify",
+                    "need to know when machines fail, and a correlation says only how likely they "
+                    "are to be down together",
      .example = "5%"},
     {.name = "maintenance",
      .form = SCHEMA_OBJECT,

@@ -171,10 +171,11 @@ static const struct schema_key root_keys[] = {
      .choices = "1|2",
      .initial = "2",
      .description = "Version of the retry presets. A preset copies the retry policy of a known "
-                    "client library. With 'presets: 1', the AWS presets use the SDK defaults of "
-                    "2020, and nearly all presets retry the same errors, such as timeouts, "
-                    "overload and refused connections. With 'presets: 2', the errors that are "
-                    "retried depend on the library. See 'squall explain preset'",
+                    "client library. With 'presets: 1', nearly all presets share one list of "
+                    "errors to retry, which includes timeouts, overload and refused connections. "
+                    "In that version, the AWS presets use the SDK defaults of 2020. With 'presets: "
+                    "2', the errors that are retried depend on the library. See 'squall explain "
+                    "preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -195,11 +196,11 @@ static const struct schema_key root_keys[] = {
      .object = &mix_object,
      .description =
          "Dense mix of random faults, for finding unknown bugs. Each seed selects a subset of the "
-         "faults, with a random frequency and severity. It also selects operator actions, such as "
-         "a leadership transfer, and the values of some options. The mix injects only the faults "
-         "that the system claims to tolerate (see 'system.faultModel'). It starts after the "
-         "warm-up, and each run ends with a period without faults. 'squall replay' prints a seed's "
-         "choices",
+         "faults, with a random frequency and severity. Each seed also selects administrative "
+         "commands to send, such as a leadership transfer, and random values for the system's "
+         "options listed in 'system.faultModel.options'. The mix injects only the faults that the "
+         "system claims to tolerate (see 'system.faultModel'). The faults start after the warm-up, "
+         "and each run ends with a period without faults. 'squall replay' prints a seed's choices",
      .example = "{skip: [clock]}"},
     {.name = "checks",
      .is_usual = true,
@@ -266,20 +267,22 @@ static const struct schema_key root_keys[] = {
          "sweep whose label (such as failover=10s) contains TEXT.\n      The metrics availability, "
          "unavailability and downtime can also compare two configurations on the same seeds. With "
          "the tags {cell:A,than:B}, the condition tests the value in A minus the value in B. For "
-         "example, the next threshold takes the downtime with a 10s failover, subtracts the "
-         "downtime with a 30s failover, and requires a negative result: "
+         "example, the tags {cell:failover=10s,than:failover=30s} subtract the value with a 30s "
+         "failover from the value with a 10s failover. To require less downtime with the 10s "
+         "failover, test for a negative difference: "
          "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
          "95%\".\n      The tag {region:ireland} counts only the clients in that region.\n      "
          "The metrics gauge{name:x} and counter{name:x} are values that a model reports. To limit "
          "a gauge or counter to one node and period, add tags such as "
          "{node:n1,from:10s,until:20s}.\n      The metrics unavailability{service:x} and "
-         "downtime{service:x} are estimates for the service named x. Tags on these two metrics can "
-         "select a node count ('machines'), a configuration ('cell') or a method of estimation, "
-         "such as importance sampling ('method'). To test the accuracy of a simulated estimate, "
-         "add the tag 'against:exact'. The condition then tests the estimate divided by the "
-         "analytical solution for the same service, so 1 means that they agree.\n      The metric "
-         "loss{service:x} is the probability of data loss when many nodes fail together. Here x "
-         "names a policy for assigning replicas to nodes, defined in 'availability.placement'",
+         "downtime{service:x} are estimates for the service named x. Tags on 'unavailability' and "
+         "'downtime' can select a node count ('machines'), a configuration ('cell') or a method of "
+         "estimation, such as importance sampling ('method'). squall can estimate a service's "
+         "downtime by simulation, and can also calculate it exactly from a mathematical model. "
+         "With the tag 'against:exact', a threshold tests the simulated value divided by the exact "
+         "value, so 1 means that they agree.\n      The metric loss{service:x} is the probability "
+         "of data loss when many nodes fail together. Here x names a policy for assigning replicas "
+         "to nodes, defined in 'availability.placement'",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
@@ -309,11 +312,13 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "Named groups of swept settings that vary together instead of in every combination. The "
-         "first values of all settings in a group form one configuration, the second values form "
-         "the next, and so on. To name these configurations, list the names under 'sweep' as the "
-         "values of a label, as in 'labels.patience: [low, high]'. Then add 'labels.patience' to "
-         "the group",
+         "Named groups of settings whose values change in step. Normally, squall runs every "
+         "combination of the values listed under 'sweep'. In a group, it pairs the values by "
+         "position instead. The first values of all settings in a group form one configuration, "
+         "the second values form the next, and so on. To name two such configurations 'low' and "
+         "'high', add the line 'labels.patience: [low, high]' under 'sweep'. Pair these names with "
+         "the values by listing the label under 'zip' too, as in 'patience: [client.timeout, "
+         "client.deadline, labels.patience]'",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

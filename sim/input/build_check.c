@@ -111,7 +111,8 @@ static const struct schema_key verdicts_keys[] = {
     VERDICT_CELLS("stable",
                   "Configurations of a sweep that must recover on their own. An entry such as "
                   "'maxAttempts=1' selects every configuration whose label contains that text. The "
-                  "entry 'all' selects every configuration that no other entry selects",
+                  "entry 'all' is a fallback: it selects the configurations that are not listed "
+                  "under any expected verdict, such as 'metastable' or 'unstable'",
                   "[maxAttempts=1]"),
     VERDICT_CELLS("metastable",
                   "Configurations that are expected to stay overloaded until squall "
@@ -174,13 +175,13 @@ static const struct schema_key expect_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description = "Explanations of why the system did or did not recover from a temporary fault, "
-                    "which the report shows next to each verdict. Each entry has the form "
-                    "'EXPLANATION: [TEXT, ...]', and applies to the configurations whose label "
-                    "contains one of the texts. A configuration is one combination of the settings "
-                    "that the scenario varies, with a label such as store=raft. If several entries "
-                    "apply, the one with the longest matching text is shown. If no entry applies, "
-                    "the report shows squall's own explanation of the client library's retry "
-                    "policy that 'retry.preset' selects",
+                    "which the report shows next to each verdict. Each combination of the settings "
+                    "that the scenario varies has a label, such as store=raft. In each entry, the "
+                    "key is an explanation and the value is a list of label fragments. For "
+                    "example, 'no leader: [raft]' shows the explanation 'no leader' for every "
+                    "label that contains 'raft'. If fragments of several entries match a label, "
+                    "the longest fragment wins. If none matches, the report shows a built-in "
+                    "explanation of the client's retry policy (see 'retry.preset')",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
@@ -201,12 +202,12 @@ static const struct schema_key known_keys[] = {
      .type = SCHEMA_TEXT,
      .description = "Short text that identifies the failure, as `squall run` prints it. For a "
                     "crash, the signature names the assertion and two stack frames, or a real "
-                    "program's exit status and panic message. For a failed check, it is the "
-                    "check's name, which accepts every violation of that check. For checks of "
-                    "watches and locks, the name is followed by the kind of violation, as in "
-                    "'watch false-compaction'. A * matches any text. squall warns if no run shows "
-                    "this failure. A hang always counts as a failure, even if it is listed as a "
-                    "known bug",
+                    "program's exit status and panic message. For a failed check, the signature is "
+                    "the check's name, so squall treats every violation of that check as this "
+                    "known bug. For checks of watches and locks, the name is followed by the kind "
+                    "of violation, as in 'watch false-compaction'. A * matches any text. squall "
+                    "warns if no run shows this failure. A hang always counts as a failure, even "
+                    "if it is listed as a known bug",
      .example = "crash:SIGSEGV in apply*"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,
@@ -217,10 +218,10 @@ static const struct schema_key known_keys[] = {
      .example = "[raft.log-matching]"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description = "Text that the version string of the tested model or library must contain. It "
-                    "is required if the known bug is identified by the name of a violated check "
-                    "('check'). It is optional if the bug is identified by the text of its failure "
-                    "('signature')",
+     .description = "Text that the version string of the tested model or library must contain. An "
+                    "entry for a known bug names either the correctness check that the bug "
+                    "violates ('check') or its failure message ('signature'). The setting "
+                    "'library' is required with 'check', and optional with 'signature'",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
@@ -278,10 +279,10 @@ static const struct schema_key gate_keys[] = {
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Probability of a wrong decision on whether too many runs fail to recover. "
-                    "squall decides with a statistical test that adds runs until the evidence is "
-                    "sufficient. The probability applies both to a wrong pass and to a wrong "
-                    "failure",
+     .description = "Accepted probability that squall's statistical test of recovery gives the "
+                    "wrong result. The test fails a system if too many of its runs do not recover. "
+                    "It adds runs until the evidence is sufficient. The probability applies both "
+                    "to a wrong pass and to a wrong failure",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -292,8 +293,9 @@ static const struct schema_key metastability_keys[] = {
      .type = SCHEMA_TEXT,
      .description = "Names of the faults and loads (streams of client requests) that temporarily "
                     "disturb the system. Together they are called the trigger. Recovery is "
-                    "measured against a control run without the triggering faults and loads. "
-                    "Default: all faults, and all loads that start and end within the run",
+                    "measured against a control run without the triggering faults and loads. By "
+                    "default, the trigger includes every fault. It also includes every temporary "
+                    "load, meaning one that starts and ends within the run",
      .example = "[spike, leader-stall]"},
     {.name = "probe",
      .form = SCHEMA_EITHER,
@@ -332,8 +334,9 @@ static const struct schema_key metastability_keys[] = {
      .max = 365 * DAY,
      .description = "Time limit for recovery, measured from the end of the disturbance ('trigger') "
                     "or of squall's intervention ('probe'). If a run misses the time limit, squall "
-                    "repeats the run with twice the duration to detect a late recovery. Only then "
-                    "can the run count as not recovered",
+                    "repeats the run with twice the duration to detect a late recovery. A run "
+                    "counts as not recovered only if the system also fails to recover in that "
+                    "longer run",
      .example = "30s"},
     {.name = "gate",
      .form = SCHEMA_OBJECT,

@@ -180,9 +180,10 @@ static const struct schema_key limits_keys[] = {
      .min = 1,
      .max = 100000000,
      .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
-                    "as in HTTP/1.1, and further attempts wait for a free one. This pool is "
-                    "unrelated to 'client.connection'. The connections configured there carry any "
-                    "number of concurrent requests",
+                    "as in HTTP/1.1, and further attempts wait for a free one. The separate "
+                    "setting 'client.connection' does not configure this pool. It models a "
+                    "different kind of connection, which multiplexes any number of concurrent "
+                    "requests",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -305,8 +306,9 @@ static const struct schema_key outlier_keys[] = {
      .description = "Time between reviews of the ejected nodes. At each review, the client resumes "
                     "using the nodes whose ejection has expired. The client also counts each "
                     "node's recent ejections, because repeated ejections last longer (see "
-                    "'baseEjectionTime'). A review subtracts 1 from the count of each node that "
-                    "was not ejected when the review began. Envoy and gRPC default to 10s",
+                    "'baseEjectionTime'). While a node stays in use, each review lowers its "
+                    "ejection count by 1. The review that ends an ejection does not lower the "
+                    "count. Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
@@ -395,9 +397,9 @@ static const struct schema_key client_keys[] = {
          "Number of independent client instances that send the requests of a load. An instance "
          "corresponds to one SDK client, gRPC channel or sidecar proxy. Each instance has its own "
          "connection, retry budget, circuit breaker, rate limiter and limits. Operations are "
-         "assigned to the client instances round robin. The literal word 'count' takes the number "
-         "from the setting 'client.count', which is the initial number of logical clients that "
-         "each run one operation at a time",
+         "assigned to the client instances round robin. Write 'callers: count' to get as many "
+         "instances as there are simulated users at the start of the run. A user runs one "
+         "operation at a time, and 'client.count' sets the initial number of users",
      .example = "1"},
     {.name = "deadline",
      .type = SCHEMA_DURATION,

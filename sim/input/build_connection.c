@@ -29,9 +29,9 @@ static const struct schema_key connection_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Timeout of a connection attempt. It corresponds to gRPC's "
-                    "MIN_CONNECT_TIMEOUT, which is 20s. The backoff between connection attempts "
-                    "can grow longer than this timeout. An attempt then times out only after the "
-                    "length of that backoff",
+                    "MIN_CONNECT_TIMEOUT, which is 20s. Each attempt gets this timeout or the "
+                    "current reconnection backoff, whichever is longer. For example, once the "
+                    "backoff has grown to 60s, an attempt may take 60s",
      .example = "1s"},
     {.name = "initialBackoff",
      .type = SCHEMA_DURATION,

@@ -23,9 +23,9 @@ static const struct schema_key watch_keys[] = {
     {.name = "pollProportion",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description = "Percentage of operations that open, poll or cancel a watch. The percentages "
-                    "'readProportion' and 'updateProportion' apply only to the operations that are "
-                    "neither watch operations nor compactions",
+     .description = "Percentage of operations that open, poll or cancel a watch. Compactions take "
+                    "a further share of the operations. The rest is divided into reads and writes "
+                    "according to the settings 'readProportion' and 'updateProportion'",
      .example = "10%"},
     {.name = "compactProportion",
      .type = SCHEMA_PERCENT,
@@ -35,9 +35,10 @@ static const struct schema_key watch_keys[] = {
     {.name = "compactAtDelete",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "Percentage of compactions that compact the history exactly up to the latest "
-                    "delete. If the history is already compacted up to that delete, the compaction "
-                    "uses a random recent revision instead",
+     .description = "Percentage of compactions whose cutoff is the revision at which a key was "
+                    "last deleted. As in etcd, every change to the store gets a revision number, "
+                    "and a compaction discards the revisions before a cutoff. If no key was "
+                    "deleted after the previous cutoff, the new cutoff is a random recent revision",
      .example = "100%"},
     {.name = "deleteProportion",
      .type = SCHEMA_PERCENT,
@@ -64,8 +65,9 @@ static const struct schema_key watch_keys[] = {
     {.name = "fromPast",
      .type = SCHEMA_PERCENT,
      .initial = "40%",
-     .description = "Percentage of watches that start at a past revision. Half of them start "
-                    "exactly at the revision of the latest compaction",
+     .description = "Percentage of watches that start at a past revision (an earlier version of "
+                    "the store's data, as in etcd). Half of them start at the oldest revision that "
+                    "the store has kept after discarding its older history",
      .example = "80%"},
     {.name = "fromFuture",
      .type = SCHEMA_PERCENT,

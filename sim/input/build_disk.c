@@ -20,7 +20,8 @@
      .initial = "100us",                                                                           \
      .max = DAY,                                                                                   \
      .example = "100us",                                                                           \
-     .description = "Latency of a read that misses the page cache"},                               \
+     .description = "Latency of a read that misses the page cache. Give a fixed duration or a "    \
+                    "probability distribution (a 'law'), such as {median: 100us, p99: 1ms}"},      \
         {.name = "write",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \
@@ -28,7 +29,8 @@
          .initial = "2us",                                                                         \
          .max = DAY,                                                                               \
          .example = "2us",                                                                         \
-         .description = "Latency of a write to the page cache"},                                   \
+         .description = "Latency of a write to the page cache. Give a fixed duration or a "        \
+                        "probability distribution (a 'law'), such as {median: 2us, p99: 10us}"},   \
         {.name = "fsync",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \

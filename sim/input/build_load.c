@@ -93,9 +93,11 @@ static const struct schema_key workload_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
      .description = "Spread the most popular keys of the Zipfian distribution over the whole key "
-                    "range, as the YCSB benchmark does. With scrambling, the most popular of 1000 "
-                    "data keys gets 4% of the operations. Without scrambling, data key 0 is the "
-                    "most popular (13% of the operations on 1000 keys), followed by key 1",
+                    "range, as the YCSB benchmark does. Scrambling draws from 10 billion items and "
+                    "hashes them onto the data keys, which also makes the traffic more even. The "
+                    "most popular of 1000 data keys then gets only 4% of the operations. Without "
+                    "scrambling, data key 0 is the most popular (13% of the operations on 1000 "
+                    "keys), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
@@ -172,8 +174,9 @@ static const struct schema_key workload_keys[] = {
     {.name = "watch",
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
-     .description = "Settings of the workload type 'watch'. If several streams of client requests "
-                    "have this workload type, they all use the same keys in the store"},
+     .description = "Settings for clients that subscribe to changes of keys, as with etcd's "
+                    "watches (workload type 'watch'). If several streams of client requests have "
+                    "this workload type, they all use the same keys in the store"},
     {.name = "lock",
      .form = SCHEMA_OBJECT,
      .object = &lock_object,

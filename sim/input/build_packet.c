@@ -11,16 +11,18 @@
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
         .description =                                                                             \
             "Correlation between the random choices for consecutive messages on a link. With "     \
-            "correlation, the affected messages come in bursts. As in Linux netem, there is a "    \
-            "side effect: a fault with a low percentage affects fewer messages than that "         \
-            "percentage"                                                                           \
+            "correlation, the affected messages come in bursts. As in Linux netem, correlation "   \
+            "has a side effect: a fault that is set to affect a small share of the messages, "     \
+            "such as 5%, affects even fewer"                                                       \
     }
 
 static const struct schema_key reorder_keys[] = {
     {.name = "reorder",
      .type = SCHEMA_PERCENT,
      .is_required = true,
-     .description = "Percentage of messages sent without the fault's added latency",
+     .description = "Percentage of messages that skip the delay which this network fault adds. "
+                    "These messages can overtake earlier, delayed messages, and so arrive out of "
+                    "order",
      .example = "25%"},
     {.name = "gap",
      .type = SCHEMA_COUNT,
@@ -58,9 +60,9 @@ static const struct schema_key delay_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &reorder_object,
-     .description = "Percentage of messages sent without the fault's added latency (action delay). "
-                    "Messages that skip the added latency overtake other messages on links that "
-                    "allow reordering ('order: any')",
+     .description = "Percentage of messages that skip the delay which this network fault adds "
+                    "(action delay). These messages overtake earlier, delayed messages on links "
+                    "that allow reordering ('order: any')",
      .example = "{reorder: 25%, gap: 5}"},
 };
 const struct schema_object delay_object = OBJECT_SHORT("delay", delay_keys, "latency");

@@ -124,11 +124,12 @@ static const struct schema_key budget_keys[] = {
      .min = 0,
      .max = 100000,
      .description =
-         "Number of retries per second that are allowed in addition to the percentage of calls set "
-         "by 'percent' (budget type 'ratio'). The minimum retry rate lets a client retry even if "
-         "it makes too few calls to earn retries. The rate is averaged over the time window set by "
-         "'ttl'. For example, 10 per second over a 10s window allows a burst of 100 retries. The "
-         "retry budgets of Finagle and Linkerd have a minimum of 10 retries per second",
+         "Extra retries allowed per second (budget type 'ratio'). They are added to the retries "
+         "that the client earns as a percentage of its calls (see 'percent'). The minimum retry "
+         "rate lets a client retry even if it makes too few calls to earn retries. The rate is "
+         "averaged over the time window set by 'ttl'. For example, 10 per second over a 10s window "
+         "allows a burst of 100 retries. The retry budgets of Finagle and Linkerd have a minimum "
+         "of 10 retries per second",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -162,11 +163,10 @@ static const struct schema_key retry_keys[] = {
          "other retry settings, and for the client's 'hedging', 'circuitBreaker', 'limits' and "
          "'rateLimiter'. It also supplies defaults for timeouts ('timeout', 'deadline'), responses "
          "that arrive after a timeout ('lateAnswers'), and the queuing of excess operations "
-         "('maxConcurrency', 'queue', 'dropped'). You can also select a preset in a sweep, on the "
-         "command line or in the client settings of one stream of requests. A preset selected in "
-         "one of those three ways replaces the retry settings in the scenario's 'client' section. "
-         "Any values that you set for timeouts, late responses and queuing still take precedence "
-         "over the preset's defaults. See 'squall explain preset'",
+         "('maxConcurrency', 'queue', 'dropped'). The settings that you wrote under 'client.retry' "
+         "are discarded if you select the preset elsewhere: in a sweep, on the command line or for "
+         "one stream of requests. Wherever you select the preset, it never overrides your own "
+         "settings for timeouts, late responses and queuing. See 'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,
@@ -232,8 +232,9 @@ static const struct schema_key retry_keys[] = {
      .type = SCHEMA_DURATION,
      .initial = "5s",
      .max = DAY,
-     .description = "With 'pushback: bounded', the maximum time by which a server's requested "
-                    "retry delay can exceed the client's backoff",
+     .description = "Maximum extra wait that a server can request before a retry, with 'pushback: "
+                    "bounded'. For example, with a backoff of 1s and 'pushbackMax: 5s', the client "
+                    "waits at most 6s, even if the server asks for more",
      .example = "5s"},
     {.name = "transparent",
      .type = SCHEMA_BOOLEAN,

@@ -358,11 +358,12 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Named ranges of consecutive nodes, which faults can select. The setting "
-                    "'copies' repeats a group of nodes once per data shard. The nodes of a shard "
-                    "are consecutive, so zones keep each shard together instead of spreading it. "
-                    "To spread each shard over racks, define each rack as a region under "
-                    "'regions', because each shard's nodes are split evenly among the regions",
+     .description = "Named ranges of consecutive nodes, which faults can select. Zones do not "
+                    "spread the replicas of a sharded system (see 'copies'). For example, with 3 "
+                    "nodes per shard, the first shard is on nodes 1 to 3, so a zone of the first 3 "
+                    "nodes holds that whole shard. Regions differ from zones: squall divides each "
+                    "shard's nodes evenly among the regions. To spread every shard over racks, "
+                    "therefore, list the racks under 'regions'",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
     MIX_FAULT_MODEL_KEY,
 };
@@ -382,9 +383,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Select the nodes in these regions. A network fault also affects the clients "
-                    "in a region if it affects all nodes of that region and selects them by "
-                    "'region' alone",
+     .description = "Select the nodes in these regions. A network fault on a whole region also "
+                    "affects the clients in that region. For this, 'region' must be the only key "
+                    "of the selector, and the fault must affect all of the region's nodes",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
@@ -398,9 +399,9 @@ static const struct schema_key selector_keys[] = {
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "Select the same nodes that the named fault affected most recently. The "
-                    "special value 'event' selects the node whose event triggered this fault (see "
-                    "the key 'when')",
+     .description = "Select the same nodes that the named fault affected most recently. A fault "
+                    "can wait for an event, such as a node becoming leader (see the key 'when'). "
+                    "For such a fault, 'as: event' selects the node on which the event happened",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);

@@ -80,9 +80,10 @@ static const struct schema_key fault_keys[] = {
     {.name = "count",
      .type = SCHEMA_SHARE,
      .description = "Number of nodes that receive an application command, such as 'flush', from a "
-                    "fault of the kind AppChaos. The number applies with 'mode: fixed', which "
-                    "selects a fixed number of nodes. With the modes 'fixed-percent' and "
-                    "'random-max-percent', 'count' is a percentage of the nodes",
+                    "fault of the kind AppChaos. For example, 'mode: fixed' with 'count: 2' sends "
+                    "the command to 2 nodes. With 'mode: fixed-percent', 'count: 50%' sends it to "
+                    "half of the nodes. With 'mode: random-max-percent', 'count: 50%' sends it to "
+                    "a random share of the nodes, up to half",
      .example = "2"},
     {.name = "selector",
      .form = SCHEMA_OBJECT,
@@ -158,13 +159,13 @@ static const struct schema_key fault_keys[] = {
          "all I/O operations in the fault's time range ('between'). The report shows how many of "
          "the tested crash points the system survived.\n      With 'every-io', 4 seeds test each "
          "crash point: one run loses the unsynced data, one keeps it, and two keep only some of "
-         "its sectors. In this mode, the events before the crash, such as message timing, also "
-         "differ from seed to seed.\n      With 'every-state', all seeds repeat the execution of "
-         "seed 1, and each seed tests a different disk state after the crash. The disk states "
+         "its sectors. With 'every-io', each seed has its own message timing and other random "
+         "events before the power loss.\n      With 'every-state', all seeds repeat the execution "
+         "of seed 1, and each seed tests a different disk state after the crash. The disk states "
          "differ in which unsynced writes and directory changes survive: all, none, exactly one, "
-         "or all but one. Once every disk state has been tested, the remaining seeds run without a "
-         "crash. A run without a crash therefore shows that there were enough seeds to test every "
-         "disk state",
+         "or all but one. Once every disk state has been tested, squall does not cut the power in "
+         "the remaining runs. To be sure that every disk state was tested, add seeds until the "
+         "last run has no power loss",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -181,7 +182,9 @@ static const struct schema_key fault_keys[] = {
      .object = &law_object,
      .word = "forever",
      .max = 365 * DAY,
-     .description = "Time for which the fault lasts each time it is injected",
+     .description = "Time for which the fault lasts each time it is injected. For a random time, "
+                    "give a probability distribution (a 'law'), such as {mean: 4s, distribution: "
+                    "exponential}",
      .example = "4s"},
     {.name = "delay",
      .form = SCHEMA_EITHER,
@@ -320,9 +323,11 @@ static const struct schema_key fault_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
      .description = "Affected loads (LoadChaos, ClientChaos). A load is a named stream of client "
-                    "requests. By default, the fault affects all loads. However, a fault that "
-                    "changes client settings (ClientChaos) can name server nodes in 'groups'. By "
-                    "default, it then affects only the calls that those nodes make",
+                    "requests. If 'loads' is omitted, the fault affects all loads, with one "
+                    "exception. Servers act as clients when they call other servers, and a "
+                    "ClientChaos fault can change their retry and other client settings. If such a "
+                    "fault lists groups of servers under 'groups' and omits 'loads', it affects "
+                    "only the calls of those servers",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,

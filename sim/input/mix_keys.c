@@ -12,7 +12,8 @@ static const char kinds[] =
 
 static const char tolerates_description[] =
     "Kinds of faults under which the system claims to stay correct. The default is kill, "
-    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load and buggify"
+    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load (drops and "
+    "surges in client traffic) and buggify (rare code paths forced in your own code)"
 #define MIX_KIND(word, is_default, description) ".\n      With '" word "', " description
 #include "sim/input/mix.def"
     ;
@@ -23,7 +24,8 @@ static const struct schema_key action_keys[] = {
      .is_required = true,
      .description = "Command that the operator action sends to a node. For a built-in model or "
                     "plugin, name one of the commands that it declares (its signals). For a real "
-                    "program, name an entry of its option 'commands'",
+                    "program, name one of the shell commands that the scenario defines for it "
+                    "under 'options.commands'",
      .example = "transfer"},
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -39,18 +41,22 @@ static const struct schema_key action_keys[] = {
     {.name = "value",
      .type = SCHEMA_COUNT,
      .word = "node",
-     .description = "Integer argument of the command. With 'value: node', the argument is the "
-                    "number of a node, such as 2 for the group's second node. squall then "
-                    "schedules the command separately for each node number, from 1 to at most 5",
+     .description = "Integer argument of the command. If the argument identifies a node, such as "
+                    "the target of a leadership transfer, write the word 'node' instead of an "
+                    "integer. squall then sends the command with the argument 1 for the group's "
+                    "first node, 2 for the second, and so on, each at its own random times. A "
+                    "fixed limit restricts these arguments to the first 5 nodes",
      .example = "node"},
     {.name = "every",
      .type = SCHEMA_COUNT,
      .initial = "10",
      .min = 1,
      .max = 10000,
-     .description = "Mean time between two sends of this administrative command. The unit is "
-                    "'faultModel.timeout', the time that the system needs to detect a failure. For "
-                    "each run, squall multiplies the mean by a random factor of 1, 2 or 4",
+     .description = "Mean interval between two sends of this administrative command, as a multiple "
+                    "of the time that the system needs to detect a failure. For example, if that "
+                    "time ('faultModel.timeout') is 1s, 'every: 5' means about every 5s. For "
+                    "variety, each run randomly uses 1, 2 or 4 times that interval: here 5s, 10s "
+                    "or 20s",
      .example = "5"},
     {.name = "unless",
      .type = SCHEMA_TEXT,
@@ -85,9 +91,10 @@ static const struct schema_key fault_model_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Options of the model that get a random value in each run, from a list or a range. A "
-         "range doubles at each step, so 4..20 stands for 4, 8, 16 and 20. To vary an environment "
-         "variable of a real program, write environment.NAME. An option that the scenario sets to "
-         "a value other than its default keeps that value",
+         "range such as 4..20 stands for its lower bound, the repeated doublings of that bound, "
+         "and its upper bound: 4, 8, 16 and 20. To vary an environment variable of a real program, "
+         "write environment.NAME. squall does not randomize an option that the scenario has "
+         "already changed from its default",
      .example = "{snapshotThreshold: 4..64, preVote: [false, true]}"},
 };
 const struct schema_object fault_model_object = OBJECT("faultModel", fault_model_keys);
@@ -120,18 +127,21 @@ static const struct schema_key mix_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 100000,
      .max = HOUR,
-     .description = "Time scale of the fault mix. A shorter time makes faults more frequent and "
-                    "shorter. Default: the longest time that any group of nodes needs to detect a "
-                    "failure, as declared in 'faultModel.timeout'. The mix uses at most a tenth of "
-                    "the time between the warm-up and the quiet period",
+     .description = "Base time from which squall derives the durations of randomly injected faults "
+                    "and the intervals between them. With a lower value, faults come more often "
+                    "and end sooner. Default: the longest time that any group of nodes needs to "
+                    "detect a failure, as declared in 'faultModel.timeout'. squall caps the value "
+                    "at a tenth of the period in which faults are injected. That period lasts from "
+                    "the end of the warm-up until the fault-free end of the run (see 'quiet')",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,
      .max = 365 * DAY,
      .description = "Time without faults at the end of each run, in which the system can recover "
-                    "before the liveness checks are evaluated. Default: 25 times "
-                    "'faultMix.timeout', the time scale of the random faults, but at most a third "
-                    "of the run",
+                    "before the liveness checks are evaluated. The default is a third of the run "
+                    "or 25 times 'faultMix.timeout', whichever is shorter. The setting "
+                    "'faultMix.timeout' is normally the time that the system needs to detect a "
+                    "failure",
      .example = "2s"},
 };
 const struct schema_object mix_object = OBJECT_SHORT("faultMix", mix_keys, "enabled");

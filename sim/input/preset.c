@@ -55,7 +55,8 @@
 #define AWS_RULE(cost)                                                                             \
     "each client has a retry budget of 500 tokens. Retrying a timeout costs " cost                 \
     " tokens, and retries stop when the tokens run out (botocore, retries/standard.py)"
-#define AWS_PACED ". Throttling errors also slow down first attempts (throttling.py)"
+#define AWS_PACED ". After a throttling error, a rate limiter in the client also delays new "      \
+                  "requests (throttling.py)"
 #define AWS_TIMES TIMES("60s", "none")
 #define AWS_WAITING                                                                                \
     ". Each attempt times out after 60s (read_timeout in botocore's endpoint.py), and a call has " \
@@ -222,11 +223,11 @@
       "Istio's default retry policy since version 1.24 (source: pilot, route/retry/retry.go). A "  \
       "request is retried twice, each time on another host, after the errors connect-failure, "    \
       "refused-stream, unavailable and cancelled. Istio uses Envoy's backoff, starting at 25ms, "  \
-      "and does not limit concurrent retries (cluster_traffic_policy.go). squall's error "         \
-      "temporarily-unavailable represents the gRPC status UNAVAILABLE. squall also reports that "  \
-      "error when a connection breaks during a request. The preset therefore retries such a "      \
-      "request, although the real Istio does not. Istio has no timeout unless the VirtualService " \
-      "sets one, so the preset's 5s deadline represents a deadline set by the application",        \
+      "and does not limit concurrent retries (cluster_traffic_policy.go). Unlike the real Istio, " \
+      "the preset also retries a request whose connection breaks while it is in flight. The "      \
+      "reason is that squall reports both a broken connection and the gRPC status UNAVAILABLE as " \
+      "the error temporarily-unavailable. Istio has no timeout unless the VirtualService sets "    \
+      "one, so the preset's 5s deadline represents a deadline set by the application",             \
       ISTIO(""), NULL, 0)                                                                          \
     X("istio-503",                                                                                 \
       "refused, unavailable and HTTP 503 requests are retried on another host, but slow requests " \
@@ -254,9 +255,9 @@
       "RequeueFilter.scala and RetryBudget.scala). A request that was never sent, or that the "    \
       "server rejected (a nack), is retried immediately. The retry budget allows retries for 20% " \
       "of the calls in the last 10s, plus 10 retries per second. It therefore always allows 100 "  \
-      "retries in 10s. One call may use 20% of those, so it makes at most 20 retries. Finagle "    \
-      "has no default timeout, so the preset's 5s deadline represents a deadline set by the "      \
-      "application",                                                                               \
+      "retries in 10s. A single call is limited to a fifth of these 100 retries, which is 20. "    \
+      "Finagle has no default timeout, so the preset's 5s deadline represents a deadline set by "  \
+      "the application",                                                                           \
       "{" TIMES("none", "5s") "retry: {maxAttempts: 21, " NO_BACKOFF                               \
                               "retryOn: [connection-refused, overloaded], redirects: 3, " RATIO(   \
                                   "calls") "}}",                                                   \
