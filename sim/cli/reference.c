@@ -88,10 +88,10 @@ static bool print_keys(struct err *err)
 
 /* ------------------------------------------------------------------------------- models */
 
-/* A single range that excludes its end, "1ms..<downPeriod", is written in words. */
+/* A single range, such as "1ms.." or "1ms..<downPeriod", is written in words. */
 static void add_range(struct text *type, const char *range)
 {
-    const char *dots = strstr(range, "..<");
+    const char *dots = strstr(range, "..");
     if (dots == NULL || strchr(range, '|') != NULL) {
         text_printf(type, ", in `%s`", range);
         return;
@@ -99,8 +99,12 @@ static void add_range(struct text *type, const char *range)
     if (dots > range) {
         text_printf(type, ", at least `%.*s`", (int)(dots - range), range);
     }
-    const char *end = dots + strlen("..<");
-    text_printf(type, ", less than %s`%s`", isalpha((unsigned char)*end) ? "the option " : "", end);
+    const bool is_exclusive = dots[2] == '<';
+    const char *end = dots + (is_exclusive ? 3 : 2);
+    if (*end != '\0') {
+        text_printf(type, ", %s %s`%s`", is_exclusive ? "less than" : "at most",
+                    isalpha((unsigned char)*end) ? "the option " : "", end);
+    }
 }
 
 static void print_options(const struct sq_model *model)
