@@ -32,6 +32,9 @@ OUTAGE = ' '.join(f'{breakage}@{onset}' for breakage in ('silent', 'errors', 'no
                   for onset in ('middle', 'end'))
 WRONG_DATA = 'forgets constant other-key drops-writes writes-twice stale'
 
+# No store of the matrix can pass these checks. tests/cli/assertions.sh has passing and failing stores.
+NEVER_PASS = {'antithesis'}
+
 # A check may pass on a broken store.
 PERMITTED = [
     Rule('These invariants concern the inside of the nodes, and do not look at client requests.',

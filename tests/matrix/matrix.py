@@ -160,7 +160,7 @@ def find_failures(rows: list[Row], is_whole: bool) -> list[str]:
         failures += [f'a rule excuses nothing: {rule.reason}' for rule in exceptions.ALL if rule not in used]
         controls = [row for row in rows if row.breakage == 'none' and row.verdict == 'pass']
         failures += [f'no control passes for the check {name}'
-                     for name in sorted(set(CHECKS) - {row.check for row in controls})]
+                     for name in sorted(set(CHECKS) - {row.check for row in controls} - exceptions.NEVER_PASS)]
         failures += [f'no control passes for the workload {name}'
                      for name in sorted(set(WORKLOADS) - {row.workload for row in controls})]
     return failures
