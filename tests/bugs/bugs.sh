@@ -194,9 +194,10 @@ for file in "$@"; do
     esac
 done
 # The verdicts of the four arms are no planted bugs: loads that deserve each of them, and only that.
+# The bug for the check `antithesis` is there too, because it is in a program and needs no plugin.
 if [ "$is_whole" -eq 1 ]; then
     for file in tests/bugs/verdicts/*.yaml; do
-        if "$squall" run "$file" --quiet --out "$out/verdict-$(basename "$file" .yaml)" >"$out/verdict" 2>&1; then
+        if "$squall" run "$file" --allow-processes --quiet --out "$out/verdict-$(basename "$file" .yaml)" >"$out/verdict" 2>&1; then
             passed=$((passed + 1))
             basename "$file" .yaml >>"$out/found"
             printf '%-28s %-26s %s\n' "$(basename "$file" .yaml)" "$(label "$file" check)" 1
