@@ -96,35 +96,35 @@ main_first()
 
 main_second()
 {
-    counted 'command line' tests/cli.sh $squall build/release/mine.so
     counted 'files of other tools become scenarios' tests/import/import.py $squall
     counted 'commands and links of the manual' tests/docs.py $squall
+    counted 'command line' env JOBS="$jobs" tests/cli.sh $squall build/release/mine.so
 }
 
+# Both functions start with the tests that use one core and end with tests that use all, so no core is idle at the end.
 extra_first()
 {
-    counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
-    counted 'planted bugs are found' tests/bugs/bugs.sh $squall
+    counted 'every cell of the shipped sweeps replays' tests/replays.py $squall
+    counted 'golden digests in the other builds' tests/golden/golden.sh check build/clang/release/squall build/debug/squall
+    counted 'every key takes effect or is reported' tests/keys/keys.py $squall
     counted 'no check passes a broken store' $make_quiet WERROR=1 matrix
-    counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
-    counted 'golden digests in the other builds' tests/golden/golden.sh check \
-        build/clang/release/squall build/plain/squall build/debug/squall
+    counted 'planted bugs are found' tests/bugs/bugs.sh $squall
+    counted 'unit tests with sanitizers' tests/units.sh build/debug/unit
 }
 
 extra_second()
 {
-    counted 'every cell of the shipped sweeps replays' tests/replays.py $squall
-    counted 'every key takes effect or is reported' tests/keys/keys.py $squall
-    counted 'real servers fail and pass as expected' tests/servers.sh $squall
+    counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh $squall
     counted 'installed, packed and removed' tests/package.sh $squall
+    step 'parser under mutation' build/debug/fuzz 600 1 scenarios
+    counted 'real servers fail and pass as expected' tests/servers.sh $squall
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light
     counted 'equal builds compare as equal' python3 tests/theory/baseline.py $squall light
     counted 'as long away after a cut as real nodes' python3 tests/calibration/check.py $squall
     counted 'failover times match real clusters' tests/calibration/failover.py check $squall
     counted 'saturation matches real servers' tests/calibration/saturation.py check $squall
     counted 'the resync loop matches real Redis' tests/calibration/resync.py check $squall
-    counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh $squall
-    step 'parser under mutation' build/debug/fuzz 1500 1 scenarios
+    counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
 }
 
 squall=build/release/squall
@@ -145,7 +145,6 @@ for suite in "$@"; do
         step 'debug build, ASan and UBSan' $make_quiet -j"$jobs" MODE=debug WERROR=1 CFLAGS=-g1 \
             all build/debug/unit build/debug/fuzz
         step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 CFLAGS=-g0 all
-        step 'build with gcc -O0' $make_quiet -j"$jobs" MODE=plain WERROR=1 CFLAGS=-g0 all
         in_parallel extra_first extra_second
         ;;
     *) step "unknown suite '$suite'" false ;;

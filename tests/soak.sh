@@ -42,6 +42,9 @@ count python3 tests/theory/decomposition.py "$squall"
 count "$(dirname "$squall")/bench" coverage
 # Whether the judge of linearizability agrees with every order, on 100,000 small histories of each workload.
 count "$(dirname "$squall")/bench" judged-linear
+# The golden digests without optimization. CI checks them with Clang and with sanitizers.
+count make --no-print-directory MODE=plain all
+count tests/golden/golden.sh check build/plain/squall
 # The Debian package in an empty root, and a clone: as root.
 count tests/package.sh "$squall" whole
 echo "$passed passed, $failed failed"
