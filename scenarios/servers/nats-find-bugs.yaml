@@ -13,6 +13,7 @@ faults: []
 load:
   writes: {rate: 2/s, workload: {recordCount: 100}}
 # This signature covers every lost write, so only crashes and hangs remain as new findings.
+# A power loss can also corrupt the stream metadata on a majority, which leaves that run UNKNOWN.
 knownDefects:
   - signature: no-lost-acked-write
     reason: JetStream does not sync (see nats-power-loss), and replicas diverge (see nats-diverging-replica)
