@@ -25,10 +25,9 @@ static const uint32_t storing_steps = 1U << SQ_STEP_WRITE | 1U << SQ_STEP_COMPAR
                                       1U << SQ_STEP_ADD | 1U << SQ_STEP_APPEND |
                                       1U << SQ_STEP_INCLUDE | 1U << SQ_STEP_PUT;
 /* These neither read nor change data. They need valid responses as each kind of update does. */
-static const uint32_t auxiliary_steps = 1U << SQ_STEP_COMPACT | 1U << SQ_STEP_WATCH |
-                                        1U << SQ_STEP_POLL | 1U << SQ_STEP_PROGRESS |
-                                        1U << SQ_STEP_CANCEL | 1U << SQ_STEP_GRANT |
-                                        1U << SQ_STEP_REVOKE;
+static const uint32_t auxiliary_steps =
+    1U << SQ_STEP_COMPACT | 1U << SQ_STEP_WATCH | 1U << SQ_STEP_POLL | 1U << SQ_STEP_PROGRESS |
+    1U << SQ_STEP_CANCEL | 1U << SQ_STEP_GRANT | 1U << SQ_STEP_REVOKE;
 
 void evidence_init(struct evidence *evidence)
 {
@@ -352,8 +351,8 @@ static bool lacks_read_back(const struct evidence *evidence, char *why, size_t s
         return false;
     }
     (void)snprintf(why, size,
-                   EVIDENCE_PREFIX "%" PRIu64 " of %" PRIu64
-                                   " acknowledged keys could not be read back%s",
+                   EVIDENCE_PREFIX "the final reads got no value for %" PRIu64 " of %" PRIu64
+                                   " keys with acknowledged writes%s",
                    evidence->acknowledged - evidence->read_back, evidence->acknowledged,
                    evidence->has_final_reads ? "" : ": the run had no final reads");
     return true;

@@ -46,6 +46,8 @@ const char *answer_name(struct answering *answering, uint32_t cell);
 const char *answer_with(struct answering *answering, uint32_t cell);
 /* The same for one or more cells, by their common setting if they have one. */
 const char *answer_with_all(struct answering *answering, const bool *is_member);
+/* The name of an outcome_fault that sums up faults of the mix. */
+#define ANSWER_MIX_ROW "(random mix)"
 /* "power loss" for the action "power-loss"; NULL: the action has no noun. */
 const char *answer_action_noun(const char *action);
 /* The same, with a noun for every action. */

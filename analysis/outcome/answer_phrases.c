@@ -150,7 +150,7 @@ const char *answer_action_noun(const char *action)
         {"stop", "clock stop"},
         {"cpu", "CPU slowdown"},
         {"signal", "operator command"},
-        {"capacity", "capacity change"},
+        {"capacity", "CPU capacity change"},
         {"connections", "connection limit"},
         {"malloc", "allocation failure"},
         {"scale", "load change"},

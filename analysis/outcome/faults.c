@@ -13,6 +13,7 @@
  * the campaign is unknown only if the whole mix had no effect. */
 #include "analysis/outcome/judging.h"
 
+#include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
 #include "sim/spec/fault_power.h"
 #include "sim/spec/mix.h"
@@ -21,7 +22,6 @@
 
 #define CHANCE_LEAST 0.01 /* of missing everything by chance; below it something is wrong */
 #define FACTOR_ONE   1000000
-#define MIX_ROW      "(random mix)"
 
 /* Injections of a power loss. Results of earlier builds do not have these counts. */
 struct power_total {
@@ -313,7 +313,7 @@ static void share_range(const struct spec_fault *fault, double *least, double *m
 
 static bool is_row(const struct outcome_fault *row, const char *name, const char *action)
 {
-    const char *pattern = strcmp(row->name, MIX_ROW) == 0 ? SPEC_MIX_PREFIX "*" : row->name;
+    const char *pattern = strcmp(row->name, ANSWER_MIX_ROW) == 0 ? SPEC_MIX_PREFIX "*" : row->name;
     return text_glob(pattern, name) && strcmp(row->action, action) == 0;
 }
 
@@ -328,7 +328,7 @@ static struct outcome_fault *find_row(struct outcome *outcome, const struct spec
     }
     if (i == outcome->fault_count) {
         outcome->faults[outcome->fault_count++] = (struct outcome_fault){
-            .name = fault->mixed != NULL ? MIX_ROW : fault->name,
+            .name = fault->mixed != NULL ? ANSWER_MIX_ROW : fault->name,
             .action = actions[fault->action],
             .line = fault->place.line,
             .asked = NAN,

@@ -131,6 +131,10 @@ static void print_counts(const struct page *page, const struct outcome_check *ch
         fprintf(page->out, ", not exercised in %lld of %u configurations", (long long)check->idle,
                 page->outcome->cell_count);
     }
+    const struct check_phrases *phrases = check_phrases_find(check->name);
+    if (phrases != NULL && check->known == 0 && check->unknown == 0 && check->idle == 0) {
+        fprintf(page->out, ": %s", check->violated > 0 ? phrases->failed : phrases->passed);
+    }
     fputc('\n', page->out);
 }
 
@@ -163,7 +167,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
 
 static void print_checks(const struct page *page)
 {
-    heading(page, "CHECKS (type and name)");
+    heading(page, "CHECKS (when each must hold, and its name)");
     if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
         fputs(
             page->asked->cells[0].spec->metastability.is_asked
@@ -446,7 +450,27 @@ static void print_thresholds(const struct page *page)
 /* ---------------------------------------------------------------------------------------- faults
  */
 
-/* "message loss injected 5 times, for 2.00s each. Total effect: 812 messages lost" */
+/* "message loss, named 'lossy' in the scenario: injected 5 times, for 2.00s on average. ..." */
+static void print_effect(const struct outcome_fault *fault, FILE *out)
+{
+    const char *noun = answer_action_noun(fault->action);
+    const bool stops_nodes =
+        strcmp(fault->action, "kill") == 0 || strcmp(fault->action, "power-loss") == 0;
+    fprintf(out, "    - %s, ", noun != NULL ? noun : fault->action);
+    if (strcmp(fault->name, ANSWER_MIX_ROW) == 0) {
+        fputs("from the random faults of `faultMix`", out);
+    } else {
+        fprintf(out, "named '%s' in the scenario", fault->name);
+    }
+    fprintf(out, ": injected %lld %s", (long long)fault->strikes,
+            fault->strikes == 1 ? "time" : "times");
+    if (fault->mean_s >= 0.005 && strcmp(fault->action, "signal") != 0) {
+        fprintf(out, ", %s %.2fs%s", stops_nodes ? "with the nodes down for" : "for", fault->mean_s,
+                fault->strikes == 1 ? "" : " on average");
+    }
+    fprintf(out, ". Total effect: %s\n", fault->effect);
+}
+
 static void print_effects(const struct page *page)
 {
     bool is_headed = false;
@@ -456,18 +480,10 @@ static void print_effects(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "INJECTED FAULTS (action, name in the scenario, and totals of all runs)");
+            heading(page, "INJECTED FAULTS (totals of all runs)");
             is_headed = true;
         }
-        fprintf(page->out, "    %-*s ", page->is_utf8 ? 1 : 4, "-");
-        dotted(page, fault->action, fault->name);
-        const char *noun = answer_action_noun(fault->action);
-        fprintf(page->out, "%s injected %lld %s", noun != NULL ? noun : "fault",
-                (long long)fault->strikes, fault->strikes == 1 ? "time" : "times");
-        if (fault->mean_s >= 0.005 && strcmp(fault->action, "signal") != 0) {
-            fprintf(page->out, ", for %.2fs%s", fault->mean_s, fault->strikes == 1 ? "" : " each");
-        }
-        fprintf(page->out, ". Total effect: %s\n", fault->effect);
+        print_effect(fault, page->out);
     }
 }
 
@@ -490,7 +506,7 @@ static void print_faults(const struct page *page)
         const char *label = page->outcome->cells[claim->cell].name;
         fputs(claim->observed, page->out);
         if (claim->line > 0) {
-            fprintf(page->out, "   line %u", claim->line);
+            fprintf(page->out, " (line %u of the scenario file)", claim->line);
         }
         fprintf(page->out, "%s%s\n", label[0] == '\0' ? "" : "   ", label);
     }

@@ -14,7 +14,7 @@ expect 0 'runs: faults 1, nodes 1, operations 1, time [0-9]+ms$' '^squall replay
     squall shrink lossy -j2 -o small.yaml
 line=$(sed -n 's/^\(squall replay .*\)/\1/p' "$log")
 expect 1 'FAIL +no-lost-acked-write' -- $line
-expect 1 'power-loss blackout .* 1 time[,.]' '!sqlite.integrity' '!warning' -- squall run small.yaml --out small
+expect 1 'power loss, named .blackout. .* 1 time[,.]' '!sqlite.integrity' '!warning' -- squall run small.yaml --out small
 expect 1 'seed 0x0' -- squall replay small.yaml
 expect 0 -- squall shrink -q lossy -j1 -o smaller.yaml
 expect 0 -- cmp small.yaml smaller.yaml

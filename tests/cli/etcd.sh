@@ -76,5 +76,5 @@ time: {limit: 3s}
 system: {nodes: 1, options: {command: [sh, -c, exec etcd >/dev/null 2>&1]}}
 faults: [{name: pause, kind: NodeChaos, action: pause, selector: {role: leader}, at: 2s, duration: 100ms}]
 END
-expect 0 'pause .* 1 time' -- squall run quiet.yaml --allow-processes --seed 1 --recheck 0%
+expect 0 'process pause, .* 1 time' -- squall run quiet.yaml --allow-processes --seed 1 --recheck 0%
 finish

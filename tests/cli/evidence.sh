@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-unread='[0-9]+ of [0-9]+ acknowledged keys could not be read back'
+unread='the final reads got no value for [0-9]+ of [0-9]+ keys with acknowledged writes'
 
 # Every line of the list names the evidence of its check.
 expect 0 '^no-lost-acked-write .*\[evidence: comparison, update, read-back, read-after-crash\]$' \
@@ -20,8 +20,8 @@ checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1
 END
 expect 3 '\? always +no-lost-acked-write \.+ not evaluated in 1 of 1 runs$' \
-    '^ +4 of 4 acknowledged keys could not be read back$' -- squall run erased.yaml
-expect 3 '4 of 4 acknowledged keys could not be read back' -- squall gate erased
+    '^ +the final reads got no value for 4 of 4 keys with acknowledged writes$' -- squall run erased.yaml
+expect 3 'the final reads got no value for 4 of 4 keys with acknowledged writes' -- squall gate erased
 for format in json junit tap github markdown; do
     expect 3 "$unread" -- squall run erased.yaml --format "$format"
 done
@@ -35,7 +35,7 @@ expect 3 'client.lost-writes \.+ not evaluated' "$unread" -- squall run counted.
 # One shard of two is erased, so half of the keys are unread.
 sed 's/^system: .*/system: {groups: [{name: shard, model: raft-sqlite, nodes: 3, copies: 2}]}/
     s/mode: all/&, selector: {group: shard-2}/' erased.yaml >shard.yaml
-expect 3 '2 of 4 acknowledged keys could not be read back' -- squall run shard.yaml --out out/shard
+expect 3 'the final reads got no value for 2 of 4 keys with acknowledged writes' -- squall run shard.yaml --out out/shard
 
 # A correct store needs over a minute to return these keys. The final reads wait for it.
 scenario distant.yaml <<'END'

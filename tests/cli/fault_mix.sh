@@ -47,9 +47,9 @@ for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'
     raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..2 ;; # libraft's bugs
     *) set -- ;;
     esac
-    expect 0 'kill +.random mix. |partition +.random mix. |pause +.random mix. ' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
+    expect 0 '(kill|partition|pause), from the random faults' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
 done
-squall gate out-raft | grep -o '[^ ]* *(random mix)' | sort | uniq -c >rows
+squall gate out-raft | grep -o '.*, from the random faults' | sort | uniq -c >rows
 holds 'the faults of the mix share one row per action' awk '$1 > 1 { exit 1 } END { exit NR == 0 }' rows
 
 mixed quorum.yaml '{model: quorum, nodes: 3}'

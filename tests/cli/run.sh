@@ -176,7 +176,7 @@ faults:
 seeds: 1..2
 END
 formats 3 idle.yaml
-expect 3 "\? fault +log \.+ no file matched 'log\*'   line [0-9]+\$" '!fault +slow' '^UNKNOWN' -- squall run idle.yaml
+expect 3 "\? fault +log \.+ no file matched 'log\*' \(line [0-9]+ of the scenario file\)\$" '!fault +slow' '^UNKNOWN' -- squall run idle.yaml
 expect 3 "^::warning file=idle.yaml,line=[0-9]+,.*::fault: log: no file matched 'log\*'" '!slow' -- \
     squall run -q idle.yaml --format github
 # while a campaign writes, a gate judges one state of the file: each check has as many runs as the cell

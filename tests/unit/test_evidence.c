@@ -95,7 +95,8 @@ TEST(evidence, unread_keys_are_counted)
     fixture_read(&f, 0, 11);
     fixture_read(&f, 0, 11);
     fail_read(1);
-    check_missing("not evaluated: 2 of 3 acknowledged keys could not be read back");
+    check_missing("not evaluated: the final reads got no value for 2 of 3 "
+                  "keys with acknowledged writes");
 }
 
 TEST(evidence, a_complete_read_back_passes_and_a_late_write_needs_none)
