@@ -149,6 +149,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
     /* Crashes and the checks of recovery are named after the result that must not occur. */
     const bool is_never =
         strncmp(check->name, "crash:", strlen("crash:")) == 0 ||
+        strncmp(check->name, "exit:", strlen("exit:")) == 0 ||
         strcmp(check->name, EPISODE_CHECK) == 0 ||
         (metastability_description(check->name) != NULL && strcmp(check->name, "verdict") != 0);
     dotted(page, is_never ? "never" : check->topic, check->name);

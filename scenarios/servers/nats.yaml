@@ -4,7 +4,8 @@ name: nats
 summary: A replicated JetStream stream survives the crash of its leader
 description: >
   Does a replicated JetStream stream keep acknowledged writes when its leader crashes? Yes, because a
-  majority has each of them. This file is the recipe that the other NATS scenarios extend.
+  majority has each of them. One server also restarts gracefully. This file is the recipe that the
+  other NATS scenarios extend.
 labels: {class: replication, tier: server}
 time: {warmup: 0s, limit: 20s}
 
@@ -64,6 +65,7 @@ load:
 faults:
   # Try `action: power-loss`, or `kind: NetworkChaos, action: partition`.
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: leader}, at: 5s, duration: 1s}
+  - {name: stop, kind: NodeChaos, action: kill, gracePeriod: 2s, selector: {group: nats}, at: 16s, duration: 3s}
 
 checks:
   - always: {invariant: no-lost-acked-write}
