@@ -19,6 +19,7 @@
 #include "sim/base/base.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
+#include "sim/spec/program.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -477,7 +478,7 @@ static bool has_programs(const struct run_spec *spec)
 {
     bool has_any = false;
     for (uint32_t i = 0; i < spec->group_count; i++) {
-        has_any |= strcmp(spec->groups[i].model_name, "process") == 0;
+        has_any |= spec_runs_programs(&spec->groups[i]);
     }
     return has_any;
 }
