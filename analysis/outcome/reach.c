@@ -259,13 +259,13 @@ static void take_count(struct judging *judging, uint32_t cell, const struct resu
 }
 
 /* Runs with an injected fault other than the repairs of the mix. */
-static long long count_struck(struct judging *judging, uint32_t cell)
+static long long count_faulty_runs(struct judging *judging, uint32_t cell)
 {
     const struct run_spec *spec = judging->asked->cells[cell].spec;
     struct arena *arena = &judging->outcome->arena;
-    long long struck = judging->outcome->cells[cell].struck;
+    long long faulty = judging->outcome->cells[cell].struck;
     if (spec->mix == NULL) {
-        return struck;
+        return faulty;
     }
     const char *repairs = "-1";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
@@ -273,7 +273,7 @@ static long long count_struck(struct judging *judging, uint32_t cell)
             repairs = arena_printf(arena, "%s,%u", repairs, i);
         }
     }
-    judging->context = &struck;
+    judging->context = &faulty;
     judging_ask_cell(judging,
                      arena_printf(arena,
                                   "SELECT count(*) FROM run r WHERE r.cell_id=?1 AND EXISTS(SELECT "
@@ -282,7 +282,7 @@ static long long count_struck(struct judging *judging, uint32_t cell)
                                   repairs),
                      cell, take_count);
     judging->context = NULL;
-    return struck;
+    return faulty;
 }
 
 /* A scenario with fixed faults aims at one behavior, so only failed requests count against it. */
@@ -299,10 +299,10 @@ static const char *find_cell_weakness(struct judging *judging, uint32_t index)
                             "Lower the load, or weaken the faults.",
                             where, (long long)cell->ok, (long long)cell->offered);
     }
-    const long long struck = chooses_faults(spec) ? count_struck(judging, index) : cell->runs;
-    if (struck * RARE_RUNS < cell->runs) {
+    const long long faulty = chooses_faults(spec) ? count_faulty_runs(judging, index) : cell->runs;
+    if (faulty * RARE_RUNS < cell->runs) {
         return arena_printf(&outcome->arena, "%sonly %lld of %lld runs had a fault. %s", where,
-                            struck, (long long)cell->runs,
+                            faulty, (long long)cell->runs,
                             spec->mix != NULL
                                 ? "Lengthen the runs, or let the mix use more kinds of faults."
                                 : "Inject faults more often, for example with `faultMix: true`.");
