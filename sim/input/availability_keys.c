@@ -25,7 +25,8 @@
 static const struct schema_key placement_keys[] = {
     {.name = "name",
      .type = SCHEMA_TEXT,
-     .description = "Name of the replica placement in thresholds and charts. Default: the policy",
+     .description =
+         "Name of the replica placement in thresholds and charts. Default: the value of 'policy'",
      .example = "chained"},
     {.name = "policy",
      .type = SCHEMA_CHOICE,
@@ -144,10 +145,9 @@ static const struct schema_key fleet_group_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &group_shock_object,
-     .description = "Correlated failures within a group. A shock is one event that makes all "
-                    "machines of a failure domain, such as a rack, fail at once. After a shock, "
-                    "each machine must be repaired separately. After an outage of the rack itself, "
-                    "one repair brings all its machines back",
+     .description = "Events (shocks) that make all machines of a failure domain, such as a rack, "
+                    "fail simultaneously. After a shock, each machine must be repaired separately. "
+                    "In contrast, one repair ends an outage of the rack itself",
      .example = "1%"},
 };
 static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
@@ -272,11 +272,10 @@ static const struct schema_key episode_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "Time that the system gets to settle before the measured failure or repair. "
-                    "The settling time starts at the end of the warm-up. Some measurements start "
-                    "with machines already down. For example, one machine must be down before a "
-                    "second failure can be measured. squall stops those machines when the settling "
-                    "time starts",
+     .description =
+         "Time that the system gets to reach a steady state, between the warm-up and the failure "
+         "or repair whose downtime squall measures. If a measurement needs machines that are "
+         "already down, as for a second failure, squall stops them at the start of this time",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
@@ -300,13 +299,12 @@ static const struct schema_key episode_keys[] = {
      .initial = "4",
      .min = 0,
      .max = 1000,
-     .description = "Number of short trial runs for each kind of failure or repair, such as the "
-                    "failure of the leader while 3 machines are up. The more the downtime varies "
-                    "between the trial runs of one kind, the more further runs squall spends on "
-                    "that kind. The trial runs do not depend on the seed, so their results apply "
-                    "to every seed. The value 0 skips the trial runs, which saves CPU time with "
-                    "real servers. Without trial runs, frequent kinds of failure or repair get "
-                    "more runs than rare ones",
+     .description =
+         "Number of short trial runs for each kind of failure or repair, such as the failure of "
+         "the leader while 3 machines are up. squall then spends more runs on the kinds whose "
+         "downtime varied most. All seeds share the same trial runs. The value 0 skips the trial "
+         "runs, which saves CPU time with real servers. Without trial runs, frequent kinds of "
+         "failure or repair get more runs than rare ones",
      .example = "4"},
     {.name = "count",
      .type = SCHEMA_COUNT,
@@ -335,8 +333,8 @@ static const struct schema_key validate_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "Mean time to repair of a machine during the validation run, which checks the "
-                    "estimate by making failures far more frequent (required)",
+     .description = "Mean time to repair of a machine during the validation run (required). That "
+                    "run checks the downtime estimate by making failures far more frequent",
      .example = "60s"},
     {.name = "life",
      .type = SCHEMA_DURATION,
@@ -427,19 +425,18 @@ static const struct schema_key availability_keys[] = {
     {.name = "placement",
      .form = SCHEMA_OBJECT,
      .object = &placement_object,
-     .description = "Estimate the probability that data is lost when many nodes fail "
-                    "simultaneously. This estimate replaces the estimate of downtime. To set a "
-                    "threshold on the probability, use the metric loss{service:NAME}, where NAME "
-                    "is 'placement.name'",
+     .description =
+         "Estimate the probability that data is lost when many nodes fail simultaneously. squall "
+         "then does not estimate downtime. To set a threshold on the probability, use the metric "
+         "loss{service:NAME}, where NAME is 'placement.name'",
      .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
     {.name = "machines",
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 64,
-     .description = "Number of machines. The availability estimate can cover more machines than "
-                    "the scenario has nodes. However, 'estimator: decompose' measures downtime by "
-                    "running the system's code, so it needs exactly one node per machine. Default: "
-                    "the number of nodes of the first group",
+     .description = "Number of machines in the downtime estimate. It may exceed the number of "
+                    "simulated nodes, except with 'estimator: decompose', which runs the system's "
+                    "code on one node per machine. Default: the number of nodes of the first group",
      .example = "5"},
     MTTF_KEY("a machine. Setting 'mttf' makes squall estimate the downtime per year", "90d"),
     MTTR_KEY("a machine", "4h"),
@@ -462,13 +459,10 @@ static const struct schema_key availability_keys[] = {
     {.name = "each",
      .form = SCHEMA_LIST,
      .object = &machine_object,
-     .description =
-         "List of the mean time to failure and mean time to repair of each machine, for machines "
-         "that are not identical. The per-machine list 'each' replaces the settings 'mttf' and "
-         "'mttr', which give all machines the same failure and repair times. The list requires the "
-         "estimator 'exact' or 'decompose'. The list can be combined with outages of failure "
-         "domains, such as zones or racks. It cannot be combined with 'shocks' or 'correlation', "
-         "the other ways to make machines fail together",
+     .description = "Mean time to failure and to repair of each machine, for machines that are not "
+                    "identical. This list replaces the shared 'mttf' and 'mttr'. It requires the "
+                    "estimator 'exact' or 'decompose'. Machines may still fail together in a zone "
+                    "or rack outage, but not through 'shocks' or 'correlation'",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -481,9 +475,9 @@ static const struct schema_key availability_keys[] = {
     {.name = "zones",
      .form = SCHEMA_OBJECT,
      .object = &fleet_zones_object,
-     .description = "Availability zones, each of which fails and is repaired as a whole. The "
-                    "replicas are spread evenly over the zones, for any number of nodes. These "
-                    "zones replace 'system.zones'",
+     .description =
+         "Availability zones, each of which fails and is repaired as a whole. squall assigns the "
+         "nodes to the zones round robin. These zones replace 'system.zones'",
      .example = "{count: 3, mttf: 1y, mttr: 2h}"},
     {.name = "groups",
      .form = SCHEMA_ONE_OR_MANY,
@@ -529,8 +523,7 @@ static const struct schema_key availability_keys[] = {
          "sampling).\n      With 'restart', squall clones the simulation as more machines fail, so "
          "that rare outages are sampled more often (RESTART splitting).\n      With 'decompose', "
          "squall runs the system's code in short simulations (episodes) around each failure and "
-         "repair. The default, 'auto', chooses among the estimators 'exact', 'is' (importance "
-         "sampling) and 'restart' (splitting)",
+         "repair. The default, 'auto', chooses 'exact', 'is' or 'restart'",
      .example = "exact"},
     {.name = "precision",
      .form = SCHEMA_EITHER,

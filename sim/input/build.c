@@ -47,16 +47,16 @@ static const struct schema_key time_keys[] = {
      .initial = "1m",
      .min = 1000000,
      .max = DAY,
-     .description = "Limit on the real CPU time of a run. A run that exceeds the limit has the "
-                    "result 'unknown'",
+     .description = "Limit on the real CPU time of a run. A run that exceeds it neither passes nor "
+                    "fails: its result is 'unknown'",
      .example = "20s"},
     {.name = "eventLimit",
      .type = SCHEMA_COUNT,
      .initial = "50000000",
      .min = 1,
      .max = 1000000000000,
-     .description = "Maximum number of simulation events in a run. A run that exceeds the limit "
-                    "has the result 'unknown'",
+     .description = "Maximum number of simulation events in a run. A run that exceeds it neither "
+                    "passes nor fails: its result is 'unknown'",
      .example = "50000000"},
     {.name = "window",
      .type = SCHEMA_DURATION,
@@ -95,10 +95,10 @@ static const struct schema_key root_keys[] = {
      .example = "metastable-retry-storm"},
     {.name = "formerName",
      .type = SCHEMA_NAME,
-     .description = "Name of the scenario before it was renamed. If retry-storm.yaml is a symbolic "
-                    "link to the renamed file, 'squall run retry-storm.yaml' runs the scenario "
-                    "under its former name 'retry-storm'. The option --baseline, which compares a "
-                    "run with earlier results, also finds results stored under the former name",
+     .description =
+         "Name of the scenario before it was renamed. The option --baseline, which compares with "
+         "earlier results, also finds results stored under this name. If you run the scenario "
+         "through a symbolic link named FORMER-NAME.yaml, it runs under its former name",
      .example = "retry-storm"},
     {.name = "summary",
      .type = SCHEMA_TEXT,
@@ -113,8 +113,8 @@ static const struct schema_key root_keys[] = {
     {.name = "labels",
      .form = SCHEMA_MAP,
      .type = SCHEMA_TEXT,
-     .description = "Labels for selecting scenarios. Labels let a command select scenarios, as in "
-                    "'squall run --label tier=pr'",
+     .description =
+         "Labels by which a command selects scenarios, as in 'squall run --label tier=pr'",
      .example = "{class: metastable, tier: pr}"},
     {.name = "time",
      .is_usual = true,
@@ -136,11 +136,11 @@ static const struct schema_key root_keys[] = {
          "Named locations of nodes and clients. Latency between two regions comes from "
          "'network.links', as in {between: [virginia, ireland], latency: 34ms}. If no latency is "
          "configured between two regions, squall computes it from their coordinates ('at'). The "
-         "one-way latency is then twice the time that light in fiber needs for the shortest route "
-         "on the globe. A latency that you configure between two regions must not be shorter than "
-         "the travel time of light between them. If no region has coordinates or link settings, "
-         "all regions share one location. Such regions can represent racks: {rack-1: {}, rack-2: "
-         "{}}. squall reports the results of each region's clients separately",
+         "one-way latency is then twice the travel time of light in fiber over the great-circle "
+         "distance. A configured latency must not be shorter than the travel time of light. If no "
+         "region has coordinates or link settings, all regions are in the same place and can "
+         "represent racks: {rack-1: {}, rack-2: {}}. squall reports the results of each region's "
+         "clients separately",
      .example = "{virginia: {at: [38.9, -77.4]}, ireland: {at: [53.3, -6.3]}}"},
     {.name = "network",
      .is_usual = true,
@@ -170,12 +170,12 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "1|2",
      .initial = "2",
-     .description = "Version of the retry presets. A preset copies the retry policy of a known "
-                    "client library. With 'presets: 1', nearly all presets share one list of "
-                    "errors to retry, which includes timeouts, overload and refused connections. "
-                    "In that version, the AWS presets use the SDK defaults of 2020. With 'presets: "
-                    "2', the errors that are retried depend on the library. See 'squall explain "
-                    "preset'",
+     .description =
+         "Version of the retry presets. A preset copies the retry policy of a known client "
+         "library. With 'presets: 1', nearly all presets share one list of errors to retry, which "
+         "includes timeouts, overload and refused connections. In that version, the AWS presets "
+         "use the SDK defaults of 2020. With 'presets: 2', each preset retries the errors that its "
+         "library retries. See 'squall explain preset'",
      .example = "2"},
     {.name = "faults",
      .is_usual = true,
@@ -195,12 +195,13 @@ static const struct schema_key root_keys[] = {
      .type = SCHEMA_BOOLEAN,
      .object = &mix_object,
      .description =
-         "Dense mix of random faults, for finding unknown bugs. Each seed selects a subset of the "
-         "faults, with a random frequency and severity. Each seed also selects administrative "
-         "commands to send, such as a leadership transfer, and random values for the system's "
-         "options listed in 'system.faultModel.options'. The mix injects only the faults that the "
-         "system claims to tolerate (see 'system.faultModel'). The faults start after the warm-up, "
-         "and each run ends with a period without faults. 'squall replay' prints a seed's choices",
+         "Inject many kinds of random faults in quick succession, to find unknown bugs. Each seed "
+         "selects a subset of the faults, with a random frequency and severity. Each seed also "
+         "selects administrative commands to send, such as a leadership transfer, and random "
+         "values for the system's options listed in 'system.faultModel.options'. The mix injects "
+         "only the faults that the system claims to tolerate (see 'system.faultModel'). The faults "
+         "start after the warm-up, and each run ends with a period without faults. 'squall replay' "
+         "prints a seed's choices",
      .example = "{skip: [clock]}"},
     {.name = "checks",
      .is_usual = true,
@@ -270,19 +271,17 @@ static const struct schema_key root_keys[] = {
          "example, the tags {cell:failover=10s,than:failover=30s} subtract the value with a 30s "
          "failover from the value with a 10s failover. To require less downtime with the 10s "
          "failover, test for a negative difference: "
-         "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ "
-         "95%\".\n      The tag {region:ireland} counts only the clients in that region.\n      "
-         "The metrics gauge{name:x} and counter{name:x} are values that a model reports. To limit "
-         "a gauge or counter to one node and period, add tags such as "
-         "{node:n1,from:10s,until:20s}.\n      The metrics unavailability{service:x} and "
-         "downtime{service:x} are estimates for the service named x. Tags on 'unavailability' and "
-         "'downtime' can select a node count ('machines'), a configuration ('cell') or a method of "
-         "estimation, such as importance sampling ('method'). squall can estimate a service's "
-         "downtime by simulation, and can also calculate it exactly from a mathematical model. "
-         "With the tag 'against:exact', a threshold tests the simulated value divided by the exact "
-         "value, so 1 means that they agree.\n      The metric loss{service:x} is the probability "
-         "of data loss when many nodes fail together. Here x names a policy for assigning replicas "
-         "to nodes, defined in 'availability.placement'",
+         "\"downtime{service:x,cell:failover=10s,than:failover=30s}\": \"value < 0s @ 95%\".\n     "
+         " The tag {region:ireland} counts only the clients in that region.\n      The metrics "
+         "gauge{name:x} and counter{name:x} are values that a model reports. To limit a gauge or "
+         "counter to one node and period, add tags such as {node:n1,from:10s,until:20s}.\n      "
+         "The metrics unavailability{service:x} and downtime{service:x} are estimates for the "
+         "service named x. Their tags can select a node count ('machines'), a configuration "
+         "('cell') or an estimation method ('method'). The metric "
+         "unavailability{service:x,against:exact} is the simulated unavailability divided by the "
+         "one calculated from a mathematical model, so 1 means that they agree.\n      The metric "
+         "loss{service:x} is the probability of data loss when many nodes fail together. Here x "
+         "names a policy for assigning replicas to nodes, defined in 'availability.placement'",
      .example = "{latency: [\"p(99) < 250ms\"], availability: [\"rate >= 99.9% @ 95%\"]}"},
     {.name = "baseline",
      .form = SCHEMA_OBJECT,
@@ -312,13 +311,12 @@ static const struct schema_key root_keys[] = {
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
      .description =
-         "Named groups of settings whose values change in step. Normally, squall runs every "
-         "combination of the values listed under 'sweep'. In a group, it pairs the values by "
-         "position instead. The first values of all settings in a group form one configuration, "
-         "the second values form the next, and so on. To name two such configurations 'low' and "
-         "'high', add the line 'labels.patience: [low, high]' under 'sweep'. Pair these names with "
-         "the values by listing the label under 'zip' too, as in 'patience: [client.timeout, "
-         "client.deadline, labels.patience]'",
+         "Named groups of swept settings that change together. Normally, squall runs every "
+         "combination of the values under 'sweep'. Within a group, the first values of all "
+         "settings form one configuration, the second values form the next, and so on. To name two "
+         "such configurations 'low' and 'high', add the line 'labels.patience: [low, high]' under "
+         "'sweep'. Pair these names with the values by listing the label under 'zip' too, as in "
+         "'patience: [client.timeout, client.deadline, labels.patience]'",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };
 static const struct schema_object root_object = OBJECT("scenario", root_keys);

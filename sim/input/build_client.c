@@ -29,8 +29,7 @@ static const struct schema_key queue_keys[] = {
      .min = 1,
      .max = DAY,
      .description = "Maximum time that an operation waits in the client's queue. An operation that "
-                    "waits in the client's queue for longer than the timeout fails with "
-                    "'overloaded'",
+                    "waits longer fails with 'overloaded'",
      .example = "200ms"},
 };
 static const struct schema_object queue_object = OBJECT("clientQueue", queue_keys);
@@ -179,11 +178,10 @@ static const struct schema_key limits_keys[] = {
      .initial = "none",
      .min = 1,
      .max = 100000000,
-     .description = "Size of the connection pool. Each connection carries one in-flight attempt, "
-                    "as in HTTP/1.1, and further attempts wait for a free one. The separate "
-                    "setting 'client.connection' does not configure this pool. It models a "
-                    "different kind of connection, which multiplexes any number of concurrent "
-                    "requests",
+     .description =
+         "Size of the connection pool. Each connection carries one in-flight attempt, as in "
+         "HTTP/1.1, and further attempts wait for a free one. The section 'client.connection' is "
+         "unrelated: it models a connection that multiplexes any number of requests",
      .example = "1024"},
     {.name = "maxPendingRequests",
      .type = SCHEMA_COUNT,
@@ -238,16 +236,15 @@ static const struct schema_key pacing_keys[] = {
      .min = 1000,
      .max = 1000000,
      .description = "Number of attempts that the client may send for each request that the server "
-                    "accepts (limiter type 'throttling'). The SRE book uses K = 2",
+                    "accepts (limiter type 'throttling'). Google's SRE book calls it K and uses 2",
      .example = "1.1"},
     {.name = "window",
      .type = SCHEMA_DURATION,
      .initial = "2m",
      .min = NS_PER_S,
      .max = DAY,
-     .description =
-         "Time window in which the client counts its requests and how many of them the server "
-         "accepted (limiter type 'throttling'). The SRE book uses 2 minutes",
+     .description = "Time window in which the client counts its requests and how many of them the "
+                    "server accepted (limiter type 'throttling'). Google's SRE book uses 2 minutes",
      .example = "2m"},
     {.name = "beta",
      .type = SCHEMA_DECIMAL,
@@ -295,29 +292,28 @@ static const struct schema_key outlier_keys[] = {
      .initial = "5",
      .min = 1,
      .max = 1000000,
-     .description = "Number of consecutive failed attempts after which the client ejects a node "
-                    "(like Envoy's consecutive_5xx, default 5)",
+     .description = "Number of consecutive failed attempts after which the client temporarily "
+                    "stops using (ejects) a node (like Envoy's consecutive_5xx, default 5)",
      .example = "5"},
     {.name = "interval",
      .type = SCHEMA_DURATION,
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description = "Time between reviews of the ejected nodes. At each review, the client resumes "
-                    "using the nodes whose ejection has expired. The client also counts each "
-                    "node's recent ejections, because repeated ejections last longer (see "
-                    "'baseEjectionTime'). While a node stays in use, each review lowers its "
-                    "ejection count by 1. The review that ends an ejection does not lower the "
-                    "count. Envoy and gRPC default to 10s",
+     .description =
+         "Time between reviews of the failing nodes that the client has stopped using (ejected). "
+         "Each review readmits the nodes whose ejection has expired. For each node already in use, "
+         "the review lowers the count of recent ejections by 1. A lower count shortens the node's "
+         "next ejection (see 'baseEjectionTime'). Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,
      .initial = "30s",
      .min = 1,
      .max = DAY,
-     .description = "Base duration of an ejection. A node stays ejected for 'baseEjectionTime' "
-                    "multiplied by the number of its recent ejections (like base_ejection_time in "
-                    "Envoy and gRPC, default 30s)",
+     .description = "Base duration of an ejection, in which the client avoids a failing node. A "
+                    "node stays ejected for 'baseEjectionTime' multiplied by the number of its "
+                    "recent ejections (like base_ejection_time in Envoy and gRPC, default 30s)",
      .example = "30s"},
     {.name = "maxEjectionTime",
      .type = SCHEMA_DURATION,
@@ -356,10 +352,12 @@ static const struct schema_object outlier_object = OBJECT("outlierDetection", ou
 /* The policies of a client besides `retry`, each a block that presets may write:
  * X(name, key, description). The rows of a block are NAME_object, its reader is read_NAME. */
 #define POLICIES(X)                                                                                \
-    X(hedging, "hedging", "Hedged requests: parallel attempts (gRPC A6)")                          \
+    X(hedging, "hedging",                                                                          \
+      "Hedged requests: the client sends extra copies of a slow request, as in gRPC's proposal "   \
+      "A6")                                                                                        \
     X(breaker, "circuitBreaker",                                                                   \
-      "Circuit breaker. The circuit breaker blocks attempts while the failure rate is high, as "   \
-      "in the Java library resilience4j")                                                          \
+      "Circuit breaker, which blocks attempts while the failure rate is high, as in the Java "     \
+      "library resilience4j")                                                                      \
     X(limits, "limits",                                                                            \
       "Limits on a client's in-flight requests, which Envoy calls circuit breakers")               \
     X(pacing, "rateLimiter", "Client-side rate limiter, as in the AWS SDKs or Google's SRE book")
@@ -383,9 +381,8 @@ static const struct schema_key client_keys[] = {
      .initial = "10",
      .min = 1,
      .max = 1000000,
-     .description = "Initial number of client identities. An identity runs one operation at a "
-                    "time, like a process in Jepsen. squall creates another client identity "
-                    "whenever every existing identity has an operation in progress",
+     .description = "Initial number of simulated users. A user runs one operation at a time, like "
+                    "a process in Jepsen. squall adds a user whenever all existing users are busy",
      .example = "200"},
     {.name = "callers",
      .type = SCHEMA_COUNT,

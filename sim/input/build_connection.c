@@ -38,8 +38,8 @@ static const struct schema_key connection_keys[] = {
      .initial = "1s",
      .min = 1,
      .max = HOUR,
-     .description = "Initial reconnect backoff. The reconnect backoff is measured from the start "
-                    "of the failed connection attempt (gRPC's initial backoff is 1s)",
+     .description = "Initial reconnect backoff, measured from the start of the failed connection "
+                    "attempt (gRPC's initial backoff is 1s)",
      .example = "100ms"},
     {.name = "backoffMultiplier",
      .type = SCHEMA_DECIMAL,

@@ -23,14 +23,15 @@ static const struct schema_key watch_keys[] = {
     {.name = "pollProportion",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description = "Percentage of operations that open, poll or cancel a watch. Compactions take "
-                    "a further share of the operations. The rest is divided into reads and writes "
-                    "according to the settings 'readProportion' and 'updateProportion'",
+     .description =
+         "Percentage of operations that open, poll or cancel a watch. The operations that remain "
+         "after these and the compactions are split by 'readProportion' and 'updateProportion'",
      .example = "10%"},
     {.name = "compactProportion",
      .type = SCHEMA_PERCENT,
      .initial = "2%",
-     .description = "Percentage of operations that compact the history at a recent revision",
+     .description = "Percentage of operations that discard the store's history before a recent "
+                    "revision (compactions)",
      .example = "10%"},
     {.name = "compactAtDelete",
      .type = SCHEMA_PERCENT,
@@ -49,7 +50,8 @@ static const struct schema_key watch_keys[] = {
     {.name = "pastReads",
      .type = SCHEMA_PERCENT,
      .initial = "50%",
-     .description = "Percentage of reads that are at a past revision instead of the latest one",
+     .description =
+         "Percentage of reads that request an earlier version (revision) of the store's data",
      .example = "0%"},
     {.name = "pastReadsInUpdates",
      .type = SCHEMA_PERCENT,
@@ -65,15 +67,16 @@ static const struct schema_key watch_keys[] = {
     {.name = "fromPast",
      .type = SCHEMA_PERCENT,
      .initial = "40%",
-     .description = "Percentage of watches that start at a past revision (an earlier version of "
-                    "the store's data, as in etcd). Half of them start at the oldest revision that "
-                    "the store has kept after discarding its older history",
+     .description =
+         "Percentage of watches that start at a past revision (an earlier version of the store's "
+         "data, as in etcd). Half of them start at the oldest revision that the store still keeps",
      .example = "80%"},
     {.name = "fromFuture",
      .type = SCHEMA_PERCENT,
      .initial = "20%",
-     .description = "Percentage of watches that start at a future revision. Watches that start "
-                    "neither in the past nor in the future start at the store's next revision",
+     .description = "Percentage of watches that start at a revision (version of the store's data) "
+                    "that does not exist yet. Watches covered by neither 'fromFuture' nor "
+                    "'fromPast' start at the next change",
      .example = "0%"},
     {.name = "progress",
      .type = SCHEMA_PERCENT,
@@ -86,9 +89,8 @@ static const struct schema_key watch_keys[] = {
      .initial = "20",
      .min = 1,
      .max = 1000000000,
-     .description = "Maximum distance from the store's latest revision when squall picks a random "
-                    "revision for a read, a watch or a compaction. The distance is a number of "
-                    "revisions",
+     .description = "Maximum number of revisions between the store's latest revision and the one "
+                    "that squall picks for a read, a watch or a compaction",
      .example = "1000"},
     {.name = "duration",
      .type = SCHEMA_DURATION,
@@ -114,18 +116,18 @@ static const struct schema_key lock_keys[] = {
      .initial = "5",
      .min = 1,
      .max = 10000,
-     .description = "Number of clients that compete for the locks. 'recordCount' is the number of "
-                    "locks. All contenders share the configured request rate. Set the rate high "
-                    "enough for each contender to send several operations within one 'ttl'",
+     .description =
+         "Number of clients that compete for the locks. 'recordCount' is the number of locks. All "
+         "contenders share the configured request rate. Set it high enough for each contender to "
+         "send several operations before its lease expires ('ttl')",
      .example = "20"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
      .initial = "2s",
      .min = 1000000,
      .max = DAY,
-     .description = "Time to live that a contender requests for its lease. The store may grant a "
-                    "different time. squall checks the correctness of locks and leases by the "
-                    "granted time, not the requested one",
+     .description = "Time to live that a contender requests for its lease. If the store grants a "
+                    "different time, the lock and lease checks use the granted time",
      .example = "100ms"},
     {.name = "holdTime",
      .type = SCHEMA_DURATION,

@@ -21,7 +21,7 @@
      .max = DAY,                                                                                   \
      .example = "100us",                                                                           \
      .description = "Latency of a read that misses the page cache. Give a fixed duration or a "    \
-                    "probability distribution (a 'law'), such as {median: 100us, p99: 1ms}"},      \
+                    "probability distribution, such as {median: 100us, p99: 1ms}"},                \
         {.name = "write",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \
@@ -30,7 +30,7 @@
          .max = DAY,                                                                               \
          .example = "2us",                                                                         \
          .description = "Latency of a write to the page cache. Give a fixed duration or a "        \
-                        "probability distribution (a 'law'), such as {median: 2us, p99: 10us}"},   \
+                        "probability distribution, such as {median: 2us, p99: 10us}"},             \
         {.name = "fsync",                                                                          \
          .form = SCHEMA_EITHER,                                                                    \
          .type = SCHEMA_DURATION,                                                                  \
@@ -76,20 +76,21 @@
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = FILESYSTEMS,                                                                   \
          .initial = "ext4",                                                                        \
-         .description = "File system profile. The file system profile determines which data "      \
-                        "survives a power loss. Profiles differ in four cases: after a failed "    \
-                        "fsync, after a rename, after a file is created, and when data has gone "  \
-                        "30s without an fsync. See 'squall explain filesystem'",                   \
+         .description =                                                                            \
+             "Simulated file system, which determines the data that survives a power loss. The "   \
+             "file systems differ in how they treat a failed fsync, a rename, a new file, and "    \
+             "data left unsynced for 30s. See 'squall explain filesystem'",                        \
          .example = "xfs"},                                                                        \
         {.name = "directory",                                                                      \
          .type = SCHEMA_CHOICE,                                                                    \
          .choices = "filesystem|strict|ordered",                                                   \
          .initial = "filesystem",                                                                  \
-         .description = "Durability of directory entries. With 'filesystem', the file system "     \
-                        "profile decides when a new or changed file name is durable.\n      With " \
-                        "'strict', a file name is durable after an fsync of its directory, as "    \
-                        "POSIX specifies.\n      With 'ordered', a file name is durable after "    \
-                        "the next fsync of any file, as in a journaling file system",              \
+         .description =                                                                            \
+             "Durability of directory entries. With 'filesystem', a new or changed file name "     \
+             "becomes durable by the rules of the disk's file system, such as ext4.\n      With "  \
+             "'strict', a file name is durable after an fsync of its directory, as POSIX "         \
+             "specifies.\n      With 'ordered', a file name is durable after the next fsync of "   \
+             "any file, as in a journaling file system",                                           \
          .example = "strict"},                                                                     \
         {.name = "failedSync",                                                                     \
          .type = SCHEMA_CHOICE,                                                                    \

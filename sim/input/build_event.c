@@ -39,8 +39,8 @@ static const struct schema_key event_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = event_choices + 1,
      .description =
-         "Event on a node that triggers the fault, provided that the simulated system reports such "
-         "events. The events 'follower', 'candidate' and 'leader' occur when the node takes that "
+         "Event on a node that triggers the fault. The tested system must report the event to "
+         "squall. The events 'follower', 'candidate' and 'leader' occur when the node takes that "
          "role. With 'snapshot', the node stores a snapshot that it took or received. With "
          "'truncate', the node truncates its log. With 'config', the node learns of a new cluster "
          "membership. With 'commit', the node learns of a new commit index. With 'apply', the node "
@@ -48,8 +48,9 @@ static const struct schema_key event_keys[] = {
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
-     .description = "Coverage probe (a named event in the model) that triggers the fault. The "
-                    "command 'squall explain model.NAME' lists a model's probes",
+     .description =
+         "Coverage probe (a named point in the tested system's code) that triggers the fault when "
+         "reached. The command 'squall explain model.NAME' lists a model's probes",
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,
@@ -59,9 +60,9 @@ static const struct schema_key event_keys[] = {
      .example = "log*"},
     {.name = "io",
      .type = SCHEMA_TEXT,
-     .description = "Inject the fault on any I/O that changes a file whose name matches this "
-                    "pattern. The I/O operations that change a file include write, truncate, "
-                    "create, rename, remove and the start of an fsync",
+     .description =
+         "Inject the fault on any I/O that changes a file whose name matches this pattern. Such "
+         "I/O includes write, truncate, create, rename, remove and the start of an fsync",
      .example = "'*'"},
     {.name = "count",
      .type = SCHEMA_COUNT,

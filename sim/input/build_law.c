@@ -24,8 +24,8 @@ static const struct schema_key point_keys[] = {
      .is_required = true,
      .max = CENTURY,
      .example = "5ms",
-     .description = "Value of the percentile given in 'at', such as the 5ms in 'the p99 latency is "
-                    "5ms'"},
+     .description =
+         "Duration at the percentile 'at'. For example, {at: 99%, value: 5ms} sets the p99 to 5ms"},
 };
 static const struct schema_object point_object = OBJECT("point", point_keys);
 
@@ -46,8 +46,7 @@ static const struct schema_key law_keys[] = {
      .type = SCHEMA_DURATION,
      .max = CENTURY,
      .example = "800us",
-     .description = "If 'p99' is also set, this value is the median. Without 'p99', the "
-                    "distribution always returns this value"},
+     .description = "Constant latency or, if 'p99' is also set, the median latency"},
     {.name = "median",
      .type = SCHEMA_DURATION,
      .max = CENTURY,

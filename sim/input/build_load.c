@@ -45,9 +45,9 @@ static const char workload_words[] =
 #include "sim/spec/workload.def"
     ;
 static const char workload_meanings[] =
-    "Workload type. Default: register. A workload type other than 'register' needs a model that "
-    "supports the operations of that type. An operation whose precondition fails counts as a "
-    "successful response and is not retried"
+    "Workload type. Default: register. The tested system must support the type's operations. An "
+    "operation whose precondition fails, such as a compare-and-set, counts as successful and is "
+    "not retried"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
     ".\n      Workload '" word "' (use the check '" check "'): " description
 #include "sim/spec/workload.def"
@@ -92,12 +92,11 @@ static const struct schema_key workload_keys[] = {
     {.name = "scrambled",
      .type = SCHEMA_BOOLEAN,
      .initial = "true",
-     .description = "Spread the most popular keys of the Zipfian distribution over the whole key "
-                    "range, as the YCSB benchmark does. Scrambling draws from 10 billion items and "
-                    "hashes them onto the data keys, which also makes the traffic more even. The "
-                    "most popular of 1000 data keys then gets only 4% of the operations. Without "
-                    "scrambling, data key 0 is the most popular (13% of the operations on 1000 "
-                    "keys), followed by key 1",
+     .description =
+         "Spread the most popular keys of the Zipfian distribution over the whole key range, as "
+         "the YCSB benchmark does. squall samples one of 10 billion numbers and hashes it to a "
+         "key, which also reduces the skew. The most popular of 1000 keys then gets 4% of the "
+         "operations. Without scrambling, key 0 is the most popular (13%), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
@@ -175,8 +174,7 @@ static const struct schema_key workload_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &watch_object,
      .description = "Settings for clients that subscribe to changes of keys, as with etcd's "
-                    "watches (workload type 'watch'). If several streams of client requests have "
-                    "this workload type, they all use the same keys in the store"},
+                    "watches (workload type 'watch'). All loads of this type use the same keys"},
     {.name = "lock",
      .form = SCHEMA_OBJECT,
      .object = &lock_object,
@@ -234,16 +232,16 @@ static const struct schema_key load_keys[] = {
     {.name = "rate",
      .type = SCHEMA_RATE,
      .example = "200/s",
-     .description = "Arrival rate (constant-arrival-rate). Give a rate such as 200/s, or a "
-                    "plain number of operations per 'timeUnit'"},
+     .description = "Arrival rate, for the executor 'constant-arrival-rate'. Give a rate such as "
+                    "200/s, or a plain number of operations per 'timeUnit'"},
     {.name = "utilization",
      .type = SCHEMA_RATIO,
      .min = 1000,
      .max = 10000000,
-     .description = "Arrival rate as a percentage of the capacity, instead of 'rate'. squall first "
-                    "measures the capacity of each configuration by running only this load, "
-                    "without faults or retries. If you override or sweep one of 'rate' and "
-                    "'utilization', squall ignores the scenario's value for the other",
+     .description = "Arrival rate as a percentage of the system's maximum throughput, instead of "
+                    "'rate'. squall first measures that throughput for each configuration by "
+                    "running only this load, without faults or retries. If you override or sweep "
+                    "'utilization', squall ignores the scenario's 'rate', and vice versa",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,
@@ -276,7 +274,7 @@ static const struct schema_key load_keys[] = {
      .example = "10s"},
     {.name = "startRate",
      .type = SCHEMA_RATE,
-     .description = "Initial rate (ramping-arrival-rate). Default: 0",
+     .description = "Initial rate, for the executor 'ramping-arrival-rate'. Default: 0",
      .example = "0"},
     {.name = "stages",
      .form = SCHEMA_LIST,

@@ -33,13 +33,13 @@ static const struct schema_object duplicate_object =
 
 #define TRANSPORT_TEXT                                                                             \
     "Transport protocol. With 'datagram', lost messages are not retransmitted.\n      With "       \
-    "'tcp', messages are delivered once and in order. With TCP, lost data is retransmitted after " \
-    "a timeout. The timeout starts at 200ms and doubles up to 120s, as on Linux. Lost data is "    \
-    "retransmitted sooner if three later messages arrive (fast retransmit). With TCP, later "      \
-    "messages are held back until the lost data is retransmitted. A TCP connection is dropped "    \
-    "after 924s of failed retransmissions (tcp_retries2). When a process dies, its connections "   \
-    "close immediately. When a host loses power, its peers are not notified. Client requests are " \
-    "an exception to in-order delivery: a lost request does not delay other requests"
+    "'tcp', messages are delivered once and in order. A lost message is retransmitted after a "    \
+    "timeout, which starts at 200ms and doubles up to 120s, as on Linux. It is retransmitted "     \
+    "sooner if three later messages arrive (fast retransmit). Later messages wait for the "        \
+    "retransmission. A TCP connection is dropped after 924s of failed retransmissions "            \
+    "(tcp_retries2). When a process dies, its connections close immediately. When a host loses "   \
+    "power, its peers are not notified. Client requests are an exception to in-order delivery: a " \
+    "lost request does not delay other requests"
 
 #define RETRIES_TEXT                                                                               \
     "Number of retransmission timeouts before TCP drops a connection. A new connection is then "   \
@@ -63,8 +63,8 @@ static const struct schema_object duplicate_object =
          .type = SCHEMA_DURATION,                                                                  \
          .initial = "0s",                                                                          \
          .max = HOUR,                                                                              \
-         .description = "Scale of the random variation in latency. The setting 'distribution' "    \
-                        "selects the probability distribution of the jitter",                      \
+         .description = "Amount of random variation in latency. By default, latency varies by up " \
+                        "to this much in either direction (see 'distribution')",                   \
          .example = "100us"},                                                                      \
         {.name = "distribution",                                                                   \
          .type = SCHEMA_CHOICE,                                                                    \
@@ -116,9 +116,9 @@ static const struct schema_object duplicate_object =
          .example = "5"},                                                                          \
     {                                                                                              \
         .name = "order", .type = SCHEMA_CHOICE, .choices = "fifo|any", .initial = "fifo",          \
-        .description = "Order in which messages between two nodes arrive. With 'fifo', messages "  \
-                       "arrive in the order in which they were sent. With 'order: any', messages " \
-                       "are datagrams and can be reordered",                                       \
+        .description = "Order in which messages between two nodes arrive. With 'fifo', they "      \
+                       "arrive in the order sent. With 'any', they can be reordered, and the "     \
+                       "link uses datagrams regardless of 'transport'",                            \
         .example = "any"                                                                           \
     }
 

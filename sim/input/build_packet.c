@@ -10,10 +10,9 @@
     {                                                                                              \
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
         .description =                                                                             \
-            "Correlation between the random choices for consecutive messages on a link. With "     \
-            "correlation, the affected messages come in bursts. As in Linux netem, correlation "   \
-            "has a side effect: a fault that is set to affect a small share of the messages, "     \
-            "such as 5%, affects even fewer"                                                       \
+            "Correlation between the fault's effects on consecutive messages of a link. It makes " \
+            "the affected messages come in bursts. As in Linux netem, it also distorts the rate: " \
+            "a fault configured for 5% of the messages affects less than 5%"                       \
     }
 
 static const struct schema_key reorder_keys[] = {

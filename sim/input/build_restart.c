@@ -10,8 +10,8 @@ static const struct schema_key restart_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "never|on-failure",
      .initial = "on-failure",
-     .description = "Restart policy. If 'system.host' turns restarts on for all nodes, a group of "
-                    "nodes can opt out with 'never'",
+     .description = "Whether the supervisor restarts a dead process. If 'system.host' turns "
+                    "restarts on for all nodes, a group of nodes can opt out with 'never'",
      .example = "never"},
     {.name = "delay",
      .type = SCHEMA_DURATION,

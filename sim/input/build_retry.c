@@ -28,12 +28,12 @@ static const struct schema_key budget_keys[] = {
      .initial = "none",
      .description =
          "Type of the retry budget, which limits a client's retries and hedges. If 'type' is "
-         "omitted, squall infers the type of the retry budget from the budget's other settings. "
-         "With 'token-bucket', each retry costs tokens, as in the AWS SDKs.\n      With 'grpc', "
-         "failures cost tokens and successes earn them, as in gRPC's retryThrottling.\n      With "
-         "'concurrency', retries are limited to a percentage of the in-flight attempts, as in "
-         "Envoy's retry_budget.\n      With 'ratio', retries are limited to a percentage of recent "
-         "calls plus a minimum per second, as in Finagle and Linkerd",
+         "omitted, squall infers it from the budget's other settings. With 'token-bucket', each "
+         "retry costs tokens, as in the AWS SDKs.\n      With 'grpc', failures cost tokens and "
+         "successes earn them, as in gRPC's retryThrottling.\n      With 'concurrency', retries "
+         "are limited to a percentage of the in-flight attempts, as in Envoy's retry_budget.\n     "
+         " With 'ratio', retries are limited to a percentage of recent calls plus a minimum per "
+         "second, as in Finagle and Linkerd",
      .example = "token-bucket"},
     {.name = "capacity",
      .type = SCHEMA_COUNT,
@@ -124,12 +124,10 @@ static const struct schema_key budget_keys[] = {
      .min = 0,
      .max = 100000,
      .description =
-         "Extra retries allowed per second (budget type 'ratio'). They are added to the retries "
-         "that the client earns as a percentage of its calls (see 'percent'). The minimum retry "
-         "rate lets a client retry even if it makes too few calls to earn retries. The rate is "
-         "averaged over the time window set by 'ttl'. For example, 10 per second over a 10s window "
-         "allows a burst of 100 retries. The retry budgets of Finagle and Linkerd have a minimum "
-         "of 10 retries per second",
+         "Retries allowed per second, on top of those that the client earns as a percentage of its "
+         "calls (budget type 'ratio', see 'percent'). They let a client retry even if it makes few "
+         "calls. The rate is averaged over the time window set by 'ttl'. For example, 10 per "
+         "second over a 10s window allows a burst of 100 retries. Finagle and Linkerd use 10",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -163,10 +161,10 @@ static const struct schema_key retry_keys[] = {
          "other retry settings, and for the client's 'hedging', 'circuitBreaker', 'limits' and "
          "'rateLimiter'. It also supplies defaults for timeouts ('timeout', 'deadline'), responses "
          "that arrive after a timeout ('lateAnswers'), and the queuing of excess operations "
-         "('maxConcurrency', 'queue', 'dropped'). The settings that you wrote under 'client.retry' "
-         "are discarded if you select the preset elsewhere: in a sweep, on the command line or for "
-         "one stream of requests. Wherever you select the preset, it never overrides your own "
-         "settings for timeouts, late responses and queuing. See 'squall explain preset'",
+         "('maxConcurrency', 'queue', 'dropped'). A preset that you select in a sweep, on the "
+         "command line or in one load discards your settings under 'client.retry'. A preset never "
+         "overrides your settings for timeouts, late responses and queuing. See 'squall explain "
+         "preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,

@@ -69,8 +69,8 @@ static const struct schema_key swarm_keys[] = {
     {.name = "quorum",
      .type = SCHEMA_BOOLEAN,
      .initial = "false",
-     .description = "Keep a quorum healthy. To preserve a quorum, each seed picks a majority of "
-                    "each group's nodes, and the randomly enabled faults never affect those nodes",
+     .description = "Keep a quorum healthy. Each seed picks a majority of each group's nodes, and "
+                    "the randomly enabled faults never affect those nodes",
      .example = "true"},
 };
 const struct schema_object swarm_object = OBJECT_SHORT("swarm", swarm_keys, "coin");

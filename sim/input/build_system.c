@@ -163,9 +163,8 @@ static const struct schema_key host_keys[] = {
      .min = 1,
      .max = 100000000,
      .description =
-         "Maximum number of client connections per node. At the limit, a node completes the "
-         "handshake of a new connection and then refuses the connection, as PostgreSQL does at "
-         "max_connections. Unlike squall, nginx closes excess connections before the handshake. "
+         "Maximum number of client connections per node. A node refuses an excess connection after "
+         "the handshake, as PostgreSQL does at max_connections, and not before it, as nginx does. "
          "The section 'client.connection' configures handshakes",
      .example = "100"},
     {.name = "memory",
@@ -173,20 +172,19 @@ static const struct schema_key host_keys[] = {
      .initial = "4GiB",
      .min = INT64_C(1) << 20,
      .max = INT64_C(4) << 30,
-     .description =
-         "Memory limit per process. A process that allocates more than the memory limit is killed, "
-         "as by the OOM killer. The gauge 'process.memory' shows memory usage in steps of 1/64 of "
-         "the memory limit",
+     .description = "Memory limit per process. A process that allocates more than the memory limit "
+                    "is killed, as by the OOM killer. The metric 'process.memory' reports usage "
+                    "with a resolution of 1/64 of this limit",
      .example = "512MiB"},
     {.name = "outOfMemory",
      .type = SCHEMA_CHOICE,
      .initial = "kill",
      .choices = "kill|fail",
-     .description = "Behavior when a process exceeds 'memory'. With 'kill', a process that exceeds "
-                    "the memory limit is killed.\n      With 'fail', malloc returns NULL (ENOMEM), "
-                    "as with ulimit -v or vm.overcommit_memory=2. With 'outOfMemory: fail', the "
-                    "allocators of libraft and SQLite also return NULL at the memory limit. If an "
-                    "allocation fails in code that cannot handle the error, the process is killed",
+     .description =
+         "Behavior when a process exceeds 'memory'. With 'kill', the process is killed.\n      "
+         "With 'fail', malloc returns NULL (ENOMEM), as with ulimit -v or vm.overcommit_memory=2. "
+         "The libraries libraft and SQLite in built-in models get the same error. If an allocation "
+         "fails in code that cannot handle the error, the process is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
@@ -225,9 +223,9 @@ static const struct schema_key group_keys[] = {
     {.name = "model",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description =
-         "Built-in model, or path of a plugin. A plugin's code runs as soon as squall reads the "
-         "scenario, even in 'squall check'. The option --no-plugins forbids plugins",
+     .description = "Software that the nodes run: the name of a built-in model, or the path of a "
+                    "plugin. A plugin's code runs as soon as squall reads the scenario, even in "
+                    "'squall check'. The option --no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -241,15 +239,13 @@ static const struct schema_key group_keys[] = {
      .min = 1,
      .max = NODE_SET_MAX,
      .description =
-         "Number of data shards, each of which is a separate copy of this group of nodes. With "
-         "several copies, a group named 'store' becomes the groups store-1, store-2 and so on. The "
-         "nodes of store-1 are store-1-1, store-1-2 and so on. The name 'store' then refers to all "
-         "copies, and 'store-2' to one copy. Each data key belongs to one copy (data shard): with "
-         "10 copies, the first copy owns the data keys 0, 10, 20, ... A request to a sharded group "
-         "goes to the copy that owns the request's data key. The request rate of a load is the "
-         "total over all copies (data shards), not the rate per copy. A client has separate "
-         "connections, retry budget, circuit breaker and limits for each copy (data shard) of the "
-         "group",
+         "Number of shards. Each shard is a separate copy of this group of nodes. With several "
+         "shards, a group named 'store' becomes the groups store-1, store-2 and so on. The nodes "
+         "of store-1 are store-1-1, store-1-2 and so on. The name 'store' then refers to all "
+         "shards, and 'store-2' to one. A request goes to the shard that owns its data key. With "
+         "10 shards, the first owns the keys 0, 10, 20 and so on. A configured request rate is the "
+         "total over all shards. Clients keep separate connections, retry budgets, circuit "
+         "breakers and limits for each shard",
      .example = "333"},
     {.name = "nodesPerHost",
      .type = SCHEMA_COUNT,
@@ -289,8 +285,8 @@ static const struct schema_key group_keys[] = {
      .form = SCHEMA_LIST,
      .object = &client_object,
      .is_inherited = true,
-     .description = "Client policies for a group that calls several groups. List one client policy "
-                    "for each group that is called, instead of a single 'client' section",
+     .description = "Client settings, such as timeouts and retries, for each of the groups that "
+                    "this group calls. This list replaces the single 'client' section",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
     MIX_FAULT_MODEL_KEY,
 };
@@ -316,9 +312,9 @@ static const struct schema_object zone_object = OBJECT("zone", zone_keys);
 static const struct schema_key system_keys[] = {
     {.name = "model",
      .type = SCHEMA_TEXT,
-     .description = "Built-in model, or path of a plugin ('./mine.so'). A plugin's code runs as "
-                    "soon as squall reads the scenario, even in 'squall check'. The option "
-                    "--no-plugins forbids plugins",
+     .description = "Software that the nodes run: the name of a built-in model, or the path of a "
+                    "plugin ('./mine.so'). A plugin's code runs as soon as squall reads the "
+                    "scenario, even in 'squall check'. The option --no-plugins forbids plugins",
      .example = "raft"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -336,14 +332,14 @@ static const struct schema_key system_keys[] = {
     REGION_KEY,
     {.name = "options",
      .form = SCHEMA_OPTIONS,
-     .description =
-         "Options of the model. The command 'squall explain model.NAME' lists a model's options",
+     .description = "Options of the software that the nodes run ('model'). The command 'squall "
+                    "explain model.NAME' lists a model's options",
      .example = "{electionTimeout: 1s}"},
     {.name = "groups",
      .form = SCHEMA_LIST,
      .object = &group_object,
-     .description = "Groups of nodes, each with its own model. Use 'groups' instead of "
-                    "'model'. Nodes are named after their group: store-1, store-2, and so on"},
+     .description = "Groups of nodes that run different software. Use 'groups' instead of 'model'. "
+                    "Nodes are named after their group: store-1, store-2, and so on"},
     {.name = "allowCalls",
      .form = SCHEMA_LIST,
      .type = SCHEMA_TEXT,
@@ -358,12 +354,10 @@ static const struct schema_key system_keys[] = {
     {.name = "zones",
      .form = SCHEMA_LIST,
      .object = &zone_object,
-     .description = "Named ranges of consecutive nodes, which faults can select. Zones do not "
-                    "spread the replicas of a sharded system (see 'copies'). For example, with 3 "
-                    "nodes per shard, the first shard is on nodes 1 to 3, so a zone of the first 3 "
-                    "nodes holds that whole shard. Regions differ from zones: squall divides each "
-                    "shard's nodes evenly among the regions. To spread every shard over racks, "
-                    "therefore, list the racks under 'regions'",
+     .description = "Named ranges of consecutive nodes, which faults can select. The nodes of a "
+                    "shard (see 'copies') are consecutive too, so one zone can contain a whole "
+                    "shard. To spread every shard over racks, list the racks under 'regions' "
+                    "instead: squall divides each shard's nodes evenly among the regions",
      .example = "[{name: a, nodes: 2}, {name: b, nodes: 1}]"},
     MIX_FAULT_MODEL_KEY,
 };
@@ -383,9 +377,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description = "Select the nodes in these regions. A network fault on a whole region also "
-                    "affects the clients in that region. For this, 'region' must be the only key "
-                    "of the selector, and the fault must affect all of the region's nodes",
+     .description =
+         "Select the nodes in these regions. A network fault also affects a region's clients if it "
+         "affects all of the region's nodes and 'region' is the selector's only key",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
@@ -399,9 +393,9 @@ static const struct schema_key selector_keys[] = {
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "Select the same nodes that the named fault affected most recently. A fault "
-                    "can wait for an event, such as a node becoming leader (see the key 'when'). "
-                    "For such a fault, 'as: event' selects the node on which the event happened",
+     .description = "Select the nodes that another fault, named here, affected most recently. If "
+                    "this fault waits for an event ('when'), such as a node becoming leader, 'as: "
+                    "event' selects the node on which the event happened",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);

@@ -67,8 +67,8 @@ static const struct schema_key fault_keys[] = {
      .example = "all",
      .choices = "one|all|each|fixed|fixed-percent|random-max-percent|minority|majority|rolling",
      .description = "How many of the nodes that match 'selector' the fault affects. With 'each', "
-                    "the fault affects every node on a separate schedule. With 'rolling', the "
-                    "fault affects all nodes, one batch at a time"},
+                    "every node gets the fault independently, at its own times. With 'rolling', "
+                    "the fault affects all nodes, one batch at a time"},
     {.name = "value",
      .type = SCHEMA_SHARE,
      .description =
@@ -101,10 +101,10 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_CHOICE,
      .choices = "both|to|from",
      .description =
-         "Direction of the traffic that a network fault affects (NetworkChaos). The direction 'to' "
-         "is from the selected nodes to the target, and 'from' is the reverse. The default "
-         "direction is 'to', as in Chaos Mesh. For a partition the default direction is 'both', "
-         "because a connection that is cut in one direction fails in both",
+         "Direction of the traffic that a network fault affects (NetworkChaos). 'to' means from "
+         "the nodes in 'selector' to those in 'target', and 'from' is the reverse. The default is "
+         "'to', as in Chaos Mesh. The actions partition and reset default to 'both', because a "
+         "connection cut in one direction fails in both",
      .example = "to"},
     {.name = "shape",
      .type = SCHEMA_CHOICE,
@@ -159,13 +159,12 @@ static const struct schema_key fault_keys[] = {
          "all I/O operations in the fault's time range ('between'). The report shows how many of "
          "the tested crash points the system survived.\n      With 'every-io', 4 seeds test each "
          "crash point: one run loses the unsynced data, one keeps it, and two keep only some of "
-         "its sectors. With 'every-io', each seed has its own message timing and other random "
-         "events before the power loss.\n      With 'every-state', all seeds repeat the execution "
-         "of seed 1, and each seed tests a different disk state after the crash. The disk states "
-         "differ in which unsynced writes and directory changes survive: all, none, exactly one, "
-         "or all but one. Once every disk state has been tested, squall does not cut the power in "
-         "the remaining runs. To be sure that every disk state was tested, add seeds until the "
-         "last run has no power loss",
+         "its sectors. Message timing and other random events still differ between seeds.\n      "
+         "With 'every-state', all seeds repeat the execution of seed 1, and each seed tests a "
+         "different disk state after the crash. The disk states differ in which unsynced writes "
+         "and directory changes survive: all, none, exactly one, or all but one. Once every disk "
+         "state has been tested, squall does not cut the power in the remaining runs. To be sure "
+         "that every disk state was tested, add seeds until the last run has no power loss",
      .example = "every-io"},
     {.name = "between",
      .form = SCHEMA_LIST,
@@ -182,9 +181,9 @@ static const struct schema_key fault_keys[] = {
      .object = &law_object,
      .word = "forever",
      .max = 365 * DAY,
-     .description = "Time for which the fault lasts each time it is injected. For a random time, "
-                    "give a probability distribution (a 'law'), such as {mean: 4s, distribution: "
-                    "exponential}",
+     .description =
+         "Time for which the fault lasts each time it is injected. For a random time, give a "
+         "probability distribution, such as {mean: 4s, distribution: exponential}",
      .example = "4s"},
     {.name = "delay",
      .form = SCHEMA_EITHER,
@@ -240,13 +239,12 @@ static const struct schema_key fault_keys[] = {
      .example = "ENOSPC"},
     {.name = "percent",
      .type = SCHEMA_PERCENT,
-     .description = "Percentage of operations that the fault affects. An IOChaos fault affects "
-                    "this percentage of disk calls. The percentage also applies to faults inside a "
-                    "process (actions malloc and stall). With 'malloc', this percentage of memory "
-                    "allocations fails. With 'stall', a thread is delayed after this percentage of "
-                    "system calls. The action 'reset' closes this percentage of connections with a "
-                    "TCP reset, like the setting 'toxicity' of Toxiproxy's reset_peer. Default: "
-                    "100%",
+     .description =
+         "Percentage of operations that the fault affects. An IOChaos fault affects this "
+         "percentage of disk calls. With the action 'malloc', this percentage of memory "
+         "allocations fails. With 'stall', a thread is delayed after this percentage of system "
+         "calls. The action 'reset' closes this percentage of connections with a TCP reset, like "
+         "the setting 'toxicity' of Toxiproxy's reset_peer. Default: 100%",
      .example = "0.1%"},
     {.name = "timeOffset",
      .type = SCHEMA_DURATION,
@@ -323,11 +321,9 @@ static const struct schema_key fault_keys[] = {
      .form = SCHEMA_LIST,
      .type = SCHEMA_NAME,
      .description = "Affected loads (LoadChaos, ClientChaos). A load is a named stream of client "
-                    "requests. If 'loads' is omitted, the fault affects all loads, with one "
-                    "exception. Servers act as clients when they call other servers, and a "
-                    "ClientChaos fault can change their retry and other client settings. If such a "
-                    "fault lists groups of servers under 'groups' and omits 'loads', it affects "
-                    "only the calls of those servers",
+                    "requests. Default: all loads. However, a ClientChaos fault that sets 'groups' "
+                    "and omits 'loads' affects no load. It changes only the client settings with "
+                    "which those groups of servers call other servers",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,

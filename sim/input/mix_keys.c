@@ -12,8 +12,7 @@ static const char kinds[] =
 
 static const char tolerates_description[] =
     "Kinds of faults under which the system claims to stay correct. The default is kill, "
-    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load (drops and "
-    "surges in client traffic) and buggify (rare code paths forced in your own code)"
+    "power-loss, pause, partition, delay, loss, duplicate, slow-disk, slow-cpu, load and buggify"
 #define MIX_KIND(word, is_default, description) ".\n      With '" word "', " description
 #include "sim/input/mix.def"
     ;
@@ -22,10 +21,9 @@ static const struct schema_key action_keys[] = {
     {.name = "signal",
      .type = SCHEMA_NAME,
      .is_required = true,
-     .description = "Command that the operator action sends to a node. For a built-in model or "
-                    "plugin, name one of the commands that it declares (its signals). For a real "
-                    "program, name one of the shell commands that the scenario defines for it "
-                    "under 'options.commands'",
+     .description = "Administrative command to send to a node (not a Unix signal). A built-in "
+                    "model or plugin declares its own commands. For a real program, name a shell "
+                    "command defined under 'options.commands'",
      .example = "transfer"},
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -41,11 +39,10 @@ static const struct schema_key action_keys[] = {
     {.name = "value",
      .type = SCHEMA_COUNT,
      .word = "node",
-     .description = "Integer argument of the command. If the argument identifies a node, such as "
-                    "the target of a leadership transfer, write the word 'node' instead of an "
-                    "integer. squall then sends the command with the argument 1 for the group's "
-                    "first node, 2 for the second, and so on, each at its own random times. A "
-                    "fixed limit restricts these arguments to the first 5 nodes",
+     .description = "Integer argument of the command. If the argument is a node's number, such as "
+                    "the target of a leadership transfer, write 'value: node'. squall then sends "
+                    "the command with each node's number, counted from 1, at independent random "
+                    "times. It uses only the group's first 5 nodes",
      .example = "node"},
     {.name = "every",
      .type = SCHEMA_COUNT,
@@ -76,25 +73,24 @@ static const struct schema_key fault_model_keys[] = {
      .example = "[kill, partition, disk-error]"},
     {.name = "timeout",
      .type = SCHEMA_TEXT,
-     .description = "Time that the system needs to detect a failure, given as a duration or as the "
-                    "name of an option. The frequency and duration of the faults scale with this "
-                    "time. Default: 1s",
+     .description = "Time that the system needs to detect a failure. Give a duration, or the name "
+                    "of the system's option that sets it, such as electionTimeout. A longer time "
+                    "makes the random faults of 'faultMix' longer and rarer. Default: 1s",
      .example = "200ms"},
     {.name = "actions",
      .form = SCHEMA_LIST,
      .object = &action_object,
      .description = "Operator actions that are safe at any time, such as a leadership transfer or "
-                    "a compaction. The fault mix performs them at random times",
+                    "a compaction. If 'faultMix' is on, squall performs them at random times",
      .example = "[{signal: transfer, role: leader}]"},
     {.name = "options",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description =
-         "Options of the model that get a random value in each run, from a list or a range. A "
-         "range such as 4..20 stands for its lower bound, the repeated doublings of that bound, "
-         "and its upper bound: 4, 8, 16 and 20. To vary an environment variable of a real program, "
-         "write environment.NAME. squall does not randomize an option that the scenario has "
-         "already changed from its default",
+     .description = "Options of the tested system that get a random value in each run, from a list "
+                    "or a range. The values of a range double until they reach its upper bound: "
+                    "4..20 means 4, 8, 16 or 20. To vary an environment variable of a real "
+                    "program, write environment.NAME. squall does not randomize an option that the "
+                    "scenario has already changed from its default",
      .example = "{snapshotThreshold: 4..64, preVote: [false, true]}"},
 };
 const struct schema_object fault_model_object = OBJECT("faultModel", fault_model_keys);
@@ -127,12 +123,12 @@ static const struct schema_key mix_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 100000,
      .max = HOUR,
-     .description = "Base time from which squall derives the durations of randomly injected faults "
-                    "and the intervals between them. With a lower value, faults come more often "
-                    "and end sooner. Default: the longest time that any group of nodes needs to "
-                    "detect a failure, as declared in 'faultModel.timeout'. squall caps the value "
-                    "at a tenth of the period in which faults are injected. That period lasts from "
-                    "the end of the warm-up until the fault-free end of the run (see 'quiet')",
+     .description =
+         "Base time from which squall derives the durations of randomly injected faults and the "
+         "intervals between them. With a lower value, faults come more often and end sooner. "
+         "Default: the longest time that any group of nodes needs to detect a failure, as declared "
+         "in 'faultModel.timeout'. squall caps the value at a tenth of the time between the "
+         "warm-up and the run's final fault-free period ('quiet')",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,
