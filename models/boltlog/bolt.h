@@ -20,7 +20,7 @@
 #define BOLT_NUMBERS 8
 /* What it shows, for the names of a model. */
 #define BOLT_NAMES                                                                                 \
-    {SQ_NAME_GAUGE, "bolt.bytes-per-commit", "bytes written per commit"},                          \
+    {SQ_NAME_GAUGE, "bolt.bytes-per-commit", "bytes written per BoltDB transaction"},              \
         {SQ_NAME_GAUGE, "bolt.free-pages", "free pages in the BoltDB file"},                       \
         {SQ_NAME_GAUGE, "bolt.freelist-bytes", "size of the freelist, in bytes"},                  \
     {                                                                                              \

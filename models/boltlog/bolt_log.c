@@ -43,7 +43,8 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    {"entriesPerRequest", SQ_OPTION_COUNT, "4", "1..65536", "log entries appended per update"},
+    {"entriesPerRequest", SQ_OPTION_COUNT, "4", "1..65536",
+     "log entries appended for each client write"},
     {"entryBytes", SQ_OPTION_SIZE, "4000B", "32B..1MiB", "size of a log entry, at least 32B"},
     {"batch", SQ_OPTION_COUNT, "64", "..65536",
      "maximum number of queued entries appended in one transaction"},
@@ -343,11 +344,9 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "truncation",
-     .description = "suspends or resumes log truncation. The argument `value: 0` suspends it, "
-                    "which simulates a blocked snapshot. The argument `value: 1` resumes it"},
-    {.name = "compact",
-     .description =
-         "compacts the Raft log by copying it into a new file. The command takes no argument"},
+     .description = "suspends or resumes log truncation. A fault with `value: 0` suspends it, as a "
+                    "blocked Raft snapshot would. `value: 1` resumes it"},
+    {.name = "compact", .description = "compacts the Raft log by copying it into a new file"},
 };
 
 static const struct sq_name names[] = {
@@ -361,12 +360,11 @@ const struct sq_model model_bolt_log = {
     .size = sizeof(struct sq_model),
     .name = "bolt-log",
     .version = "1",
-    .description =
-        "The log store of one Raft node, as in BoltDB and raft-boltdb. The store is a "
-        "copy-on-write B+tree of real 4096-byte pages in one file; each transaction syncs twice "
-        "and writes the whole freelist. An acknowledged update survives any power loss, until log "
-        "truncation removes the update. There is no replication, truncated entries are not kept in "
-        "a snapshot, and tree pages have no checksum.",
+    .description = "The log store of one Raft node, as in BoltDB and raft-boltdb. The store is a "
+                   "copy-on-write B+tree of 4096-byte pages in one file. Each transaction syncs "
+                   "twice and writes the whole freelist. An acknowledged update survives any power "
+                   "loss, until log truncation removes the update. There is no replication, "
+                   "truncated entries are not kept in a snapshot, and tree pages have no checksum.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -48,27 +48,26 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000", "members per node"},
+    [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000",
+                        "number of servers (members) that each node simulates"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
-                       "group of nodes that grants the leases. The nodes that run this model must "
-                       "also have their `client.target` setting set to this group's name"},
+                       "group of nodes that grants the leases. This model's nodes must also set "
+                       "`client.target` to the same name"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
                            "duration of a lease. With 0, a lease lasts until the node that holds "
                            "it restarts"},
     [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
                              "how long before its lease expires a member renews it"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
-                            "how long a lease holder waits to request a lease again after a "
+                            "how long a fleet member waits to request a lease again after a "
                             "request and all its retries have failed"},
     [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-                          "time over which the initial lease requests are spread evenly when a "
-                          "node first boots. Each node simulates many servers, and each server "
-                          "needs a lease from the lease manager before it may serve requests"},
+                          "period after a node's first boot over which the servers that it "
+                          "simulates request their leases, evenly spaced"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "time over which the requests for new leases are spread evenly after a node restarts. "
-         "Each node simulates many servers, each of which needs a lease from the lease manager. A "
-         "restart discards all of these leases"},
+         "period after a node's restart over which the servers that it simulates request new "
+         "leases, evenly spaced. A restart discards their old leases"},
 };
 
 #define MILLION INT64_C(1000000)
@@ -264,9 +263,9 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lapse",
-     .description = "revokes a fraction of the leases. The command's argument `value` is that "
-                    "fraction in parts per million, so 10000 revokes 1%. The affected lease "
-                    "holders request new leases immediately"},
+     .description =
+         "revokes a fraction of the leases. The fault's `value` is that fraction in parts per "
+         "million, so 10000 revokes 1%. The affected lease holders request new leases immediately"},
 };
 
 static const struct sq_name names[] = {
@@ -284,11 +283,11 @@ const struct sq_model model_fleet = {
     .description =
         "A fleet of servers (members) that may serve requests only while they hold a lease from a "
         "lease manager. One node simulates many members, and another group of nodes grants the "
-        "leases. The model simulates lease renewals, memberships and mass restarts. Each key "
-        "belongs to one member (the key modulo `members`), and a read succeeds only while that "
-        "member holds a lease. If a `server` with deterministic service times grants the leases, "
-        "the results match `squall predict --law batch`. Leases do not survive a restart, and "
-        "updates are not stored.",
+        "leases. The model simulates lease renewals and mass restarts. Each key belongs to one "
+        "member (the key modulo `members`), and a read succeeds only while that member holds a "
+        "lease. `squall predict --law batch` predicts whether all members get a lease from a "
+        "`server` model with deterministic service times. A restart discards a node's leases, and "
+        "writes are not supported.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

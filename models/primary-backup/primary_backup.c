@@ -101,14 +101,14 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
     [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-        "extra wait before takeover: the 2nd node waits this long, the 3rd twice as long, etc."},
+        "delay that staggers takeovers: node 2 adds it to `leaseTimeout` once, node 3 twice, etc."},
     [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
-                              "with `acks: async`, how long the primary batches writes"},
+        "with `acks: async`, how long the primary collects writes before sending them to backups"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
     [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "10000", NULL,
                             "number of queued requests above which new ones fail as overloaded"},
     [OPTION_TAIL_ENTRIES] = {"tailEntries", SQ_OPTION_COUNT, "4096", NULL,
-                             "number of log entries kept in memory for lagging backups"},
+        "log entries kept in memory. A backup that lags by more needs a full copy of the database"},
     [OPTION_JOURNAL] = {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES,
                         "SQLite's journal mode"},
     [OPTION_SYNCHRONOUS] = {"synchronous", SQ_OPTION_CHOICE, "full", KV_SYNCHRONOUS_CHOICES,
@@ -121,7 +121,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
                          "whether a retried request is recognized and applied only once"},
     [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-        "whether a read waits until the writes that it saw are replicated (stable) or not (local)"},
+        "whether a read waits until its data is replicated as `acks` requires (stable) or not"},
 };
 
 enum timer {
@@ -1004,7 +1004,7 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "primary-backup.first-primary", "a node that had no data yet became primary"},
-    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node holding earlier writes became primary"},
+    {SQ_NAME_PROBE, "primary-backup.fail-over", "a node that already had data became primary"},
     {SQ_NAME_PROBE, "primary-backup.fenced", "an isolated primary rejected a request"},
     {SQ_NAME_PROBE, "primary-backup.dump-loaded", "a backup loaded a full copy of the database"},
     {SQ_NAME_PROBE, "primary-backup.transaction-failed", "an SQLite transaction failed"},
@@ -1017,9 +1017,9 @@ const struct sq_model model_primary_backup = {
     .name = "primary-backup",
     .version = "1, sqlite " SQLITE_VERSION,
     .description = "Primary-backup replication on SQLite, with lease-based failover and no "
-                   "consensus. With `acks: all`, acknowledged writes are on every disk, but one "
-                   "dead backup blocks writes; otherwise a failover can lose them. There is no "
-                   "quorum, so a partition can cause split brain even with `fencing`.",
+        "consensus. With `acks: all`, acknowledged writes are on every disk, but one dead backup "
+        "blocks writes. With other `acks` values, a failover can lose acknowledged writes. There "
+        "is no quorum, so a partition can cause split brain even with `fencing`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

@@ -83,7 +83,7 @@ enum observe { OBSERVE_NONE, OBSERVE_REPLICAS };
 #define LAW_FORM(letter)                                                                           \
     ". The paper on Probabilistically Bounded Staleness calls this delay " letter                  \
     ". The value is a mixture of constant, uniform, exponential and pareto distributions, such "   \
-    "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms'"
+    "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms' (pareto: minimum, then shape)"
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_REPLICAS] = {"replicas", SQ_OPTION_COUNT, "3", "1..16|1..nodes",
@@ -103,7 +103,7 @@ static const struct sq_option options[OPTION_COUNT] = {
                               "time between attempts to deliver hints, which are the writes kept "
                               "for an unresponsive replica"},
     [OPTION_REPLICA_TIMEOUT] = {"replicaTimeout", SQ_OPTION_DURATION, "100ms", NULL,
-                                "how long a request's coordinator waits for a replica"},
+        "how long a coordinator waits before it treats a replica as unresponsive (see `hints`)"},
     [OPTION_TIMEOUT] = {"timeout", SQ_OPTION_DURATION, "1s", NULL,
                         "time after which an operation fails if it has not reached its quorum"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "disk", "memory|disk",
@@ -881,12 +881,12 @@ const struct sq_model model_quorum = {
     .name = "quorum",
     .version = "1",
     .description =
-        "A Dynamo-style store with tunable quorums, read repair and hinted handoff. Every node "
-        "coordinates requests, and the last writer wins by the coordinators' clocks. Reads are "
-        "never stale if quorums overlap, hinted writes do not count towards a quorum, clocks agree "
-        "and clients do not retry. Under those conditions, blocking read repair also gives "
-        "linearizability. Partial and sloppy quorums allow stale reads, a retry can overwrite a "
-        "newer write, and there are no deletes or vector clocks.",
+        "A Dynamo-style store with tunable quorums, read repair and hinted handoff. Any node can "
+        "coordinate a request. The coordinator's clock timestamps each write, and the latest "
+        "timestamp wins. Reads are never stale if quorums overlap, hinted writes do not count "
+        "towards a quorum, clocks agree and clients do not retry. Under those conditions, blocking "
+        "read repair also gives linearizability. Non-overlapping or sloppy quorums allow stale "
+        "reads, and a retry can overwrite a newer write. There are no deletes or vector clocks.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

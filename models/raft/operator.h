@@ -13,36 +13,35 @@
 #define OPERATOR_SIGNALS                                                                           \
     {"add",                                                                                        \
      "the leader adds a node to the cluster as a spare, which neither replicates the log nor "     \
-     "votes (raft_add). The command's argument `value` selects the node, such as 2 for the "       \
-     "second node",                                                                                \
+     "votes (raft_add). The fault's `value` selects the node: 2 is the second node",               \
      NULL, NULL},                                                                                  \
         {"assign",                                                                                 \
          "the leader promotes a node to voter once that node has caught up (raft_assign). The "    \
-         "command's argument `value` selects the node, such as 2 for the second node",             \
+         "fault's `value` selects the node: 2 is the second node",                                 \
          NULL, NULL},                                                                              \
         {"assign-standby",                                                                         \
          "the leader makes a node a standby, which replicates the log but does not vote. The "     \
-         "command's argument `value` selects the node, such as 2 for the second node",             \
+         "fault's `value` selects the node: 2 is the second node",                                 \
          NULL, NULL},                                                                              \
         {"assign-spare",                                                                           \
          "the leader makes a node a spare, which neither replicates the log nor votes. The "       \
-         "command's argument `value` selects the node, such as 2 for the second node",             \
+         "fault's `value` selects the node: 2 is the second node",                                 \
          NULL, NULL},                                                                              \
         {"remove",                                                                                 \
-         "the leader removes a node from the cluster (raft_remove). The command's argument "       \
-         "`value` selects the node, such as 2 for the second node",                                \
+         "the leader removes a node from the cluster (raft_remove). The fault's `value` selects "  \
+         "the node: 2 is the second node",                                                         \
          NULL, NULL},                                                                              \
         {"transfer",                                                                               \
-         "the leader transfers leadership to another node (raft_transfer). The command's "         \
-         "argument `value` is that node's number, or 0 to let the leader choose",                  \
+         "the leader transfers leadership to another node (raft_transfer). The fault's `value` "   \
+         "is that node's number, or 0 to let the leader choose",                                   \
          NULL, NULL},                                                                              \
         {"recover",                                                                                \
          "the node stops, then restarts as the only member of the cluster (raft_recover)", NULL,   \
          NULL},                                                                                    \
     {                                                                                              \
         "stop",                                                                                    \
-            "the process shuts down cleanly (raft_close). It restarts after the `duration` that "  \
-            "the scenario gives for this signal",                                                  \
+            "the process shuts down cleanly (raft_close). It restarts after the fault's "          \
+            "`duration`",                                                                          \
             NULL, NULL                                                                             \
     }
 

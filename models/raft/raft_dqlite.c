@@ -56,11 +56,12 @@ static const struct sq_option options[OPTION_COUNT] = {
      "maximum number of queued updates. The leader rejects further updates as overloaded"},
     {"checkpointPages", SQ_OPTION_COUNT, "1000", "1..",
      "WAL size, in pages, at which a node checkpoints"},
-    {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB", "size of the replicated pages"},
+    {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB",
+     "size of SQLite's pages, which are the unit of replication"},
     {"localReads", SQ_OPTION_BOOLEAN, "false", NULL,
      "with `reads: log`, let a leader that has applied its whole log serve reads without first "
-     "committing a barrier entry. Version 1.11 of dqlite's server takes this shortcut, which can "
-     "return stale data"},
+     "committing a log entry to confirm its leadership. Version 1.11 of dqlite's server takes this "
+     "shortcut, which can return stale data"},
 };
 
 struct update {
@@ -574,8 +575,8 @@ const struct sq_model model_raft_dqlite = {
     .description = "The core of dqlite: SQLite on libdqlite's VFS, replicated by libraft, all "
                    "unmodified. The database is in memory, and every node applies a transaction's "
                    "pages after libraft has committed them. Replicas have identical tables, and "
-                   "each update is applied once. Reads can be stale with `localReads`, and "
-                   "dqlite's server (its protocol and role management) is not simulated.",
+                   "each update is applied once. Reads can be stale with `localReads`. The dqlite "
+                   "server (its protocol and role management) is not simulated.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = prepare,

@@ -258,10 +258,10 @@ const struct sq_model model_raft = {
     .version = "libraft " RAFT_VERSION,
     .description =
         "An in-memory key-value store replicated by the unmodified libraft. The log, term, vote "
-        "and snapshots are on the simulated disk and are synced before libraft continues, and a "
-        "retried update is applied once. Bugs in libraft itself are not masked: the scenarios in "
+        "and snapshots are synced to the simulated disk before libraft continues. A retried update "
+        "is applied once. Bugs in libraft itself are not masked: the scenarios in "
         "scenarios/defects/ reproduce the bugs of libraft 0.15.0. Lease reads assume that clocks "
-        "never pause and drift by less than 10% of an election timeout.",
+        "never pause and that their rates differ by less than 10%.",
     .options = options,
     .option_count = REPLICA_OPTION_COUNT,
     .prepare = raft_heap_install,

@@ -67,10 +67,11 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"journal", SQ_OPTION_CHOICE, "wal", KV_JOURNAL_CHOICES, "SQLite's journal mode"},
     {"synchronous", SQ_OPTION_CHOICE, "normal", KV_SYNCHRONOUS_CHOICES,
      "value of SQLite's PRAGMA synchronous. This option does not affect syncing of the Raft log"},
-    {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum number of commands per transaction"},
+    {"batch", SQ_OPTION_COUNT, "64", "1..",
+     "maximum number of Raft log entries applied per SQLite transaction"},
     {"backlog", SQ_OPTION_COUNT, "10000", NULL,
-     "maximum number of committed commands waiting to be applied. At this limit, the leader "
-     "rejects requests as overloaded"},
+     "maximum number of committed Raft log entries waiting to be applied. At this limit, the "
+     "leader rejects requests as overloaded"},
     {"rebuild", SQ_OPTION_BOOLEAN, "false", NULL,
      "whether a node rebuilds a corrupt database from the Raft snapshot and log. With false, a "
      "node with a corrupt database stops"},
@@ -79,9 +80,9 @@ static const struct sq_option options[OPTION_COUNT] = {
      "retried request is applied again"},
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
      "isolation level. A node executes the transactions from the Raft log in batches. With "
-     "`snapshot`, the transactions of a batch all read the database as it was before the batch. If "
-     "two transactions of a batch write the same key, the later one instead reads the database as "
-     "the preceding transactions left it"},
+     "`snapshot`, the transactions of a batch all read the database as it was before the batch. "
+     "The exception is a transaction that writes the same key as an earlier one in its batch: it "
+     "sees the earlier transactions' writes"},
 };
 
 enum item_kind {
@@ -688,11 +689,11 @@ const struct sq_model model_raft_sqlite = {
     .size = sizeof(struct sq_model),
     .name = "raft-sqlite",
     .version = "libraft " RAFT_VERSION ", sqlite " SQLITE_VERSION,
-    .description = "SQLite replicated by libraft, both unmodified. Each batch of committed "
-                   "commands is applied in one transaction, together with the log position. A "
-                   "command is durable on a majority before it is acknowledged, and a database "
-                   "that loses transactions in a power loss catches up from the log. A power loss "
-                   "can corrupt the database if `synchronous` is off or the journal is in memory.",
+    .description = "SQLite replicated by libraft, both unmodified. One SQLite transaction applies "
+                   "a batch of committed Raft log entries and records the last one's index. An "
+                   "entry is durable on a majority before it is acknowledged, and a database that "
+                   "loses transactions in a power loss catches up from the log. A power loss can "
+                   "corrupt the database if `synchronous` is off or the journal is in memory.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = prepare,

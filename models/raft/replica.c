@@ -288,9 +288,7 @@ void replica_timer(struct sq_env *env, uint64_t tag)
 
 const struct sq_signal replica_signals[REPLICA_SIGNAL_COUNT] = {
     OPERATOR_SIGNALS,
-    {"compact",
-     "with `logStore: bolt`, compacts the Raft log by copying it into a new file. The command "
-     "takes no argument",
+    {"compact", "with `logStore: bolt`, compacts the Raft log by copying it into a new file",
      "logStore", "bolt"},
 };
 

@@ -90,7 +90,7 @@ enum {
          "its own copy while it holds a lease"},                                                   \
         {"emptyDisk", SQ_OPTION_CHOICE, "join", "join|bootstrap",                                  \
          "behaviour of a node that restarts with an empty disk: wait for the leader (join), or "   \
-         "start again as a founding member (bootstrap)"},                                          \
+         "recreate the initial cluster configuration as on its first boot (bootstrap)"},           \
         {"logStore", SQ_OPTION_CHOICE, "segments", "segments|bolt",                                \
          "how the Raft log is stored: in append-only segment files, or (`bolt`) in one B+tree "    \
          "file with a list of free pages, as in BoltDB"},                                          \
@@ -109,10 +109,9 @@ enum {
          "from the first node. An aged file was once large and now has `agedPages` free pages"},   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
          "number of free pages that an aged BoltDB log file starts with. An aged file imitates a " \
-         "log that once grew large and was then truncated, which left many pages free. With "      \
-         "`logStore: bolt`, the option `agedNodes` sets how many nodes start with an aged file"},  \
+         "large log that was truncated. It needs `logStore: bolt` and `agedNodes` above 0"},       \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
-         "with `logStore: bolt`, CPU time per transaction"},                                       \
+         "with `logStore: bolt`, CPU time per BoltDB transaction"},                                \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
          "with `logStore: bolt`, additional CPU time per transaction for every 1,000 free pages"}, \
         {"tickInterval", SQ_OPTION_DURATION, "0s", NULL,                                           \
@@ -120,13 +119,14 @@ enum {
          "selects `heartbeatTimeout`, the interval that libraft requests"},                        \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
          "number of nodes that form the initial cluster, counted from the first node. The other "  \
-         "nodes join only when a fault in the scenario sends the command `add` to the leader. "    \
-         "With 0, all nodes form the initial cluster"},                                            \
+         "nodes join only when a fault sends the signal `add` to the leader. With 0, all nodes "   \
+         "form the initial cluster"},                                                              \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
          "maximum number of log replication rounds that a node gets to catch up before the "       \
          "leader gives up promoting it to voter"},                                                 \
         {"catchUpRoundDuration", SQ_OPTION_DURATION, "5s", "1ms..",                                \
-         "maximum duration of a catch-up round"},                                                  \
+         "maximum duration of one round of log replication to a node that is being promoted to "   \
+         "voter"},                                                                                 \
     {                                                                                              \
         "installSnapshotTimeout", SQ_OPTION_DURATION, "30s", "1ms..",                              \
             "time without a response after which the leader resends a snapshot"                    \

@@ -44,23 +44,25 @@
 #include <stdio.h>
 
 static const struct sq_option options[RESYNC_OPTION_COUNT] = {
-    [RESYNC_STATE_SIZE] = {"stateSize", SQ_OPTION_SIZE, "8GB", NULL, "size of a snapshot"},
+    [RESYNC_STATE_SIZE] = {"stateSize", SQ_OPTION_SIZE, "8GB", NULL,
+                           "size of the snapshot that a full resync transfers"},
     [RESYNC_WRITE_SIZE] = {"writeSize", SQ_OPTION_SIZE, "0B", NULL,
                            "number of bytes that a write adds to the replication stream. With 0, a "
                            "write adds the size of its request"},
     [RESYNC_SAVE_RATE] = {"saveRate", SQ_OPTION_SIZE, "120MB", "1B..",
-                          "snapshot bytes saved per second"},
+                          "snapshot bytes that the primary saves per second"},
     [RESYNC_SEND_RATE] = {"sendRate", SQ_OPTION_SIZE, "200MB", "1B..",
                           "number of bytes per second that the primary sends, for both snapshots "
                           "and the replication stream"},
     [RESYNC_LOAD_RATE] = {"loadRate", SQ_OPTION_SIZE, "100MB", "1B..",
-                          "snapshot bytes loaded per second"},
+                          "snapshot bytes that a replica loads per second"},
     [RESYNC_HARD] = {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
-                     "output buffer size at which a replica is disconnected immediately. The value "
-                     "0 means no limit"},
-    [RESYNC_SOFT] = {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
-                     "output buffer size at which a replica is disconnected if the buffer stays "
-                     "that large for `bufferSoftTime`. The value 0 means no limit"},
+                     "amount of data buffered for a replica at which the primary disconnects it "
+                     "immediately. The value 0 means no limit"},
+    [RESYNC_SOFT] =
+        {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
+         "amount of data buffered for a replica at which the primary disconnects it, if the buffer "
+         "stays that large for `bufferSoftTime`. The value 0 means no limit"},
     [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
                           "how long a replica's output buffer may exceed the soft limit "
                           "`bufferSoft` before the replica is disconnected"},
@@ -232,11 +234,11 @@ const struct sq_model model_resync = {
     .version = "1",
     .description =
         "Redis-style replication in memory, in which a replica that falls too far behind needs a "
-        "full resync. The first node is the primary, and an in-sync replica has all of the "
-        "primary's writes. The simulated resyncs match `squall predict --law resync`. There is no "
-        "durability or failover: a restarted primary is empty, and its replicas copy that state. "
-        "The simulated messages are smaller than the data that they represent, so leave the "
-        "network bandwidth unlimited.",
+        "full resync. The first node is the primary. An in-sync replica has all of its writes. "
+        "`squall predict --law resync` predicts the write rate at which a resync never completes. "
+        "There is no durability or failover: a restarted primary is empty, and its replicas copy "
+        "that state. Limit transfers with `sendRate` and leave the network bandwidth unlimited, "
+        "because messages do not carry the full data.",
     .options = options,
     .option_count = RESYNC_OPTION_COUNT,
     .boot = boot,

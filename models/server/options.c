@@ -12,10 +12,10 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "spread of the service time. With `serviceLaw: uniform`, service times vary around the "
          "mean by up to this fraction. With `serviceLaw: lognormal`, `serviceSpread` is the "
          "standard deviation of the logarithm of the service time (100% means 1)"},
-    [OPTION_SERVERS] = {"servers", SQ_OPTION_COUNT, "1", "1..",
-                        "number of workers. By default, each busy worker occupies a CPU core. "
-                        "Sending and receiving messages competes for the same cores, unless you "
-                        "set the CPU cost of messages to 0 in `host.cpu`"},
+    [OPTION_SERVERS] =
+        {"servers", SQ_OPTION_COUNT, "1", "1..",
+         "number of workers. By default, each busy worker occupies a CPU core. Message handling "
+         "competes for the same cores, unless you set its CPU cost to 0 in `host.cpu`"},
     [OPTION_WORKER_SELECTION] = {"workerSelection", SQ_OPTION_CHOICE, "mru", "mru|lru|random",
                                  "which idle worker gets the next request: the most recently used "
                                  "(mru), the least recently used (lru), or a random one"},
@@ -37,19 +37,16 @@ const struct sq_option server_options[OPTION_COUNT] = {
                          "largest factor by which contention lengthens the service time. A request "
                          "gets the full factor if all other workers are busy when its service "
                          "begins, and a smaller factor if only some are"},
-    [OPTION_SLOWDOWN_LAW] =
-        {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
-         "shape of the curve along which the service time grows as more workers become busy. When "
-         "all workers are busy, the service time is `slowdown` times its normal value"},
+    [OPTION_SLOWDOWN_LAW] = {"slowdownLaw", SQ_OPTION_CHOICE, "linear", "linear|square|exponential",
+                             "how the service time grows as more workers become busy. It reaches "
+                             "`slowdown` times its normal value when all are busy"},
     [OPTION_ERRORS] =
         {"errors", SQ_OPTION_PERCENT, "0%", NULL,
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
-    [OPTION_QUEUE_LIMIT] =
-        {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
-         "maximum number of requests in the server, queued or in service. The value 0 means no "
-         "limit. The limit does not count requests that still wait in the host's input queue, "
-         "`host.queue`. If receiving a request costs CPU time, the request waits in that input "
-         "queue until a core is free to receive it"},
+    [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
+                            "maximum number of requests in the server, queued or in service. The "
+                            "value 0 means no limit. The limit excludes requests that wait in the "
+                            "host's input queue (`host.queue`) for a CPU core to receive them"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
          "what happens to a request when the queue is full. With `drop`, the server discards the "
@@ -72,7 +69,7 @@ const struct sq_option server_options[OPTION_COUNT] = {
         {"cancellation", SQ_OPTION_CHOICE, "none", "none|client|deadline",
          "what the server does with a queued request that its caller has abandoned: serve it "
          "anyway (`none`), remove it from the queue when the caller's cancellation arrives "
-         "(`client`), or drop it when a worker dequeues it (`deadline`)"},
+         "(`client`), or drop it if it has expired when a worker dequeues it (`deadline`)"},
     [OPTION_CANCEL_DELAY] = {"cancelDelay", SQ_OPTION_DURATION, "0s", NULL,
                              "with `cancellation: client`, the delay until a cancellation takes "
                              "effect"},
@@ -85,7 +82,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "algorithm that limits concurrent requests. Requests above the limit get the error "
          "`overloaded`. All limiters except `static` adapt the limit to latency and to abandoned "
          "requests, as in Netflix's concurrency-limits library"},
-    [OPTION_LIMIT] = {"limit", SQ_OPTION_COUNT, "20", NULL, "initial concurrency limit"},
+    [OPTION_LIMIT] = {"limit", SQ_OPTION_COUNT, "20", NULL,
+                      "number of concurrent requests that `limiter` initially allows"},
     [OPTION_LIMIT_MIN] = {"limitMin", SQ_OPTION_COUNT, "0", "..limitMax",
                           "lowest value to which the limiter may reduce the concurrency limit. The "
                           "value 0 selects the limiter's own minimum, which is 1 for `vegas` and "
@@ -105,12 +103,12 @@ const struct sq_option server_options[OPTION_COUNT] = {
                       "With 0, the bucket holds as many tokens as `rate` adds in one second"},
     [OPTION_RATE_PER_CLIENT] =
         {"ratePerClient", SQ_OPTION_BOOLEAN, "false", NULL,
-         "use a separate token bucket for each caller. A caller is another node or a simulated "
-         "client. `client.callers` sets the number of such clients"},
+         "use a separate token bucket for each caller. A caller is another node, or one of the "
+         "simulated clients, whose number `client.callers` sets"},
     [OPTION_SHED_FROM] = {"shedFrom", SQ_OPTION_COUNT, "0", "..<shedUntil",
-                          "number of requests in the server at which load shedding begins. "
-                          "Requests with the lowest `client.priority` are rejected as `overloaded` "
-                          "first, and higher priorities are rejected as the server fills"},
+                          "number of requests in the server at which load shedding begins. The "
+                          "server rejects the lowest-priority requests (`client.priority`) as "
+                          "`overloaded` first, and higher priorities as it fills"},
     [OPTION_SHED_UNTIL] = {"shedUntil", SQ_OPTION_COUNT, "0", NULL,
                            "number of requests in the server at which even requests of the highest "
                            "priority are rejected. The value 0 turns load shedding off"},
@@ -124,18 +122,17 @@ const struct sq_option server_options[OPTION_COUNT] = {
                            "additional time that a worker spends on each failed request"},
     [OPTION_PUSHBACK] =
         {"pushback", SQ_OPTION_CHOICE, "none", "none|wait|never|drain",
-         "retry hint that the server adds to its `overloaded` responses. With `none`, the server "
-         "adds no hint. With `wait`, the server asks clients to retry after `retryAfter`. With "
-         "`never`, the server asks clients not to retry. With `drain`, the server asks clients to "
-         "wait until it has finished the requests that it holds now. Clients obey the server's "
-         "retry hint if `client.retry.pushback` is set. The `pushback` option does not apply to "
-         "requests that the rate limit or a full host queue (`host.queue`) rejects"},
+         "retry hint that the server adds to its `overloaded` responses. `wait` asks clients to "
+         "retry after `retryAfter`, and `never` asks them not to retry. `drain` asks them to wait "
+         "until the server has finished its current requests. Clients obey the hint if "
+         "`client.retry.pushback` is set. The `pushback` option does not apply to requests that "
+         "the rate limit or a full host queue (`host.queue`) rejects"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
                             "with `pushback: wait`, how long clients are asked to wait before they "
                             "retry"},
     [OPTION_GC_HEAP] = {"gcHeap", SQ_OPTION_COUNT, "0", NULL,
-                        "number of requests that fill the heap and trigger a garbage collection. "
-                        "The value 0 turns garbage collection off"},
+                        "heap size, in requests. Each request allocates one unit, and a full heap "
+                        "triggers a garbage collection. The value 0 turns garbage collection off"},
     [OPTION_GC_PAUSE] =
         {"gcPause", SQ_OPTION_DURATION, "0s", NULL,
          "fixed part of a garbage collection pause, to which `gcPausePerRequest` is added"},

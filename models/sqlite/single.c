@@ -392,11 +392,11 @@ const struct sq_model model_sqlite_single = {
     .name = "sqlite-single",
     .version = "sqlite " SQLITE_VERSION,
     .description =
-        "One SQLite database with group commit and no replication. Only the first node of the "
-        "group serves requests. A write is acknowledged after COMMIT returns, and a failed "
-        "transaction returns an error that leaves its outcome unknown. A node that finds its "
-        "database corrupt at boot reports the corruption and serves no requests. With "
-        "`synchronous` below `full`, a power loss can lose acknowledged writes.",
+        "One SQLite database with group commit and no replication. Only the first node serves "
+        "requests. A write is acknowledged after COMMIT returns, and a failed transaction returns "
+        "an error that leaves its outcome unknown. A node that finds its database corrupt at boot "
+        "reports the corruption and serves no requests. With `synchronous` below `full`, a power "
+        "loss can lose acknowledged writes.",
     .options = options,
     .option_count = OPTION_COUNT,
     .prepare = vfs_prepare,

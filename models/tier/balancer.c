@@ -45,10 +45,9 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The nodes that run this model must also have their "
-         "`client.target` setting set to this group's name"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
+                       "group of backend nodes. This model's nodes must also set `client.target` "
+                       "to the same name"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how the load balancer selects a node for a request among those that are "
@@ -340,7 +339,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_PROBE, "balancer.put-back", "health checks marked a node healthy again"},
     {SQ_NAME_PROBE, "balancer.panic",
      "too few nodes were available, so the load balancer sent requests to all nodes (panic mode)"},
-    {SQ_NAME_PROBE, "balancer.nobody", "no node was available"},
+    {SQ_NAME_PROBE, "balancer.nobody",
+     "a request failed because every backend node was unhealthy or ejected"},
     {SQ_NAME_PROBE, "balancer.overloaded",
      "a request was rejected because the `maxInFlight` limit was reached"},
 };

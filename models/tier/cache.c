@@ -60,10 +60,9 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] =
-        {"target", SQ_OPTION_GROUP, "store", NULL,
-         "group of backend nodes. The nodes that run this model must also have their "
-         "`client.target` setting set to this group's name"},
+    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
+                       "group of backend nodes. This model's nodes must also set `client.target` "
+                       "to the same name"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, above which the least recently used key "
                          "is evicted. With 0, nothing is cached"},
@@ -71,9 +70,8 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"lease", SQ_OPTION_BOOLEAN, "true", NULL,
          "do not cache the result of a read if its key was updated while the read was in flight"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "maximum number of requests that await a response from the backend "
-                              "nodes named in the option `target`. Further requests get the error "
-                              "`overloaded`"},
+                              "maximum number of requests in flight to the `target` group. Further "
+                              "requests get the error `overloaded`"},
     [OPTION_SINGLE_FLIGHT] =
         {"singleFlight", SQ_OPTION_BOOLEAN, "false", NULL,
          "coalesce concurrent misses on the same key into one request to the target"},
@@ -309,9 +307,9 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description =
-     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` "
-     "is 0. For example, a fault with `signal: flush` and `value: 100` evicts the keys 0 to 99"},
+    {.name = "flush",
+     .description = "evicts cached keys. A fault with `value: 100` evicts the keys 0 to 99, and "
+                    "`value: 0` evicts all keys"},
 };
 
 static const struct sq_name names[] = {
@@ -337,8 +335,8 @@ const struct sq_model model_cache = {
     .description =
         "A read-through LRU cache in front of another group. The cache serves hits from memory, "
         "forwards misses, and invalidates a key when it is updated. One cache node in front of a "
-        "linearizable store is linearizable, even with `singleFlight: true`. Several cache nodes, "
-        "or `lease: false`, allow stale reads.",
+        "linearizable store is linearizable, even if it coalesces concurrent misses "
+        "(`singleFlight`). Reads can be stale with several cache nodes or with `lease: false`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -48,13 +48,12 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes. The nodes that run this model also need an entry "
-                      "in their `clients` setting with this name as its `target`. That entry sets "
-                      "the timeouts and retries of the calls"},
-    [OPTION_DATABASE] = {"database", SQ_OPTION_GROUP, "store", NULL,
-                         "group that is queried on a cache miss. The nodes that run this model "
-                         "also need an entry in their `clients` setting with this name as its "
-                         "`target`. That entry sets the timeouts and retries of the calls"},
+                      "group of `memcache` nodes. To set timeouts and retries, this model's nodes "
+                      "also need a `clients` entry whose `target` is the same name"},
+    [OPTION_DATABASE] =
+        {"database", SQ_OPTION_GROUP, "store", NULL,
+         "group that is queried on a cache miss. To set timeouts and retries, this model's nodes "
+         "also need a `clients` entry whose `target` is the same name"},
     [OPTION_QUERIES_PER_MISS] =
         {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
          "number of database queries that each cache miss makes, one after another (at least 1)"},
@@ -430,9 +429,9 @@ const struct sq_model model_look_aside = {
     .version = "1",
     .description =
         "An application with a look-aside cache. The application reads from a `memcache` group, "
-        "and on a miss queries a database and fills the cache. As theory predicts, the application "
-        "recovers from an empty cache if the load is below about the database's capacity divided "
-        "by `queriesPerMiss`. The model gives no consistency guarantee.",
+        "and on a miss queries a database and fills the cache. The application recovers from an "
+        "empty cache if the request rate times `queriesPerMiss` is below roughly the database's "
+        "capacity. The model gives no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

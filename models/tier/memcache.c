@@ -119,9 +119,9 @@ static enum sq_status boot(struct sq_env *env)
 }
 
 static const struct sq_signal signals[] = {
-    {.name = "flush", .description =
-     "evicts the cached keys whose number is below the signal's `value`, or all keys if `value` "
-     "is 0. For example, a fault with `signal: flush` and `value: 100` evicts the keys 0 to 99"},
+    {.name = "flush",
+     .description = "evicts cached keys. A fault with `value: 100` evicts the keys 0 to 99, and "
+                    "`value: 0` evicts all keys"},
 };
 
 static const struct sq_name names[] = {

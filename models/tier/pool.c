@@ -44,10 +44,9 @@ enum option {
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "links", NULL,
-         "group of nodes to which the application's connection pool sends queries. The model "
-         "treats each of these nodes as one network link to a database. Queries that queue at a "
-         "node thus represent congestion on that link. The nodes that run this model must also "
-         "have their `client.target` setting set to this group's name"},
+         "group of nodes to which the application's connection pool sends queries. Each node "
+         "represents one network link to a database, so a queue at the node represents congestion. "
+         "This model's nodes must also set `client.target` to the same name"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "which idle connection the pool uses next: the least recently used "
                           "(lru), the most recently used (mru), or a random one"},
@@ -338,10 +337,10 @@ const struct sq_model model_pool = {
     .name = "pool",
     .version = "1",
     .description =
-        "An application with a connection pool. A hash binds each connection to one node of the "
-        "target group, and each of those nodes represents a network link. The model shows how the "
-        "policy for reusing connections (`selection`) can concentrate load on one link. The "
-        "application stores no data and adds no consistency guarantee.",
+        "An application with a connection pool. Each node of the `target` group represents a "
+        "network link, and each connection is hashed to one link. The model shows how the policy "
+        "for reusing connections (`selection`) can concentrate load on one link. The application "
+        "stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -26,13 +26,11 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. The nodes that run "
-                       "this model must also have their `client.target` setting set to this "
-                       "group's name"},
+                       "group of nodes to which this model forwards requests. This model's nodes "
+                       "must also set `client.target` to the same name"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
-                              "maximum number of requests that await a response from the backend "
-                              "nodes named in the option `target`. Further requests get the error "
-                              "`overloaded`"},
+                              "maximum number of requests in flight to the `target` group. Further "
+                              "requests get the error `overloaded`"},
 };
 
 struct proxy {
@@ -90,10 +88,9 @@ const struct sq_model model_proxy = {
     .size = sizeof(struct sq_model),
     .name = "proxy",
     .version = "1",
-    .description =
-        "A stateless proxy in front of another group. The proxy forwards every request, with the "
-        "timeouts and retries of its group's `client` section, and returns the response. The proxy "
-        "stores no data and adds no consistency guarantee.",
+    .description = "A stateless proxy in front of another group. The proxy forwards every request "
+                   "and returns the response. Its own `client` settings define the timeouts and "
+                   "retries. The proxy stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -38,13 +38,11 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. The nodes that run "
-                       "this model must also have their `client.target` setting set to this "
-                       "group's name"},
-    [OPTION_STREAMING] =
-        {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
-         "whether a write is acknowledged only after it has been published to all subscribers. "
-         "Writes are published one at a time. With false, writes do not wait to be published"},
+                       "group of nodes to which this model forwards requests. This model's nodes "
+                       "must also set `client.target` to the same name"},
+    [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
+                          "whether a write is acknowledged only after it has been published to all "
+                          "subscribers. Writes are published one at a time"},
     [OPTION_SUBSCRIBERS] = {"subscribers", SQ_OPTION_COUNT, "1000", NULL,
                             "number of subscribers to which every write is published"},
     [OPTION_PUBLISH_COST] = {"publishCost", SQ_OPTION_DURATION, "100us", NULL,
@@ -199,8 +197,8 @@ static enum sq_status boot(struct sq_env *env)
 static const struct sq_signal signals[] = {
     {.name = "streaming",
      .description =
-         "changes the option `streaming` during a run. With the argument `value: 1`, writes wait "
-         "until they are published to subscribers. With `value: 0`, writes do not wait"},
+         "changes the option `streaming` during a run. After a fault with `value: 1`, writes wait "
+         "until they are published to subscribers. After `value: 0`, they do not"},
 };
 
 static const struct sq_name names[] = {
@@ -219,9 +217,9 @@ const struct sq_model model_publisher = {
         "A service that forwards each write to a store, and publishes the write to subscribers "
         "before acknowledging it. Only one write is published at a time. The CPU time of a write "
         "is `publishCost`, plus `subscriberCost` per subscriber, plus `contentionCost` per queued "
-        "write. The model reproduces the resulting throughput ceiling and the coherence term of "
-        "the Universal Scalability Law. Only the cost is simulated: no message is delivered to "
-        "subscribers.",
+        "write. Throughput therefore has a ceiling, which contention lowers as writes queue up "
+        "(the Universal Scalability Law's coherence term). Only the cost is simulated: no message "
+        "is delivered to subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -42,10 +42,10 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of backend nodes that the frontend queries. Each backend node holds "
-                       "one data shard. The nodes that run this model must also have their "
-                       "`client.target` setting set to this group's name"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group of backend nodes that the frontend queries. Each backend node holds one data "
+         "shard. This model's nodes must also set `client.target` to the same name"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "which data shards a read queries: all of them (all), or only the shard "
                         "that owns the key (one)"},
@@ -246,8 +246,8 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "fan-out",
-     .description = "makes later reads query only one shard if the command's argument `value` is "
-                    "1, and all shards otherwise"},
+     .description = "makes later reads query only one shard if the fault's `value` is 1, and all "
+                    "shards otherwise"},
 };
 
 static const struct sq_name names[] = {
@@ -263,9 +263,9 @@ const struct sq_model model_scatter = {
     .version = "1",
     .description =
         "A scatter-gather frontend for a group of nodes that each hold one data shard. A read "
-        "queries all shards, or only the one that owns the key. With `quorum` or `harvestMin` the "
-        "frontend returns partial results and reports the fraction of shards that responded in the "
-        "gauge `harvest`. A partial result has no value if the key's shard did not respond.",
+        "queries all shards, or only the one that owns the key. The options `quorum` and "
+        "`harvestMin` let a read succeed without all shards. The gauge `harvest` reports the "
+        "fraction that responded. A read returns no value if the key's own shard did not respond.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -14,7 +14,7 @@ expect 0 '^client.retry.budget.capacity: integer' -- squall explain --all client
 expect 0 '^client.retry: mapping' '^  budget +Retry budget' '!capacity' -- in_terminal squall explain client.retry
 expect 0 '^client.retry.budget.capacity: integer' -- squall explain client.retry
 expect 0 'journal' 'default: wal' 'batch' '^    workloads: register, .*bank' -- squall explain model.sqlite-single
-expect 0 '^signal flush$' 'keys whose number is below the signal.s .value., or all keys' -- squall explain model.cache
+expect 0 '^signal flush$' 'evicts the keys 0 to 99, and .value: 0. evicts all keys' -- squall explain model.cache
 expect 0 '^  thresholds +Pass/fail limits on metrics' '^  .* knownDefects accept( |$)' '^  .*metastability availability' -- in_terminal squall explain
 holds 'explain fits a screen' [ "$(in_terminal squall explain | wc -l)" -le 30 ]
 expect 0 '^squall: integer \(required\)' 'thresholds' -- in_terminal squall explain --all

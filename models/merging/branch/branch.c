@@ -38,8 +38,7 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"type", SQ_OPTION_TEXT, "register", NULL,
          "data type of the values, which determines how concurrent updates merge. With `tree`, "
          "each key gets its own data type from its first update. For example, an increment makes "
-         "the key a counter. The setting `tree` also stores every 10 keys together as one nested "
-         "value"},
+         "the key a counter. With `tree`, every 10 keys also share one git blob"},
     BRANCH_OPTIONS,
 };
 
@@ -334,8 +333,9 @@ void branch_post(struct branch *branch, int64_t value)
 
 static const struct sq_signal signals[] = {
     {"checkout",
-     "creates a new commit that restores the data of an earlier commit. The command's argument "
-     "`value` is the number of commits to go back", NULL, NULL},
+     "creates a new commit that restores the data of an earlier commit. The fault's `value` is the "
+     "number of commits to go back",
+     NULL, NULL},
     BRANCH_SIGNALS,
 };
 
@@ -437,11 +437,11 @@ const struct sq_model model_branch = {
     .version = "1",
     .description =
         "An eventually consistent store with a git repository on each node. Nodes serve requests "
-        "locally, exchange commits by push and pull, and merge each value by its data type. "
-        "Replicas converge once writes stop and all nodes are connected, and clients that stay on "
-        "one node get causal consistency. Reads can be stale, a retry can be applied twice, and "
-        "acknowledged writes survive a power loss only with `fsync: committed` and `syncNames: "
-        "true`.",
+        "locally, exchange commits by push and pull, and merge concurrent updates according to "
+        "each value's data type. Replicas converge once writes stop and all nodes are connected, "
+        "and clients that stay on one node get causal consistency. Reads can be stale, a retry can "
+        "be applied twice, and acknowledged writes survive a power loss only with `fsync: "
+        "committed` and `syncNames: true`.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

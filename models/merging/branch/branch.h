@@ -43,30 +43,30 @@ enum branch_option {
                       "default|none|loose-object|reference|committed|all",                         \
                       "value of git's `core.fsync` setting. With `default`, git syncs neither "    \
                       "object files nor refs, and with `committed` it syncs both"},                \
-    [OPTION_SYNC_NAMES] = {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                          \
-                           "sync the directories before and after updating a git ref, which the "  \
-                           "real git never does"},                                                 \
+    [OPTION_SYNC_NAMES] =                                                                          \
+        {"syncNames", SQ_OPTION_BOOLEAN, "false", NULL,                                            \
+         "fsync the repository's directories before and after updating a git ref, so that new "    \
+         "file names survive a power loss. Real git never does this"},                             \
     [OPTION_CACHED_OBJECTS] = {"cachedObjects", SQ_OPTION_COUNT, "4096", "1..1048576",             \
                                "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which old commits the command `squash` may remove. Each node keeps its data in a git "    \
-        "repository and periodically pulls from the other nodes. With `known`, a node removes a "  \
-        "commit only if it already knew 10 pulls ago that all nodes had that commit. With `any`, " \
-        "a node may even remove commits that it needs to merge with a disconnected peer. When "    \
-        "the peer returns, their merge finds no common ancestor and treats all data on both "      \
-        "sides as new. An increment that both sides had already applied to a counter then counts " \
-        "twice"}
+        "which old commits the signal `squash` may remove from a node's git repository. With "     \
+        "`known`, the node removes only commits that all nodes are known to have had for its "     \
+        "last 10 pulls. With `any`, it may also remove the common ancestor that it needs to "      \
+        "merge with a disconnected peer. That merge then treats all data as new, so a counter "    \
+        "increment that both nodes had applied counts twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
-     "removes old commits from the node's git repository, as in a shallow clone. The command's "   \
-     "argument `value` is the depth of history to keep behind the newest commit",                  \
+     "removes old commits from the node's git repository, as in a shallow clone. The fault's "     \
+     "`value` is the number of generations to keep behind the newest commit",                      \
      NULL, NULL},                                                                                  \
     {                                                                                              \
         "collect",                                                                                 \
             "garbage-collects objects that are unreachable from the node's newest "                \
-            "commit", NULL, NULL                                                                   \
+            "commit",                                                                              \
+            NULL, NULL                                                                             \
     }
 
 #define BRANCH_FLAW(code, name, description) {SQ_NAME_PROBE, name, description},
@@ -78,7 +78,8 @@ enum branch_option {
          "objects, in bytes"},                                                                     \
         {SQ_NAME_COUNTER, "branch.commits", "commits created for requests"},                       \
         {SQ_NAME_COUNTER, "branch.merges",                                                         \
-         "number of merges of two git branches. Several nodes may create the same merge"},         \
+         "number of merges of two git branches. If several nodes create the same merge, each "     \
+         "counts it"},                                                                             \
         {SQ_NAME_COUNTER, "branch.unrelated",                                                      \
          "number of merges of two git histories that found no common ancestor commit, for "        \
          "example because old commits had been removed"},                                          \

@@ -41,11 +41,10 @@
 #define MESSAGE_OPERATION " operation "
 
 static const struct sq_option options[CONTENT_OPTION_COUNT] = {
-    [CONTENT_FIND_BY] =
-        {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
-         "how objects are located. With `findBy: name`, objects are fetched by content hash from "
-         "any node that has them. With `findBy: place`, objects are fetched by address, from the "
-         "first node only and without verification"},
+    [CONTENT_FIND_BY] = {"findBy", SQ_OPTION_CHOICE, "name", "name|place",
+                         "how objects are located. With `name`, a node fetches an object by its "
+                         "hash from any node that has it. With `place`, only the first node serves "
+                         "objects, and responses are not verified"},
     [CONTENT_HOLDERS] = {"holders", SQ_OPTION_COUNT, "0", "0..nodes",
                          "number of nodes that store each object in addition to the publisher (the "
                          "first node). With 0, every node stores every object"},
@@ -57,7 +56,8 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
                           "time without a response after which the next node that holds the object "
                           "is also queried"},
     [CONTENT_CHECKED] = {"checked", SQ_OPTION_BOOLEAN, "true", NULL,
-                         "verify the hash of each response, and query the next node on a mismatch"},
+                         "verify the hash of each fetched object, and on a mismatch query another "
+                         "node that holds it"},
     [CONTENT_KEEP] = {"keep", SQ_OPTION_BOOLEAN, "true", NULL,
                       "nodes cache the objects that they fetch and serve them to other nodes"},
     [CONTENT_POINTER_LIFE] =
@@ -525,7 +525,7 @@ static enum sq_status boot(struct sq_env *env)
 
 static const struct sq_signal signals[] = {
     {.name = "lie",
-     .description = "makes the node send corrupt objects to other nodes. The argument `value: 1` "
+     .description = "makes the node send corrupt objects to other nodes. A fault with `value: 1` "
                     "turns this on, and `value: 0` or a restart turns it off"},
 };
 
@@ -546,11 +546,12 @@ const struct sq_model model_content = {
     .name = "content",
     .version = "1",
     .description =
-        "A content-addressed store, like git's objects or IPFS. The first node publishes editions "
-        "(versions of the whole store), and other nodes fetch objects by hash from any node that "
-        "holds them. An acknowledged update is durable on the publisher and applied once; with "
-        "`pointerLife: 0s` and `staleReads: false` the store is linearizable. Updates need the "
-        "publisher, and a node that was down fetches the objects that it missed only on demand.",
+        "A content-addressed store, like git's objects or IPFS. The first node (the publisher) "
+        "applies all updates, and each update creates a new version of the store. Other nodes "
+        "fetch objects by hash from any node that holds them. An acknowledged update is durable on "
+        "the publisher and applied once. The store is linearizable if every read asks the "
+        "publisher for the newest version (`pointerLife: 0s`, `staleReads: false`). A node that "
+        "was down fetches the objects that it missed only on demand.",
     .options = options,
     .option_count = CONTENT_OPTION_COUNT,
     .boot = boot,

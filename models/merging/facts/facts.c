@@ -45,20 +45,19 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
                      "nodes' wall clocks so that the last writer wins (clocks)"},
     BRANCH_OPTIONS,
     [FACTS_FACTS] = {"facts", SQ_OPTION_TEXT, "", NULL,
-                     "Datalog statements for the nodes to store. The scenario makes a node store "
-                     "one by scheduling the command 'say' under 'faults'. Each statement ends with "
-                     "a period. For example, 'member(bob, staff) from 10s until 2h for ann.' says "
-                     "that bob belongs to staff during that time, and that only the user ann may "
-                     "read this fact. A leading 'not' retracts a fact. Times count from the start "
-                     "of the run"},
+                     "Datalog statements for the nodes to store. A fault with 'signal: say' makes "
+                     "a node store one. Each statement ends with a period. For example, "
+                     "'member(bob, staff) from 10s until 2h for ann.' says that bob belongs to "
+                     "staff during that time, and that only the user ann may read this fact. A "
+                     "leading 'not' retracts a fact. Times count from the start of the run"},
     [FACTS_QUESTIONS] =
         {"questions", SQ_OPTION_TEXT, "", NULL,
-         "Datalog queries and the rules that they use. The scenario makes a node evaluate a query "
-         "by scheduling the command 'ask' under 'faults'. For example, 'member(Who, staff) at 30s "
-         "known 40s as ann?' asks who belonged to staff at 30s. The clause 'known 40s' uses only "
-         "the facts that the node had learned by 40s. Both times default to the current time. The "
-         "clause 'as ann' includes the facts that only the user ann may read. Datalog variables "
-         "begin with a capital letter, and rules cannot use 'not'"},
+         "Datalog queries and the rules that they use. A fault with 'signal: ask' makes a node "
+         "evaluate one query. For example, 'member(Who, staff) at 30s known 40s as ann?' asks who "
+         "belonged to staff at 30s. The clause 'known 40s' uses only the facts that the node had "
+         "learned by 40s. Both times default to the current time. The clause 'as ann' includes the "
+         "facts that only the user ann may read. Datalog variables begin with a capital letter, "
+         "and rules cannot use 'not'"},
     [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
                      "maximum number of fact comparisons per query. A query that reaches this "
                      "limit ends with partial results"},
@@ -561,12 +560,12 @@ static void ask(struct branch *branch, int64_t number)
 
 static const struct sq_signal signals[] = {
     {"say",
-     "the node stores one Datalog statement from the option 'facts'. The command's argument "
-     "`value` is the position of that statement, starting at 1",
+     "the node stores one Datalog statement from the option 'facts'. The fault's `value` is the "
+     "position of that statement, starting at 1",
      NULL, NULL},
     {"ask",
-     "the node evaluates one Datalog query from the option 'questions'. The command's argument "
-     "`value` is the position of that query, starting at 1",
+     "the node evaluates one Datalog query from the option 'questions'. The fault's `value` is the "
+     "position of that query, starting at 1",
      NULL, NULL},
     BRANCH_SIGNALS,
 };
@@ -621,8 +620,8 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "number of updates that readers cannot see because the store returns an already overwritten "
-     "value of the same key. The counter `facts.lost` includes these updates"},
+     "number of updates that are hidden because the store wrongly ranks an already overwritten "
+     "value of the key as newer. The counter `facts.lost` includes these updates"},
     {SQ_NAME_COUNTER, "facts.beside",
      "number of updates that conflicted with a concurrent update to the same key, where the store "
      "kept both versions"},
@@ -650,12 +649,11 @@ const struct sq_model model_facts = {
     .size = sizeof(struct sq_model),
     .name = "facts",
     .version = "1",
-    .description =
-        "An append-only, bitemporal store of facts with Datalog queries. The model is built on the "
-        "`branch` model, has the same guarantees, and merges replicas by taking the union of their "
-        "facts. With `order: causes` no update is lost, because concurrent updates are kept as "
-        "siblings. A client reads only one of several concurrent values (siblings), and a retry at "
-        "a node that has not received the first attempt is applied again.",
+    .description = "An append-only, bitemporal store of facts with Datalog queries. Nodes "
+                   "replicate through git as in the model `branch`, with the same guarantees. A "
+                   "merge takes the union of two nodes' facts. With `order: causes`, all "
+                   "concurrent updates of a key are kept, but a client's read returns only one. A "
+                   "retry at a node that has not received the first attempt is applied again.",
     .options = options,
     .option_count = FACTS_OPTION_COUNT,
     .boot = boot,

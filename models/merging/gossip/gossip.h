@@ -113,7 +113,8 @@ sq_node gossip_peer(struct sq_env *env, enum gossip_topology topology);
 /* For sq_model.names. */
 #define GOSSIP_NAMES                                                                               \
     {SQ_NAME_COUNTER, "gossip.sent-bytes", "bytes sent to other nodes"},                           \
-        {SQ_NAME_COUNTER, "gossip.sent-deltas", "deltas sent to other nodes"},                     \
+        {SQ_NAME_COUNTER, "gossip.sent-deltas",                                                    \
+         "deltas (incremental updates) sent to other nodes"},                                      \
     {                                                                                              \
         SQ_NAME_COUNTER, "gossip.sent-states",                                                     \
             "number of times that a node sent its full state instead of only the missing updates"  \

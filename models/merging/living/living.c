@@ -56,14 +56,12 @@ static const struct sq_option options[OPTION_COUNT] = {
                          "how often a node announces its log position, so that its peers can "
                          "request the changes that they missed"},
     [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "how long a peer may be silent before its updates count as missing. "
-                            "Every node accepts updates, and answers reads from its own copy of "
-                            "all nodes' updates. Each response reports how complete that copy is, "
-                            "as the fraction of nodes whose updates are not missing"},
+                            "how far a node's copy of a peer's updates may lag before it counts as "
+                            "stale. Each response reports the fraction of nodes whose updates are "
+                            "not stale (the gauge `harvest`)"},
     [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "minimum fraction of the nodes whose data a response must include. A "
-                            "node rejects reads if the data of too many peers is missing (see "
-                            "`staleAfter`)"},
+                            "minimum fraction of the nodes whose recent updates (see `staleAfter`) "
+                            "a node must have in order to serve reads"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "synced", "synced|written",
                         "where a change is stored before it is acknowledged: on disk (synced), or "
                         "in the page cache (written), which a power loss discards"},
@@ -73,9 +71,10 @@ static const struct sq_option options[OPTION_COUNT] = {
          "whenever the data changes. The nodes are paired in order: the nth node that runs this "
          "model sends its results to the nth subscriber. If no group is given, results are not "
          "published"},
-    [OPTION_GROUP_BY] = {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
-                         "number of consecutive keys whose values are summed into one result. With "
-                         "10, keys 0 to 9 form result 0, and keys 10 to 19 form result 1"},
+    [OPTION_GROUP_BY] =
+        {"groupBy", SQ_OPTION_COUNT, "1", "1..1073741824",
+         "number of consecutive keys whose values a continuous query sums into one result. With "
+         "10, keys 0 to 9 form result 0, and keys 10 to 19 form result 1"},
     [OPTION_RESULT_RATE] =
         {"resultRate", SQ_OPTION_RATE, "0/s", NULL,
          "maximum rate at which a node sends query results to its subscriber. If the data changes "
@@ -488,10 +487,9 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 
 static const struct sq_signal signals[] = {
     {"ignore",
-     "simulates an unresponsive subscriber. A node normally sends updated query results to its "
-     "subscriber whenever the data changes. With the argument `value: 1`, the subscriber stops "
-     "accepting them. With `value: 0`, the subscriber resumes and gets the latest result of each "
-     "query that changed",
+     "simulates an unresponsive subscriber. After a fault with `value: 1`, the node's subscriber "
+     "stops accepting query results. After `value: 0`, it resumes and gets the latest result of "
+     "each query that changed",
      NULL, NULL},
 };
 
@@ -512,10 +510,10 @@ const struct sq_model model_living = {
     .version = "1",
     .description =
         "A change log on each node, with materialized views that continuous queries keep up to "
-        "date. Nodes subscribe to each other's logs and can publish query results to a consumer "
-        "group. Every acknowledged change eventually appears exactly once in every log, in causal "
-        "order, and equal logs give equal views. Reads can be stale, and the nodes' clocks decide "
-        "which of two concurrent writes wins.",
+        "date. Nodes subscribe to each other's logs and can publish query results to other nodes "
+        "(`consumer`). Every acknowledged change eventually appears exactly once in every log, in "
+        "causal order, and nodes with the same log have the same views. Reads can be stale, and "
+        "the nodes' clocks decide which of two concurrent writes wins.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

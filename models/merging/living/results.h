@@ -52,9 +52,8 @@ void results_tick(struct results *results);
 #define RESULTS_NAMES                                                                              \
     {SQ_NAME_COUNTER, "living.results", "number of query results that a subscriber accepted"},     \
         {SQ_NAME_COUNTER, "living.results-shared",                                                 \
-         "number of versions of a continuous query's result that were not delivered separately. "  \
-         "When the result changes several times between two deliveries to a subscriber, the "      \
-         "changes share one message with the latest version"},                                     \
+         "number of versions of a query result that a subscriber skipped, because the result "     \
+         "changed again before delivery"},                                                         \
         {SQ_NAME_COUNTER, "living.results-missed",                                                 \
          "number of query results that a subscriber rejected or did not acknowledge in time"},     \
         {SQ_NAME_COUNTER, "living.reminders", "number of query results resent to a subscriber"},   \

@@ -38,8 +38,9 @@ enum {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_BROADCAST] = {"broadcastPeriod", SQ_OPTION_DURATION, "1500ms", "1ms..<downPeriod",
-                          "time between two broadcasts of a node's deltas"},
+    [OPTION_BROADCAST] =
+        {"broadcastPeriod", SQ_OPTION_DURATION, "1500ms", "1ms..<downPeriod",
+         "time between two broadcasts in which a node announces which users joined or left"},
     [OPTION_SILENT] = {"maxSilentPeriods", SQ_OPTION_COUNT, "10", "0..1000000",
                        "number of broadcast periods for which a node without changes may stay "
                        "silent before it must send a heartbeat"},
@@ -49,7 +50,7 @@ static const struct sq_option options[OPTION_COUNT] = {
                      "the default of the presence library Phoenix Tracker"},
     [OPTION_PERMDOWN] =
         {"permdownPeriod", SQ_OPTION_DURATION, "20m", "1ms..365d",
-         "time without a message from a node after which it is removed permanently"},
+         "time without a message from a node after which its peers remove that node permanently"},
     [OPTION_SAMPLE] = {"clockSamplePeriods", SQ_OPTION_COUNT, "2", "1..1000000",
                        "how often a node requests the updates that it has missed, as a multiple of "
                        "the option `broadcastPeriod`. In between, the node collects its peers' "
@@ -59,9 +60,8 @@ static const struct sq_option options[OPTION_COUNT] = {
                        "them to a peer that missed them. A peer that missed older disconnections "
                        "gets the full list of online users instead"},
     [OPTION_STAY] = {"stay", SQ_OPTION_DURATION, "1m", "1ms..365d",
-                     "how long a user stays online after connecting to a node. In this model, each "
-                     "key represents a user, and each write to the key connects that user to the "
-                     "node that receives the write"},
+                     "how long a user stays online after connecting to a node. Each key is a user, "
+                     "and a write to the key connects that user"},
 };
 
 enum { TIMER_HEARTBEAT, TIMER_PEOPLE }; /* from TIMER_PEOPLE on: the key of a person */
@@ -521,17 +521,14 @@ static void describe(const void *data, size_t size, char *text, size_t room)
 }
 
 static const struct sq_signal signals[] = {
-    {"stop",
-     "the node notifies its peers and exits. It restarts after the `duration` that the scenario "
-     "gives for this signal. The signal takes no argument",
+    {"stop", "the node notifies its peers and exits. It restarts after the fault's `duration`",
      NULL, NULL},
 };
 
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
     {SQ_NAME_GAUGE, "presence.online", "number of users that a node shows as online"},
-    {SQ_NAME_GAUGE, "harvest",
-     "fraction of the live nodes whose users a response covers, in thousandths"},
+    {SQ_NAME_GAUGE, "harvest", "fraction of the nodes whose users a read can see, in thousandths"},
     {SQ_NAME_INVARIANT, "presence.no-ghost-of-old-process",
      "no node lists a user who was connected to a process that has since been restarted"},
 };
@@ -542,11 +539,11 @@ const struct sq_model model_presence = {
     .name = "presence",
     .version = "1",
     .description =
-        "Tracks which users are online through heartbeats and deltas, like Phoenix Tracker. An "
-        "update connects a user (the key) to a node, and a read asks any node whether that user is "
-        "online. While all nodes are connected, they agree on who is online within two broadcast "
-        "periods of the last join or leave. Users of a crashed node are still shown as online "
-        "until `downPeriod` has passed.",
+        "Tracks which users are online through heartbeats and deltas, like Phoenix Tracker. Each "
+        "key is a user. A write connects that user to a node, and a read asks any node whether "
+        "that user is online. While all nodes are connected, they agree on who is online within "
+        "two broadcast periods of the last join or leave. Users of a crashed node are still shown "
+        "as online until `downPeriod` has passed.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -30,10 +30,9 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
     [TREE_STRATEGY] =
         {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
          "how a transaction commits if other transactions have committed since it began. With "
-         "`strategy: set`, a committing transaction overwrites the tree with its own snapshot and "
-         "changes. With `strategy: test-and-set`, a transaction aborts if another one has "
-         "committed since it began. With `merge`, the changes are combined, but the transaction "
-         "aborts with `txn-conflict` if another transaction changed the same value"},
+         "`set`, it overwrites the whole store, so their changes are lost. With `test-and-set`, it "
+         "aborts. With `merge`, the changes are combined, but the transaction aborts with "
+         "`txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
                    "data type of the values, such as `register` or `counter`, which determines how "
                    "concurrent updates merge. The special setting `tree` lets each key get its own "
@@ -58,9 +57,8 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
                            "loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
                        "how often the store resends change notifications that a watcher has not "
-                       "acknowledged. The store also saves each watcher's position on disk this "
-                       "often, so that it can resume the notifications after a crash. Watchers "
-                       "poll for missed events at the same interval"},
+                       "acknowledged. At the same interval, watchers poll for missed changes, and "
+                       "the store saves their progress so that notifications resume after a crash"},
 };
 
 /* One of the two. */
@@ -245,11 +243,11 @@ const struct sq_model model_tree = {
     .description =
         "A hierarchical key-value store for configuration data, with transactions and change "
         "notifications. It imitates Xen's configuration store XenStore, backed by the git-like "
-        "database Irmin. The first node is the store, and each other node watches its own subtree. "
-        "Acknowledged transactions are durable, `strategy: merge` gives snapshot isolation, "
-        "`strategy: test-and-set` gives serializability, and watched changes are delivered at "
-        "least once. Retried transactions are not deduplicated, and a watcher may see only the "
-        "newest of several changes.",
+        "database Irmin. The first node holds the data, and every other node subscribes to changes "
+        "in one subtree. Acknowledged transactions are durable. `strategy: merge` gives snapshot "
+        "isolation, and `strategy: test-and-set` gives serializability. Watched changes are "
+        "delivered at least once. Retried transactions are not deduplicated, and a watcher may see "
+        "only the newest of several changes.",
     .options = options,
     .option_count = TREE_OPTION_COUNT,
     .boot = boot,
