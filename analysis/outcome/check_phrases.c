@@ -32,7 +32,8 @@ PHRASES(linearizable, "the history was linearizable", "the history was not linea
 PHRASES(lock, "each lock excluded other clients", "a lock did not exclude other clients");
 PHRASES(log, "the log kept every acknowledged record at its offset",
         "log records were lost, moved, skipped or repeated");
-PHRASES(members_caught_up, "every member caught up", "a member did not catch up");
+PHRASES(members_caught_up, "every cluster member caught up with the committed log",
+        "a cluster member did not catch up with the committed log");
 PHRASES(model_always, "the model's own invariants held", "an invariant of the model was violated");
 PHRASES(monotonic_reads, "reads were monotonic", "a client read an older value after a newer one");
 PHRASES(monotonic_writes, "each client's writes took effect in order",
@@ -51,8 +52,8 @@ PHRASES(raft_leader_append_only, "leaders only appended to their logs",
 PHRASES(raft_leader_completeness, "every leader had all committed entries",
         "a leader lacked a committed entry");
 PHRASES(raft_log_matching, "the Raft logs matched", "the Raft logs did not match");
-PHRASES(raft_no_stray_message, "no message left the Raft configuration",
-        "a message was sent outside the Raft configuration");
+PHRASES(raft_no_stray_message, "nodes sent messages only to Raft cluster members",
+        "a node sent a message to a non-member of its Raft cluster");
 PHRASES(raft_vote_once, "no node voted twice in a term", "a node voted twice in a term");
 PHRASES(read_committed, "transactions satisfied read committed",
         "transactions violated read committed");

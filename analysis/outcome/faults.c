@@ -374,7 +374,7 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     power->discarded += effect->power.discarded;
     if (power->counted > 0) {
         row->effect = arena_printf(
-            arena, "%s. Unsynced data existed at %lld of %lld %s, and %lld discarded some of it",
+            arena, "%s. Nodes had unsynced data at %lld of %lld %s, and lost some of it at %lld",
             row->effect, (long long)power->unsynced, (long long)power->counted,
             power->counted == 1 ? "power loss" : "power losses", (long long)power->discarded);
     }
@@ -411,10 +411,10 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         judging_take_effect(judging, claim.topic, claim.name);
         claim.observed = arena_printf(
             arena,
-            "kept all unsynced data in %lld %s, by chance, so fsync was not tested; run "
+            "by chance, all unsynced data survived %lld %s, so fsync was not tested; run "
             "more seeds%s",
             (long long)effect->power.unsynced,
-            effect->power.unsynced == 1 ? "injection" : "injections",
+            effect->power.unsynced == 1 ? "power loss" : "power losses",
             effect->fault->when.kind == SPEC_EVENT_IO ? "" : ", or use 'crashAt: every-io'");
         claim.is_open = true;
     } else if (effect->changed > 0) {

@@ -195,8 +195,8 @@ static void estimate_novelty(struct judging *judging, const struct vec *entries,
     const long long runs = judging->outcome->runs;
     const uint32_t unique = count_unique_runs(judging, entries);
     const char *what = reach->function_count > 0
-                           ? "shows a new failure, hits a new probe or enters a new function"
-                           : "shows a new failure or hits a new probe";
+                           ? "finds a new kind of failure, or reaches a new code point or function"
+                           : "finds a new kind of failure or reaches a new code point";
     struct arena *arena = &judging->outcome->arena;
     reach->novelty = (double)unique / (double)runs;
     reach->novelty_text =

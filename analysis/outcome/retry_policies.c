@@ -12,11 +12,11 @@
 
 static const struct table_column columns[] = {
     {COLUMN_NAME, "caller", NULL, "caller", 0},
-    {COLUMN_TEXT, "attempts", "attempts", "attempts", 0},
-    {COLUMN_TEXT, "timeout", "timeout", "timeout", 0},
-    {COLUMN_TEXT, "deadline", "deadline", "deadline", 0},
+    {COLUMN_TEXT, "attempts", "max attempts", "max attempts", 0},
+    {COLUMN_TEXT, "timeout", "attempt timeout", "attempt timeout", 0},
+    {COLUMN_TEXT, "deadline", "request deadline", "request deadline", 0},
     {COLUMN_TEXT, "backoff", "backoff", "backoff", 0},
-    {COLUMN_TEXT, "budget", "budget", "budget", 0},
+    {COLUMN_TEXT, "budget", "retry budget", "retry budget", 0},
 };
 
 static const char *duration_text(struct arena *arena, int64_t ns)
@@ -133,7 +133,7 @@ static void load(struct judging *judging, uint32_t cell)
 
 const struct table_schema retry_policies_table = {
     .name = "retry_policies",
-    .text_title = "RETRY POLICY",
+    .text_title = "RETRY POLICY BY CALLER",
     .html_title = "Effective retry policy",
     .text_rows_max = 48,
     .columns = columns,

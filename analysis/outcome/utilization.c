@@ -33,7 +33,7 @@ static double number_at(const struct results_row *row, uint32_t column)
 static const struct table_column capacity_columns[] = {
     {COLUMN_NAME, "load", NULL, "load", 0},
     {COLUMN_RATE, "capacity_per_s", "measured capacity", "measured capacity", 0},
-    {COLUMN_SHARE, "utilization", "utilization", "utilization", 1},
+    {COLUMN_SHARE, "utilization", "target utilization", "target utilization", 1},
     {COLUMN_RATE, "rate_per_s", "offered load", "offered load", 0},
 };
 
@@ -112,7 +112,7 @@ static void load_utilization(struct judging *judging, uint32_t cell)
 
 const struct table_schema utilization_table = {
     .name = "utilization",
-    .text_title = "UTILIZATION",
+    .text_title = "UTILIZATION BY NODE GROUP",
     .html_title = "Utilization",
     .text_rows_max = TEXT_ROWS_MAX,
     .columns = utilization_columns,

@@ -184,10 +184,12 @@ static const struct spec_client *retrying_client(const struct run_spec *spec,
         return &load->client;
     }
     if (load->client.attempts_max > 1) {
-        text_printf(notes, "  - the retries of the group '%s' are ignored\n", group->name);
+        text_printf(notes, "  - the prediction ignores the retries of the node group '%s'\n",
+                    group->name);
         return &load->client;
     }
-    text_printf(notes, "  - the timeout and retry policy of the group '%s' are used\n",
+    text_printf(notes,
+                "  - the prediction uses the timeout and retry policy of the node group '%s'\n",
                 group->name);
     return &group->clients[0];
 }

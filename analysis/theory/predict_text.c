@@ -100,17 +100,17 @@ static bool is_queue_short(const struct predict_system *system)
 static void add_capacity(struct text *text, const struct predict_request *request)
 {
     const struct predict_system *system = &request->system;
-    const char *why = !is_budget_binding(system) ? "capacity / (retries + 1)"
+    const char *why = !is_budget_binding(system) ? "equals capacity / (retries + 1)"
                       : system->is_budget_earned ? "failed requests earn no retries"
-                                                 : "capacity / (1 + budget)";
+                                                 : "equals capacity / (1 + budget)";
     why = is_queue_short(system) ? "the queue is too short to cause timeouts" : why;
     add_number(text, "hidden capacity", mean_field_hidden_capacity(system), "/s",
-               "below this load, the server recovers from any trigger");
+               "below this load, every temporary overload ends by itself");
     text_printf(text, "%-35s   (%s)\n", "", why);
     add_number(text, "saddle-node", mean_field_saddle_node(system), "/s",
-               "the load at which the server collapses without a trigger");
+               "above this load, the server collapses even without a fault");
     add_number(text, "queue bound", law_queue_bound(system->capacity_per_s, system->timeout_s), "",
-               "largest queue limit that guarantees recovery");
+               "largest queue limit (in requests) that guarantees recovery");
 }
 
 static void add_roots(struct text *text, const struct predict_request *request)
@@ -159,7 +159,7 @@ static void add_corrected(struct text *text, const struct predict_request *reque
     double tipping = fluid_tipping_duration(&system, request->load_per_s, request->trigger,
                                             request->budget_burst);
     add_time(text, "  corrected", tipping,
-             "with the mean service time subtracted from the timeout");
+             "the same, with the mean service time taken off the timeout");
 }
 
 static void add_trigger(struct text *text, const struct predict_request *request)
@@ -171,7 +171,10 @@ static void add_trigger(struct text *text, const struct predict_request *request
     trigger_name(trigger, name, sizeof(name));
     double tipping = fluid_tipping_duration(&request->system, request->load_per_s, trigger,
                                             request->budget_burst);
-    text_printf(text, "\ntrigger              %14s\n", name);
+    text_printf(
+        text,
+        "\ntrigger              %14s   the temporary fault or load spike that starts an overload\n",
+        name);
     if (mean_field_class(&request->system, request->load_per_s) == PREDICT_UNSTABLE) {
         text_add(text, "  at this load the server collapses without a trigger\n");
         return;
@@ -187,7 +190,7 @@ static void add_trigger(struct text *text, const struct predict_request *request
     }
     struct fluid_run run =
         fluid_through(&request->system, request->load_per_s, trigger, request->budget_burst);
-    text_printf(text, "  after %-11s ", predict_format_time(trigger.duration_s, duration, 32));
+    text_printf(text, "  lasting %-10s ", predict_format_time(trigger.duration_s, duration, 32));
     switch (run.end) {
     case FLUID_RECOVERED:
         text_printf(text, "%14s   timeouts and drops stop %s after the trigger ends,\n", "recovers",
@@ -196,7 +199,8 @@ static void add_trigger(struct text *text, const struct predict_request *request
                     predict_format_time(run.empty_at_s, back, sizeof(back)));
         break;
     case FLUID_STUCK:
-        text_printf(text, "%14s   retries alone sustain the overload\n", "no recovery");
+        text_printf(text, "%14s   after the trigger ends, retries alone sustain the overload\n",
+                    "no recovery");
         break;
     case FLUID_UNDECIDED:
         text_printf(text, "%14s   the queue length oscillates\n", "undecided");
@@ -294,7 +298,8 @@ static void add_chain(struct text *text, const struct predict_request *request)
     double work = system->capacity_per_s * system->timeout_s;
     double queue = system->queue_limit > 0 ? system->queue_limit : ceil(2.5 * work);
     double orbit = ceil(1.5 * (system->retries + 1) * request->load_per_s * system->timeout_s);
-    text_add(text, "\nMarkov chain of queue and retries: ");
+    text_add(text,
+             "\neffect of random variation, from a Markov chain of the queue and the retries\n  ");
     if (is_budget_binding(system) || system->service != PREDICT_EXPONENTIAL) {
         text_add(text, "needs exponential service times and no retry budget\n");
         return;
@@ -365,8 +370,13 @@ void predict_text_add(struct text *text, const struct predict_request *request)
         add_limits(text, request);
         return;
     }
+    static const char *const meanings[] = {
+        [PREDICT_STABLE] = "stable: the server recovers by itself",
+        [PREDICT_VULNERABLE] = "vulnerable: a temporary overload can become permanent",
+        [PREDICT_UNSTABLE] = "unstable: the server is overloaded even without a fault",
+    };
     enum predict_class class = mean_field_class(&request->system, request->load_per_s);
-    add_number(text, "load", request->load_per_s, "/s", predict_class_name(class));
+    add_number(text, "load", request->load_per_s, "/s", meanings[class]);
     add_roots(text, request);
     add_trigger(text, request);
     add_chain(text, request);

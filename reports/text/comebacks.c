@@ -25,17 +25,19 @@ void comebacks_add(struct text *out, const struct comebacks *comebacks)
     const int64_t known = comebacks->back + comebacks->never;
     const char *comma = "";
     if (comebacks->never > 0) {
-        text_printf(out, "none in %lld of %lld runs%s%s", (long long)comebacks->never,
+        text_printf(out, "no recovery in %lld of %lld runs%s%s", (long long)comebacks->never,
                     (long long)known, comebacks->looked != NULL ? " within " : "",
                     comebacks->looked != NULL ? comebacks->looked : "");
         comma = ", ";
     }
     if (comebacks->back > 0) {
-        text_printf(out, "%s%s%s", comma, comebacks->never > 0 ? "else " : "", comebacks->mean);
+        text_printf(out, "%s%s%s", comma, comebacks->mean,
+                    comebacks->never > 0 ? " in the rest" : "");
         comma = ", ";
     }
     if (comebacks->unclear > 0 && known > 0) {
-        text_printf(out, "%sunknown in %lld", comma, (long long)comebacks->unclear);
+        text_printf(out, "%sunknown in %lld other %s", comma, (long long)comebacks->unclear,
+                    comebacks->unclear == 1 ? "run" : "runs");
     } else if (known == 0) {
         text_add(out, comebacks->unclear > 0 ? "unknown" : "-");
     }

@@ -21,8 +21,9 @@ struct comebacks {
 struct comebacks comebacks_of(const struct outcome_cell *cell, const char *mean);
 /* The same for a row of a table. */
 struct comebacks comebacks_of_row(const struct table_recovery *runs, const char *mean);
-/* Appends "2.10s", "none in 3 of 3 runs within 95s", "none in 1 of 3 runs, else 2.10s" or
- * "unknown", or "-" if there is no run. A mean is never shown without the runs that it excludes. */
+/* Appends "2.10s", "no recovery in 3 of 3 runs within 95s", "no recovery in 1 of 3 runs, 2.10s in
+ * the rest" or "unknown", or "-" if there is no run. A mean is never shown without the runs that it
+ * excludes. */
 void comebacks_add(struct text *out, const struct comebacks *comebacks);
 /* The mean recovery time to show: that of the recovery test if it found one, so that all tables
  * and the answer give the same figure. */

@@ -81,7 +81,9 @@ static void print_pair(void *context, const struct compare_pair *pair)
         print_fleet(pair, half, printing->out);
     }
     if (pair->paired.gain > GAIN_SHOWN) {
-        fprintf(printing->out, ", as precise as %.3g times as many unpaired", pair->paired.gain);
+        fprintf(printing->out,
+                "; unpaired seeds would need %.3g times as many runs for this precision",
+                pair->paired.gain);
     }
     fprintf(printing->out, ")\n");
 }

@@ -119,7 +119,8 @@ static void print_methods(const struct asked *asked, const struct outcome *outco
             is_sequential = is_sequential || row->sums->is_sequential;
         } else if (!is_named[method]) {
             fprintf(out,
-                    "    %s: computed from the failure model, without sampling. No code was run.\n",
+                    "    %s: computed from the failure model, without sampling. The system's code "
+                    "was not run.\n",
                     estimate_method_name(method));
             is_named[method] = true;
         }

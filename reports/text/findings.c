@@ -118,7 +118,7 @@ void text_findings(const struct asked *asked, const struct outcome *outcome, boo
         fprintf(out, "%s  %lld of %lld runs did not pass%s:\n", gap, (long long)outcome->failing,
                 (long long)outcome->runs,
                 is_grouped                      ? ". Each kind of failure, with its shortest run"
-                : outcome->failing > RUNS_SHOWN ? ". The shortest ones"
+                : outcome->failing > RUNS_SHOWN ? ". The shortest of these, with replay commands"
                                                 : "");
     }
     for (uint32_t i = 0; is_grouped && i < findings->count && !findings->items[i].is_accepted;

@@ -42,7 +42,7 @@ static bool on_verdict(void *context, const struct results_row *row)
     if (values[5].type != RESULTS_NULL) {
         layout_value(layout, "%.2fs", values[5].real);
     } else if (values[6].type != RESULTS_NULL) {
-        layout_value(layout, "none in %.0fs", floor(values[6].real));
+        layout_value(layout, "no recovery in %.0fs", floor(values[6].real));
     } else {
         layout_value(layout, "-");
     }
@@ -127,15 +127,16 @@ static void explain_gate(const struct asked *asked, FILE *out)
               out);
         return;
     }
-    fprintf(out,
-            "    The column 'gate' shows the result of a sequential statistical test (SPRT).\n"
-            "    The test accepts the system if its probability of no recovery is %.4g%% or less.\n"
-            "    The test rejects the system if that probability is %.4g%% or more.\n"
-            "    The test's risk of a wrong decision is %.4g%%.\n    %s\n",
-            100 * test.p0, 100 * test.p1, 100 * test.alpha,
-            spec->metastability.has_gate
-                ? "This test decides the verdict of the configurations that must recover."
-                : "To let a rejection fail this command, set metastability.gate in the scenario.");
+    fprintf(
+        out,
+        "    The column 'gate' shows the result of a sequential statistical test (SPRT).\n"
+        "    The test accepts the system if its probability of no recovery is %.4g%% or less.\n"
+        "    The test rejects the system if that probability is %.4g%% or more.\n"
+        "    The test's risk of a wrong decision is %.4g%%.\n    %s\n",
+        100 * test.p0, 100 * test.p1, 100 * test.alpha,
+        spec->metastability.has_gate
+            ? "This test decides the verdict of each configuration that is expected to recover."
+            : "A rejection affects the exit status only if the scenario sets metastability.gate.");
 }
 
 static void print_probabilities(const struct asked *asked, const struct outcome *outcome, FILE *out)
@@ -171,9 +172,11 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!print_verdicts(results, outcome, out, err)) {
         return false;
     }
-    fputs("    The figures are means over the time after the triggering fault or load spike.\n    "
-          "Goodput is shown as a percentage of the goodput in a run without that trigger.\n",
-          out);
+    fputs(
+        "    Each row averages its runs over the time after the trigger (a fault or load spike).\n"
+        "    Goodput is the rate of timely successes, relative to a run without the trigger.\n"
+        "    Wasted work is work on requests whose client has stopped waiting.\n",
+        out);
     print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);
     return true;

@@ -168,11 +168,12 @@ static void print_check(const struct page *page, const struct outcome_check *che
 
 static void print_checks(const struct page *page)
 {
-    heading(page, "CHECKS (when each must hold, and its name)");
+    heading(page, "CHECKS (result, when the condition must be true, name of the check)");
     if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
         fputs(
             page->asked->cells[0].spec->metastability.is_asked
-                ? "    Only recovery is tested. No other checks are configured.\n"
+                ? "    This scenario tests only whether the system recovers. It has no other "
+                  "checks.\n"
                 : "    No checks are configured. `squall list checks` shows the available ones.\n",
             page->out);
     }
@@ -459,7 +460,7 @@ static void print_effect(const struct outcome_fault *fault, FILE *out)
         strcmp(fault->action, "kill") == 0 || strcmp(fault->action, "power-loss") == 0;
     fprintf(out, "    - %s, ", noun != NULL ? noun : fault->action);
     if (strcmp(fault->name, ANSWER_MIX_ROW) == 0) {
-        fputs("from the random faults of `faultMix`", out);
+        fputs("chosen at random by the scenario's `faultMix`", out);
     } else {
         fprintf(out, "named '%s' in the scenario", fault->name);
     }
@@ -499,7 +500,7 @@ static void print_faults(const struct page *page)
             continue;
         }
         if (!is_headed) {
-            heading(page, "NO EFFECT");
+            heading(page, "NO EFFECT (these faults or loads may have tested nothing)");
             is_headed = true;
         }
         fprintf(page->out, "    %s ", mark(page, MARK_OPEN));

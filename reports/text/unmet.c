@@ -78,8 +78,13 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
         }
     }
-    print_section(outcome, &counts, false, is_quiet ? "" : "\n  REQUESTED BUT NOT DONE\n", out);
-    print_section(outcome, &counts, true, is_quiet ? "" : "\n  ERROR RESPONSES (by error code)\n",
+    print_section(
+        outcome, &counts, false,
+        is_quiet ? ""
+                 : "\n  REQUESTED BUT NOT DONE (requests of the scenario or of a tested program)\n",
+        out);
+    print_section(outcome, &counts, true,
+                  is_quiet ? "" : "\n  ERROR RESPONSES (grouped by error; N stands for a number)\n",
                   out);
     map_release(&counts);
 }

@@ -345,8 +345,8 @@ static int add_to_file(const struct findings *findings, const char *file)
     }
     const bool is_written = added == 0 || corpus_write(&corpus, &err);
     if (is_written) {
-        printf("%s: %u added, %u already saved\n", corpus.path, added,
-               findings->seeds.count - added);
+        printf("%s: %u failing %s added, %u already saved\n", corpus.path, added,
+               added == 1 ? "seed" : "seeds", findings->seeds.count - added);
     }
     corpus_close(&corpus);
     return is_written ? EXIT_HELD : fail(&err);

@@ -385,7 +385,7 @@ static int examine(const struct arguments *arguments, const char *folder, uint32
         printf("  %-50s ", variants[i].name);
         uint64_t events = 0;
         if (compare_files(arguments, base, path, &events)) {
-            printf("same %llu records\n", (unsigned long long)events);
+            printf("same trace (%llu records)\n", (unsigned long long)events);
         } else {
             status = EXIT_NONDETERMINISM;
             if (catalog_allows_programs()) {
@@ -440,7 +440,8 @@ int cmd_doctor(int argc, char **argv)
                 temporary != NULL ? temporary : "/tmp", strerror(errno));
         return fail(&err);
     }
-    printf("%s, seed %s\n", arguments.scenario, arguments.seed);
+    printf("%s, seed %s: replaying it in different host environments\n", arguments.scenario,
+           arguments.seed);
     char absolute[PATH_MAX];
     char directory[4064];
     snprintf(directory, sizeof(directory), "%.4000s/variant",

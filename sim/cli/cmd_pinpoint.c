@@ -66,8 +66,10 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static void print_points(const struct pinpoint_found *found, uint32_t continuations)
 {
     char when[32];
-    printf("  %-14s %-6s %-14s of %u continuations with different random choices\n", "from", "fail",
-           "95% CI", continuations);
+    printf(
+        "  From each time below, the run was continued %u times with different random choices.\n",
+        continuations);
+    printf("  %-14s %-6s %s\n", "time", "failed", "95% CI");
     for (uint32_t i = 0; i < found->points.count; i++) {
         const struct pinpoint_point *point = vec_at(&found->points, i);
         const struct interval interval = interval_wilson(point->failed, continuations, CONFIDENCE);
@@ -76,7 +78,8 @@ static void print_points(const struct pinpoint_found *found, uint32_t continuati
         printf("  %-14s %3u%%   %3.0f .. %3.0f%%    %.*s%s\n",
                units_format_instant(point->at_ns, when, sizeof(when)), percent, 100 * interval.low,
                100 * interval.high, (int)length, "####################",
-               found->points.count > 1 && i == found->step ? "  <- decided here" : "");
+               found->points.count > 1 && i == found->step ? "  <- the failure was decided here"
+                                                           : "");
     }
 }
 
@@ -99,7 +102,8 @@ static void print_events(const struct failure *failure, const struct pinpoint_fo
     crash_watch(&runner, failure->cell->spec.cpu_limit_ns);
     runner_begin(&runner, failure->cell, failure->seed);
     world_run(runner.world, later->at_ns - 1, UINT64_MAX);
-    printf("  decided at %s; the last events before that:\n",
+    printf("  The failure was decided at %s. The last events up to then:\n"
+           "  (columns: time, event number, node or client, kind of event, details)\n",
            units_format_instant(earlier->at_ns, when, sizeof(when)));
     trace_text_print_last(&trace, stdout);
     trace.keeps_last = false;

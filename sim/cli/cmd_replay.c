@@ -71,7 +71,8 @@ static struct stored_digest find_stored(const struct replay_arguments *arguments
 static int judge_digest(const char *hex, const char *other, const char *whose)
 {
     if (strcmp(hex, other) == 0) {
-        printf("  digest matches the %s digest\n", whose);
+        printf("  digest matches the %s digest, so this replay is identical to the original run\n",
+               whose);
         return EXIT_HELD;
     }
     printf("  NONDETERMINISM: the %s digest is %s\n", whose, other);
@@ -141,7 +142,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
            has_reason ? result->reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
-        printf(", until %s, %llu request%s, %llu succeeded",
+        printf(", until %s of simulated time, %llu request%s, %llu succeeded",
                units_format_instant(result->sim_ns, until, sizeof(until)),
                (unsigned long long)result->offered, result->offered == 1 ? "" : "s",
                (unsigned long long)result->ok);
@@ -516,7 +517,7 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     text_init(&text);
     seed = spec->has_one_history ? 1 : seed;
     spec_mix_describe(spec, seed, &text);
-    fprintf(out, "The fault mix drew %s.\n", text_of(&text));
+    fprintf(out, "For this seed, `faultMix` randomly chose %s.\n", text_of(&text));
     text_release(&text);
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];

@@ -300,8 +300,8 @@ static void print_head(const struct entry *entry, const struct shard *shard, FIL
                 plan->cell_count == 1 ? "configuration" : "configurations",
                 (unsigned long long)plan->seed_count, plan->seed_count == 1 ? "seed" : "seeds");
     if (entry->regressions > 0) {
-        text_printf(&head, ": %u %s, then %s", entry->regressions,
-                    entry->regressions == 1 ? "regression" : "regressions", entry->usual_seeds);
+        text_printf(&head, ": %u %s from " CORPUS_FILE ", then %s", entry->regressions,
+                    entry->regressions == 1 ? "saved seed" : "saved seeds", entry->usual_seeds);
     }
     if (shard->of > 0) {
         text_printf(&head, ", shard %u/%u", shard->index, shard->of);

@@ -67,7 +67,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static void on_step(uint64_t runs, const struct shrink_size *size)
 {
     char length[32];
-    fprintf(stderr, "%6llu runs: faults %u, nodes %u, operations %llu, time %s\n",
+    fprintf(stderr,
+            "%6llu runs tried; smallest failing scenario so far: faults %u, nodes %u, operations "
+            "%llu, time %s\n",
             (unsigned long long)runs, size->faults, size->nodes,
             (unsigned long long)size->operations,
             units_format_duration(size->length_ns, length, sizeof(length)));
@@ -78,8 +80,8 @@ static int write_found(const struct arguments *arguments, const struct shrink_fo
     const char *file = arguments->failure.output;
     const int status = failure_write(&arguments->failure, &found->scenario);
     if (status == EXIT_HELD && file != NULL && !arguments->is_quiet) {
-        fprintf(stderr, "squall replay %s%s --seed %llu\n", file,
-                catalog_allows_programs() ? " --allow-processes" : "",
+        fprintf(stderr, "Wrote %s. To reproduce its failure:\nsquall replay %s%s --seed %llu\n",
+                file, file, catalog_allows_programs() ? " --allow-processes" : "",
                 (unsigned long long)found->seed);
     }
     return status;

@@ -396,8 +396,9 @@ static int check_output(const struct failure_options *asked)
 static void tell_choice(const struct failure *failure)
 {
     const bool is_sweep = failure->opened.plan.cell_count > 1;
-    fprintf(stderr, "squall: seed 0x%llx%s%s\n", (unsigned long long)failure->seed,
-            is_sweep ? ", cell " : "", is_sweep ? failure->cell->label : "");
+    fprintf(stderr, "squall: no --seed given, so using seed 0x%llx%s%s\n",
+            (unsigned long long)failure->seed, is_sweep ? " of the configuration " : "",
+            is_sweep ? failure->cell->label : "");
 }
 
 int failure_open(struct failure *failure, const struct failure_options *asked)

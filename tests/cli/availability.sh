@@ -68,7 +68,7 @@ expect 2 '18/1/9 is a trajectory path of the .restart. estimator' -- \
     squall replay fleet.yaml --set availability.estimator=crude --seed 18/1/9
 expect 0 'writes: unavailability 0.000[0-9]+' 'digest matches the stored digest' -- squall replay fleet.yaml --seed 3 --out f-is
 for estimator in crude is restart; do
-    expect 0 'same 1 records' '8 seeds with -j1 and -j4 +same results' '^deterministic: all replays are identical' -- \
+    expect 0 'same trace .1 records' '8 seeds with -j1 and -j4 +same results' '^deterministic: all replays are identical' -- \
         squall doctor fleet.yaml --seed 3 --set availability.estimator=$estimator
 done
 # Campaigns that stop when the estimate is precise enough stop at the same seed with any number of workers, and when

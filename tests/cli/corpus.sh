@@ -16,11 +16,11 @@ mkdir guarded
 cp -r guarded/out/lossy moved
 expect 2 "the results do not match the current .lossy.yaml." -- squall corpus add moved
 # Results know their scenario from another folder too.
-expect 0 'regressions.txt: 1 added, 0 already saved$' -- squall corpus add guarded/out/lossy
+expect 0 'regressions.txt: 1 failing seed added, 0 already saved$' -- squall corpus add guarded/out/lossy
 holds 'seeds are kept beside the scenario' [ -s guarded/regressions.txt ]
 cd guarded || exit 2
-expect 0 '^regressions.txt: 0 added, 1 already saved$' -- squall corpus add lossy
-expect 0 '^regressions.txt: 0 added, 1 already saved$' -- squall corpus add out/lossy
+expect 0 '^regressions.txt: 0 failing seeds added, 1 already saved$' -- squall corpus add lossy
+expect 0 '^regressions.txt: 0 failing seeds added, 1 already saved$' -- squall corpus add out/lossy
 expect 0 '^# ' '^lossy.yaml synchronous=normal no-lost-acked-write 0x[0-9a-f]{16} key [0-9]+: ' -- cat regressions.txt
 expect 0 '^squall replay lossy.yaml --cell synchronous=normal --seed 0x[0-9a-f]{16}  # no-lost-acked-write: key ' -- \
     squall corpus list lossy
@@ -33,7 +33,7 @@ expect 0 ' added, ' -- squall corpus add lossy.yaml --seed 9..30
 expect 2 'do not match the current .lossy.yaml.' -- sh -c 'squall run -q lossy.yaml --set system.options.synchronous=off --out off
     squall corpus add off'
 seeds=$(grep -c '^lossy' regressions.txt)
-expect 1 "seeds: $seeds regressions?, then 1\.\.2$" -- squall run lossy.yaml --recheck 0
+expect 1 "seeds: $seeds saved seeds? from regressions\.txt, then 1\.\.2$" -- squall run lossy.yaml --recheck 0
 expect 1 'seeds [0-9]+[0-9,]*;[0-9,.]* evaluated' -- squall gate lossy
 # those that are newer than the baseline are not missed there
 squall run -q lossy.yaml --no-regressions --out before >/dev/null
@@ -42,7 +42,7 @@ expect 1 '- 4 runs compared, 4 of them identical' '!only in' -- \
     squall run lossy.yaml --no-regressions --out after --baseline lossy
 expect 1 '!regression' '2 configurations × 2 seeds$' -- squall run lossy.yaml --seed 1..2
 expect 1 '!regression' '2 configurations × 2 seeds$' -- squall run lossy.yaml --no-regressions
-expect 1 'regressions?, then' -- squall run lossy.yaml --set time.limit=10s --out longer
+expect 1 'from regressions\.txt, then' -- squall run lossy.yaml --set time.limit=10s --out longer
 expect 0 '1 configuration × 2 seeds$' -- squall run lossy.yaml --set system.options.synchronous=full --out full
 # what nobody can judge any longer is no pass
 sed 's/\[normal, full\]/[full, extra]/' lossy.yaml >other.yaml

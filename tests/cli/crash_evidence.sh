@@ -74,18 +74,18 @@ faults: [{name: outage, kind: NodeChaos, action: power-loss, at: 800ms, duration
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..12
 END
-expect 1 'existed at 12 of 12 power losses, and ([1-9]|1[01]) discarded some of it$' -- squall run unsynced.yaml --out out/all
+expect 1 'data at 12 of 12 power losses, and lost some of it at ([1-9]|1[01])$' -- squall run unsynced.yaml --out out/all
 kept="FROM run JOIN metric USING(run_id) WHERE name='power_loss.discarded.0' AND value=0"
 expect 0 '^0$' -- rows out/all/results.sqlite "SELECT count(*) $kept AND verdict<>'pass'"
 seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
-expect 0 ' existed at 1 of 1 power loss, and 0 discarded some of it$' \
-    'outage \.+ kept all unsynced data in 1 injection, by chance, so fsync was not tested; run more seeds' \
+expect 0 ' data at 1 of 1 power loss, and lost some of it at 0$' \
+    'outage \.+ by chance, all unsynced data survived 1 power loss, so fsync was not tested; run more seeds' \
     -- squall run unsynced.yaml --seed "$seed" --out out/kept
 
 # An injection counts once, however many disks it affects.
 sed 's/nodes: 1/nodes: 3/; s/model: sqlite-single/model: raft-sqlite/; s/, options: .*/}/; s/limit: 1s/limit: 4s/
     s/at: 800ms/mode: all, at: 3s/; s/1\.\.12/1/' unsynced.yaml >three.yaml
-expect 0 '3 processes powered off\. Unsynced data existed at [01] of 1 power loss,' -- squall run three.yaml --out out/three
+expect 0 '3 processes powered off\. Nodes had unsynced data at [01] of 1 power loss,' -- squall run three.yaml --out out/three
 
 # ---------------------------------------------------------------------------------------------- cells of a sweep
 scenario silent.yaml <<'END'

@@ -10,7 +10,7 @@ line=$(squall run echo.yaml | sed -n 's/^ *\(squall replay .*\)/\1/p' | head -n 
 
 # ---------------------------------------------------------------------------------------------- shrink
 expect 1 'no-lost-acked-write' -- squall run -q lossy.yaml --out lossy
-expect 0 'runs: faults 1, nodes 1, operations 1, time [0-9]+ms$' '^squall replay small.yaml --seed [0-9]+$' -- \
+expect 0 'so far: faults 1, nodes 1, operations 1, time [0-9]+ms$' '^squall replay small.yaml --seed [0-9]+$' -- \
     squall shrink lossy -j2 -o small.yaml
 line=$(sed -n 's/^\(squall replay .*\)/\1/p' "$log")
 expect 1 'FAIL +no-lost-acked-write' -- $line
@@ -23,13 +23,13 @@ expect 0 'stopped before the search was complete' ', still violates no-lost-acke
 expect 2 'seed 0x1 does not fail any check, so there is nothing to shrink' -- squall shrink tiny.yaml --seed 1
 expect 2 'does not fail sqlite.integrity, so there is nothing' -- squall shrink lossy --check sqlite.integrity
 expect 2 "'lossy.yaml' has several seeds and no results; pass --seed SEED" -- squall shrink lossy.yaml
-expect 0 '^squall: seed 0x[0-9a-f]+$' 'still violates no-lost-acked-write' -- \
+expect 0 '^squall: no --seed given, so using seed 0x[0-9a-f]+$' 'still violates no-lost-acked-write' -- \
     squall shrink -q lossy.yaml --out lossy --max-runs 1
 expect 2 'contains no matching run that failed' -- squall shrink lossy --seed 999
 
 # ---------------------------------------------------------------------------------------------- pinpoint
 # The power fails at 6s, whatever chance does: what it leaves of the disk is drawn then.
-expect 0 'violates no-lost-acked-write at' '^  6s .* <- decided here' ' 100%    8[0-9] \.\. 100%' \
+expect 0 'violates no-lost-acked-write at' '^  6s .* <- the failure was decided here' ' 100%    8[0-9] \.\. 100%' \
     'fault    blackout: power-loss of n1 begins' -- squall pinpoint lossy.yaml --seed 2 -n 20 -j2
 cp "$log" pinpoint2
 expect 0 -- squall pinpoint lossy.yaml --seed 2 -n 20 -j1
@@ -85,7 +85,7 @@ expect 0 '^<svg .*xmlns' 'prefers-color-scheme' '^</svg>' -- squall trace echo.y
 expect 3 'no check fails with seed 0x3' -- squall trace tiny.yaml --seed 3
 expect 3 'that check does not fail with seed 0x1' -- squall trace echo.yaml --seed 1 --check sqlite.integrity
 expect 0 "$told" -- squall trace echo.yaml --seed 1 --check no-lost-acked-write
-expect 0 '^squall: seed 0x[0-9a-f]+$' "$told" -- squall trace echo.yaml
+expect 0 '^squall: no --seed given, so using seed 0x[0-9a-f]+$' "$told" -- squall trace echo.yaml
 expect 0 '^ +1\.[0-9]+s +steady > n1 +request: ' '!^ +0\.' -- squall trace tiny.yaml --window 1s..1.1s
 expect 0 '^\(\?<host>' '^n1 \{.*"steady":' -- squall trace tiny.yaml --window 1s..1.1s --to shiviz
 expect 0 '!.' -- squall trace tiny.yaml --seed 1 --to perfetto -o tiny.json

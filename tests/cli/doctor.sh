@@ -5,7 +5,7 @@
 
 plugin -o leaky.so "$root/tests/plugins/leaky.c"
 
-expect 0 'same [0-9]+ records' '8 seeds with -j1 and -j4 +same results' '^deterministic: all replays are identical' -- \
+expect 0 'same trace .[0-9]+ records' '8 seeds with -j1 and -j4 +same results' '^deterministic: all replays are identical' -- \
     squall doctor tiny.yaml --seed 3
 expect 0 'deterministic' -- squall doctor leaky.yaml
 for what in stack heap counter environment memory; do

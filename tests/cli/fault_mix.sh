@@ -47,14 +47,14 @@ for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'
     raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..2 ;; # libraft's bugs
     *) set -- ;;
     esac
-    expect 0 '(kill|partition|pause), from the random faults' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
+    expect 0 '(kill|partition|pause), chosen at random by' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"
 done
-squall gate out-raft | grep -o '.*, from the random faults' | sort | uniq -c >rows
+squall gate out-raft | grep -o '.*, chosen at random by' | sort | uniq -c >rows
 holds 'the faults of the mix share one row per action' awk '$1 > 1 { exit 1 } END { exit NR == 0 }' rows
 
 mixed quorum.yaml '{model: quorum, nodes: 3}'
 drawn quorum.yaml >all
-holds 'seeds draw different faults' [ "$(grep '^The fault mix drew' all | sort -u | wc -l)" -ge 10 ]
+holds 'seeds draw different faults' [ "$(grep '^For this seed, .faultMix. randomly chose' all | sort -u | wc -l)" -ge 10 ]
 holds 'the default faults are drawn' grep -q 'action: power-loss' all
 holds 'faults outside the fault model are not' [ "$(grep -c 'EIO\|suspend\|malloc\|TimeChaos' all)" = 0 ]
 drawn quorum.yaml --set 'faultMix={skip: [partition, kill-many], add: [suspend]}' >adjusted
@@ -95,7 +95,7 @@ mixed lossy.yaml '{model: sqlite-single, nodes: 1, faultModel: {tolerates: [powe
     no-lost-acked-write
 expect 1 'randomly chose these faults: power-loss.* options: synchronous=off' '!synchronous=full' -- squall run lossy.yaml --seed 1..30 -j1 --out lossy
 seed=$(rows lossy/results.sqlite "SELECT min(seed) FROM run WHERE reason = 'no-lost-acked-write'")
-expect 1 '^The fault mix drew these faults: power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
+expect 1 '^For this seed, .faultMix. randomly chose these faults: power-loss' 'FAIL +no-lost-acked-write' -- squall replay lossy.yaml --seed "$seed"
 expect 0 '!synchronous=' -- squall replay lossy.yaml --seed "$seed" --until 1ms --set system.options.synchronous=normal
 squall shrink lossy.yaml --seed "$seed" -j1 --max-runs 100 -o small.yaml >"$log" 2>&1
 holds 'a shrunk scenario has the drawn option' grep -q 'synchronous: .\?off' small.yaml

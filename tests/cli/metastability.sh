@@ -30,7 +30,7 @@ sweep: {load.steady.rate: [60/s, 120/s], client.retry.maxAttempts: [1, 2]}
 EOF
 sed 's/verdicts: {metastable: rate=60/verdicts: {metastable: rate=6/' table.yaml >table-wrong.yaml
 expect 0 'maxAttempts=1 +stable +5 of 5 ' 'maxAttempts=1 +0.0% +0.0% to 43.4% +open, 44 more seeds' \
-    'maxAttempts=2 +metastable +5 of 5 .* none in 101s' 'maxAttempts=2 +100.0% +56.6% to 100.0% +rejected' 'never +metastable .* failed in 5' \
+    'maxAttempts=2 +metastable +5 of 5 .* no recovery in 101s' 'maxAttempts=2 +100.0% +56.6% to 100.0% +rejected' 'never +metastable .* failed in 5' \
     'expected failure with maxAttempts=2: seen in 5 of 5' -- squall run storm.yaml --seed 1..5 -j1 --out storm1
 storm_digest=$(digest_of "$log")
 expect 0 "$storm_digest" -- squall run storm.yaml --seed 1..5 -j3 --out storm3
@@ -198,7 +198,7 @@ expect 0 'one/index.html' -- squall report gate6 --single-file --out one
 holds 'report: pictures are inside the one file' grep -q 'src="data:image/svg+xml;base64,' one/index.html
 expect 1 '!img/' -- grep -o 'src="img/[^"]*' one/index.html
 expect 2 'cannot embed PDF charts' -- squall report gate6 --single-file --format pdfcairo --out one
-expect 0 'fail this command, set metastability.gate' '!not needed' -- \
+expect 0 'only if the scenario sets metastability.gate' '!not needed' -- \
     squall run clock.yaml --set load.web.rate=140/s --seed 1..2 --out gate7
 expect 0 '2 triggers .*, 12 seeds each' '!not needed' -- \
     squall map clock.yaml --set metastability.gate={} --load 100/s,200/s --trigger 0.5s..2s/2 --seeds 1..12 --out gate8

@@ -31,7 +31,7 @@ expect 1 -- squall run lost-writes.yaml
 holds 'a story of a long run among many' [ "$(rows out/lost-writes/results.sqlite 'SELECT count(*) FROM story')" != 0 ]
 expect 0 '^0x0000000000000009$' -- squall completion bash -- squall replay lost-writes --seed 0x
 expect 0 'RECOVERY TEST' '^    all runs +stable +3 of 3 ' -- squall run comes-back.yaml --set client.retry.maxAttempts=1
-expect 3 'Only recovery is tested' 'The result is unknown' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
+expect 3 'tests only whether the system recovers' 'The result is unknown' '!nan' -- squall run comes-back.yaml --time-budget 1ms --out none
 newest=$(squall explain squall | sed -n 's/^ *range: 1 to //p')
 for template in $(squall new | awk '$1 == "squall" {print $3}'); do
     squall new "$template" "listed-$template.yaml" >/dev/null

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 expect 0 '^hidden capacity +150.00/s' '^saddle-node +292.46/s' '^load +280.00/s +vulnerable' 'tipping duration +1.0051s' \
-    'after 10s +no recovery' 'is too large' -- \
+    'lasting 10s +no recovery' 'is too large' -- \
     squall predict --capacity 300/s --servers 30 --timeout 1s --retries 1 --load 280/s --duration 10s
 expect 0 'recovers +timeouts and drops stop 33s after' -- \
     squall predict --capacity 300/s --timeout 1s --retries 1 --load 120/s --duration 10s
@@ -56,9 +56,9 @@ load: {steady: {executor: constant-arrival-rate, rate: 280/s}}
 client: {timeout: 1s, deadline: none, retry: {preset: naive, maxAttempts: 2, backoff: none}}
 faults: [{name: freeze, kind: NodeChaos, action: pause, mode: all, at: 10s, duration: 10s}]
 END
-expect 0 '^capacity 300/s, 30 servers' '1 retry, queue limit 1000' '292.46/s' 'load +280.00/s +vulnerable' 'after 10s +no recovery' \
+expect 0 '^capacity 300/s, 30 servers' '1 retry, queue limit 1000' '292.46/s' 'load +280.00/s +vulnerable' 'lasting 10s +no recovery' \
     'served in FIFO order' 'gcHeap is ignored' 'late responses' -- squall predict frozen.yaml
-expect 0 'load +100.00/s +stable' 'after 3s +recovers' -- squall predict frozen.yaml --load 100/s --duration 3s
+expect 0 'load +100.00/s +stable' 'lasting 3s +recovers' -- squall predict frozen.yaml --load 100/s --duration 3s
 expect 0 ', 9 retries' 'capacity x 0.5' -- squall predict frozen.yaml --set client.retry.maxAttempts=10 --trigger capacity --factor 50%
 expect 0 'assumptions about the scenario' 'hidden capacity' -- squall predict tiny.yaml --capacity 500/s
 

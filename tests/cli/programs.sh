@@ -68,8 +68,8 @@ checks: [{always: {invariant: process.runs}}]
 END
 expect 2 "this scenario runs programs on this machine .*Pass --allow-processes" -- squall run ticking.yaml --out ticking
 expect 0 'valid' -- squall check ticking.yaml
-expect 0 'same [0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
-expect 0 'same [0-9]+ records' 'deterministic' -- \
+expect 0 'same trace .[0-9]+ records' 'deterministic' -- squall doctor ticking.yaml --allow-processes
+expect 0 'same trace .[0-9]+ records' 'deterministic' -- \
     squall doctor ticking.yaml --allow-processes --set 'system.options.command=[./still]'
 cp "ticking$$" somebodys && chmod u+s somebodys
 expect 2 "somebodys' runs as another user \(setuid\)" -- \

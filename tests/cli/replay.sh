@@ -119,7 +119,7 @@ expect 2 'out/tiny/results.sqlite. contains no matching run' -- squall history t
 expect 2 'contains no matching run' -- squall history thresholds --seed 1 --cell rate=1/s
 expect 2 "no operation has the key 'x'" -- squall history tiny --seed 2 --key x
 expect 2 'the model queue cannot express' -- squall history tiny --seed 2 --model queue
-expect 0 '^squall: seed 0x[0-9a-f]+$' ':type :ok' -- squall history tiny
+expect 0 '^squall: no --seed given, so using seed 0x[0-9a-f]+$' ':type :ok' -- squall history tiny
 expect 2 'plug-ins are refused|--no-plugins' -- squall history echo --seed 1 --no-plugins
 expect 4 'NONDETERMINISM: .* stored digest is 00000000deadbeef' '!:type' -- squall history changed --seed 2
 expect 5 "cannot write 'nowhere/x'" -- squall history tiny --seed 2 -o nowhere/x

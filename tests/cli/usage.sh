@@ -3,7 +3,7 @@
 # shellcheck source=tests/cli/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-expect 2 '^Usage: squall COMMAND' '^Exit status:' '^  99 +a threshold was crossed' -- squall
+expect 2 '^Usage: squall COMMAND' '^Exit status:' '^  99 +a metric violated its threshold' -- squall
 expect 0 '^Usage: squall COMMAND' '  run ' '  doctor ' -- squall --help
 expect 0 '^squall [0-9]+\.[0-9]+\.[0-9]+$' -- squall --version
 expect 2 "unknown command 'rum'; did you mean 'run'\?" -- squall rum

@@ -375,11 +375,13 @@ static void check_recovery(const struct comebacks *recovery, const char *expecte
 TEST(formats, runs_that_never_recover_are_told_with_those_that_do)
 {
     check_recovery(&(struct comebacks){3, 0, 0, "2.10s", NULL}, "2.10s");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", NULL}, "none in 3 of 3 runs");
-    check_recovery(&(struct comebacks){0, 3, 0, "nan", "95s"}, "none in 3 of 3 runs within 95s");
-    check_recovery(&(struct comebacks){2, 1, 0, "2.10s", NULL}, "none in 1 of 3 runs, else 2.10s");
+    check_recovery(&(struct comebacks){0, 3, 0, "nan", NULL}, "no recovery in 3 of 3 runs");
+    check_recovery(&(struct comebacks){0, 3, 0, "nan", "95s"},
+                   "no recovery in 3 of 3 runs within 95s");
+    check_recovery(&(struct comebacks){2, 1, 0, "2.10s", NULL},
+                   "no recovery in 1 of 3 runs, 2.10s in the rest");
     check_recovery(&(struct comebacks){2, 1, 4, "2.10s", NULL},
-                   "none in 1 of 3 runs, else 2.10s, unknown in 4");
+                   "no recovery in 1 of 3 runs, 2.10s in the rest, unknown in 4 other runs");
     check_recovery(&(struct comebacks){0, 0, 4, "nan", NULL}, "unknown");
     check_recovery(&(struct comebacks){0, 0, 0, "nan", NULL}, "-");
 }
@@ -392,7 +394,7 @@ TEST(formats, the_summary_of_a_job_and_programs_count_what_never_recovers)
     made.cells[0].recovered = 1;
     made.cells[0].recovery_s = 2.1;
     struct text text = document("markdown", &made.outcome, 1);
-    CHECK(has(&text, "| none in 2 of 3 runs, else 2.1 s |"));
+    CHECK(has(&text, "| no recovery in 2 of 3 runs, 2.1 s in the rest |"));
     text_release(&text);
     text = document("json", &made.outcome, 1);
     CHECK(has(&text, "\"never_recovered\":2") || has(&text, "\"never_recovered\": 2"));

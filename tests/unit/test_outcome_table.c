@@ -124,12 +124,13 @@ TEST(outcome_table, text_aligns_numbers_and_leaves_control_characters_to_the_gua
     fixture_init(&fixture, 0);
     add_row(&fixture, 0, known);
     add_row(&fixture, 1, unknown);
-    CHECK_TEXT(as_text(&fixture, false),
-               "\n  QUEUES              sent  acknowledged    full     wait  back     worst\n"
-               "    " MARKUP " (a<1)     8         75.0%  50.00%  250.0ms  (below)  " MARKUP
-               " with seed 0x2a: 25%\n"
-               "        back: none in 1 of 3 runs, else 1.50s, unknown in 1\n"
-               "    idle (a=2)           0          0.0%       -        -  -\n");
+    CHECK_TEXT(
+        as_text(&fixture, false),
+        "\n  QUEUES              sent  acknowledged    full     wait  back     worst\n"
+        "    " MARKUP " (a<1)     8         75.0%  50.00%  250.0ms  (below)  " MARKUP
+        " with seed 0x2a: 25%\n"
+        "        back: no recovery in 1 of 3 runs, 1.50s in the rest, unknown in 1 other run\n"
+        "    idle (a=2)           0          0.0%       -        -  -\n");
     CHECK_TEXT(as_text(&fixture, true), "");
     fixture_release(&fixture);
 }
