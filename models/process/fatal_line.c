@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Among recent lines, the first with the highest rank wins, because later ones report consequences.
- * Servers also log FATAL for a single refused session, so of those lines the latest wins. */
+ * Servers also log FATAL for a single refused session, so of those lines the latest wins. The same
+ * holds for a Java exception that a server logs as an error before it exits. */
 #include "fatal_line.h"
 #include "../../sim/base/json.h"
 
@@ -18,6 +19,7 @@ enum {
     AWAIT_GO_FRAME,
     AWAIT_JAVA_FRAME
 };
+enum { TRACE_NONE, TRACE_AFTER_ERROR, TRACE_OPEN };
 
 static const struct {
     const char *text;
@@ -121,11 +123,40 @@ static void read_rest(struct fatal_line *fatal, const char *line)
     }
 }
 
+/* Does the text start with a class name such as java.io.EOFException? */
+static bool is_java_exception(const char *text)
+{
+    const size_t length = strcspn(text, ": \t");
+    return (text[length] == '\0' || text[length] == ':') && memchr(text, '.', length) != NULL &&
+           ((length > 9 && starts(text + length - 9, "Exception")) ||
+            (length > 5 && starts(text + length - 5, "Error")));
+}
+
+/* A logged stack trace follows its ERROR line, and ends with the root cause. */
+static void read_logged_trace(struct fatal_line *fatal, const char *line, sq_time now)
+{
+    const bool is_cause = fatal->trace == TRACE_OPEN && starts(line, "Caused by: ");
+    const char *exception = is_cause ? line + strlen("Caused by: ") : line;
+    if (is_cause || (fatal->trace == TRACE_AFTER_ERROR && is_java_exception(line))) {
+        fatal->trace = TRACE_OPEN;
+        if (fatal_line_of(fatal, now) == NULL || fatal->rank == RANK_FATAL) {
+            keep(fatal, exception);
+            fatal->rank = RANK_FATAL;
+            fatal->time = now;
+            fatal->awaited = AWAIT_JAVA_FRAME;
+        }
+    } else if (fatal->trace != TRACE_OPEN || *line != '\t') {
+        const bool is_error = strstr(line, "ERROR") != NULL || strstr(line, "SEVERE") != NULL;
+        fatal->trace = is_error ? TRACE_AFTER_ERROR : TRACE_NONE;
+    }
+}
+
 void fatal_line_read(struct fatal_line *fatal, const char *line, sq_time now)
 {
     if (fatal->awaited != AWAIT_NOTHING && fatal_line_of(fatal, now) != NULL) {
         read_rest(fatal, line);
     }
+    read_logged_trace(fatal, line, now);
     const char *function = starts(line, "  File \"") ? strstr(line, ", in ") : NULL;
     if (function != NULL) {
         (void)snprintf(fatal->frame, sizeof(fatal->frame), "%s", function + strlen(", in "));

@@ -13,6 +13,7 @@ struct fatal_line {
     uint32_t rank; /* 0: there is none */
     sq_time time;
     uint32_t awaited; /* the later line that completes `text`; 0: none */
+    uint32_t trace;   /* the position in a stack trace that a Java program logs */
     char frame[64];   /* the last function of a Python traceback, which precedes the error */
 };
 
