@@ -89,8 +89,8 @@ static bool is_accepted(const struct judge *judge, const char *check, const char
     char signature[SIGNATURE_SIZE];
     result_copy_text(stored, sizeof(stored), message);
     signature_of(check, stored, signature);
-    return known_covers(
-        &judge->run, &(struct known_violation){check, alias, signature, node, &judge->violations});
+    return known_covers(&judge->run, &(struct known_violation){check, alias, signature, node,
+                                                               &judge->violations, &judge->probes});
 }
 
 static void add_violation(struct judge *judge, const char *check, bool is_known,

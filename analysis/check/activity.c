@@ -32,5 +32,7 @@ void activity_on_life(struct activity *activity, const struct sq_life_event *lif
 {
     if (life->what == SQ_LIFE_BOOT && life->incarnation > 1) {
         probes_hit(activity->probes, "node.restarted");
+    } else if (life->what == SQ_LIFE_POWER) {
+        probes_hit(activity->probes, "node.lost-power");
     }
 }

@@ -55,6 +55,9 @@ bool known_covers(const struct check_run *run, const struct known_violation *vio
 {
     for (uint32_t i = 0; i < run->spec->known_count; i++) {
         const struct spec_known *known = &run->spec->known[i];
+        if (known->after != NULL && !probes_was_hit(violation->probes, known->after)) {
+            continue;
+        }
         if (is_listed(known, violation) &&
             (applies(run, known, violation->node) ||
              (known->signature == NULL && has_occurred(run, NULL, violation->earlier)))) {

@@ -5,6 +5,7 @@
 #define SQUALL_ANALYSIS_KNOWN_H
 
 #include "analysis/check/check.h"
+#include "analysis/check/probes.h"
 
 struct known_violation {
     const char *check;
@@ -12,13 +13,15 @@ struct known_violation {
     const char *signature;
     sq_node node;              /* or SQ_NODE_NONE */
     const struct vec *earlier; /* struct result_violation: those of this run so far */
+    const struct probes *probes;
 };
 
 /* A violation is known when an entry names its check or matches its signature, and the version of
  * the code under test contains the entry's text. The code is that of the violation's node, or of
  * any group when no single node caused it. Several checks may see one bug in turn, so after a known
  * bug a violation is known whenever its check is listed. It is also known if it is a listed
- * consequence of an earlier known violation. Nothing else follows from a known bug. */
+ * consequence of an earlier known violation. Nothing else follows from a known bug. An entry with
+ * `after` takes no part until the run has hit that probe. */
 bool known_covers(const struct check_run *run, const struct known_violation *violation);
 
 #endif

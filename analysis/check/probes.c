@@ -74,6 +74,14 @@ void probes_hit(struct probes *probes, const char *name)
     }
 }
 
+bool probes_was_hit(const struct probes *probes, const char *name)
+{
+    char cut[RESULT_NAME_SIZE];
+    result_copy_text(cut, sizeof(cut), name);
+    const struct result_probe *row = find(probes, cut);
+    return row != NULL && row->hits > 0;
+}
+
 static int compare_names(const void *left, const void *right)
 {
     const struct result_probe *a = left;

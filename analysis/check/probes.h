@@ -22,6 +22,8 @@ void probes_ask(struct probes *probes, const char *name);
 void probes_declare(struct probes *probes, const char *name);
 /* Names are cut to RESULT_NAME_SIZE; hits of more than RESULT_PROBES_MAX probes are not counted. */
 void probes_hit(struct probes *probes, const char *name);
+/* Has this run hit the probe so far? */
+bool probes_was_hit(const struct probes *probes, const char *name);
 /* Appends all rows to the result, in order of name. */
 void probes_finish(struct probes *probes, struct run_result *result);
 

@@ -116,22 +116,31 @@ static int compare_findings(const void *left, const void *right)
 
 /* ------------------------------------------------------------------------------- descriptions */
 
+/* Results do not say which `after` event a run had, so the reasons of all such entries are given.
+ */
 static const char *reason_of(struct judging *judging, const struct outcome_finding *finding)
 {
+    struct arena *arena = &judging->outcome->arena;
     const struct run_spec *spec = judging->asked->cells[finding->example.cell].spec;
-    const char *reason = "";
+    const char *reasons = NULL;
+    const char *cause = "";
     for (uint32_t i = 0; i < spec->known_count && finding->is_accepted; i++) {
         const struct spec_known *known = &spec->known[i];
         if (known->signature != NULL ? signature_matches(known->signature, finding->signature)
                                      : strcmp(known->check, finding->example.reason) == 0) {
-            return known->reason;
-        }
-        if (*reason == '\0' && signature_is_consequence(known, finding->signature)) {
-            reason = arena_printf(&judging->outcome->arena, "a consequence of '%s'",
-                                  known->signature != NULL ? known->signature : known->check);
+            const char *own = known->after == NULL ? known->reason
+                                                   : arena_printf(arena, "%s (after %s)",
+                                                                  known->reason, known->after);
+            reasons = reasons == NULL ? own : arena_printf(arena, "%s, or %s", reasons, own);
+            if (known->after == NULL) {
+                break;
+            }
+        } else if (*cause == '\0' && signature_is_consequence(known, finding->signature)) {
+            cause = arena_printf(arena, "a consequence of '%s'",
+                                 known->signature != NULL ? known->signature : known->check);
         }
     }
-    return reason;
+    return reasons != NULL ? reasons : cause;
 }
 
 static const char *counts_of(struct judging *judging, const struct outcome_finding *finding)

@@ -209,6 +209,13 @@ static const struct schema_key known_keys[] = {
                     "warns if no run shows this failure. A hang always counts as a failure, even "
                     "if it is listed as a known bug",
      .example = "crash:SIGSEGV in apply*"},
+    {.name = "after",
+     .type = SCHEMA_TEXT,
+     .description = "Event that must come before the failure, such as a power loss or a certain "
+                    "log message. Without that event, the same failure counts as a new bug. "
+                    "`squall list probes` names the built-in events. The option 'probes' of a "
+                    "real program defines further events by patterns of its log",
+     .example = "node.lost-power"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
@@ -218,10 +225,8 @@ static const struct schema_key known_keys[] = {
      .example = "[raft.log-matching]"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description = "Text that the version string of the tested model or library must contain. An "
-                    "entry for a known bug names either the correctness check that the bug "
-                    "violates ('check') or its failure message ('signature'). The setting "
-                    "'library' is required with 'check', and optional with 'signature'",
+     .description = "Limits the known bug to one version of the tested library. The library's "
+                    "version string must contain this text. Required if the entry has 'check'",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
@@ -670,12 +675,14 @@ static void read_known(struct build *build)
         if (view_has(view, "check")) {
             check_name(build, view_node(view, "check"));
         }
+        build_check_shown(build, view_node(view, "after"), SQ_NAME_PROBE, view_text(view, "after"));
         struct spec_known *known = &spec->known[spec->known_count++];
         *known = (struct spec_known){
             .check = view_text(view, "check"),
             .library = view_text(view, "library"),
             .reason = view_text(view, "reason"),
             .signature = view_text(view, "signature"),
+            .after = view_text(view, "after"),
             .consequence_count = view_count(view, "consequences"),
         };
         known->consequences = (const char **)arena_alloc_array(

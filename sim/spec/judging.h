@@ -73,6 +73,7 @@ struct spec_known {
     const char *library; /* applies only when the model's version contains this text */
     const char *reason;
     const char *signature;     /* a pattern (analysis/check/signature.h), or NULL */
+    const char *after;         /* a probe that the run must have hit first, or NULL */
     const char **consequences; /* patterns that are accepted later in a run that shows this bug */
     uint32_t consequence_count;
 };

@@ -55,6 +55,15 @@ expect 0 "^    $recover: a consequence of" '!did not pass' '!warning: no run sho
 # A consequence is accepted only after its cause.
 expect 1 '^    rare: the <rare>' "^    rare: a consequence of 'common'" -- \
     known "{signature: common, consequences: [rare], reason: x}, {signature: 'crash:*', reason: y}"
+# With `after`, a failure is accepted only once the run has had that event.
+expect 1 "^    $recover: x \(after node.lost-power\), or y \(after node.restarted\)$" "!signature: '$recover'" \
+    "signature: '$compact'" -- \
+    known "{signature: 'crash:*', after: node.lost-power, reason: x}, {signature: 'crash:*', after: node.restarted, reason: y}"
+blackout='faults=[{name: blackout, kind: NodeChaos, action: power-loss, at: 50ms, duration: 10ms}]'
+expect 0 'KNOWN BUGS' -- known "{signature: '*', after: node.lost-power, reason: x}" --set "$blackout"
+expect 1 '!KNOWN BUGS' -- known "{signature: '*', after: node.lost-power, reason: x}" --set "$blackout" --set 'faults[0].action=kill'
+expect 2 "no probe 'node.lost-powr'; did you mean 'node.lost-power'" -- \
+    squall check nats-find-bugs --set 'knownDefects=[{signature: x, after: node.lost-powr, reason: x}]'
 expect 1 "no run showed the known bug 'common'" '^    common: the common bug' -- \
     known '{signature: common, library: two-bugs 2, reason: x}'
 expect 0 "no run showed the known bug 'gone'" -- \
@@ -90,6 +99,10 @@ traced 'panic: runtime error: nil map\n\ngoroutine 7 [running]:\nruntime.assign(
     'panic: runtime error: nil map in store.put'
 traced 'Exception in thread "main" java.lang.NullPointerException\n\tat java.base/java.util.Map.of(Map.java:1)\n\tat kv.Log.cut(Log.java:9)' \
     'Exception in thread "main" java.lang.NullPointerException in kv.Log.cut'
+logged='ERROR Main - giving up\njava.lang.RuntimeException: no server\n\tat kv.Main.run(Main.java:1)\nCaused by: java.io.EOFException'
+traced "$logged\n\tat java.base/java.io.In.read(In.java:1)\n\tat kv.Log.open(Log.java:9)\n\t... 4 more\nERROR Main - exiting" \
+    'java.io.EOFException in kv.Log.open'
+traced 'WARN Peer - retrying\njava.net.ConnectException: refused\n\tat kv.Peer.dial(Peer.java:1)\nno quorum' 'no quorum'
 traced 'thread main panicked at src/raft.rs:10:5:\nthe log has a gap\nnote: set RUST_BACKTRACE' 'panicked at src/raft.rs:N: the log has a gap'
 traced 'terminate called after throwing an instance of E\n  what():  no disk' 'terminate called .* of E what\(\): no disk'
 traced '  File "a.py", line 9, in main\n  File "a.py", line 3, in vote\n    assert x\nAssertionError' 'AssertionError in vote'

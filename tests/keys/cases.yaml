@@ -421,6 +421,10 @@ contexts:
         - eventually: {name: again, predicate: goodput >= 0.9 * baseline, within: 2ms}
       knownDefects: [{signature: recovers, reason: slow}]
     values: [again]
+  - keys: "knownDefects[].after"
+    with:
+      checks: [{eventually: {predicate: goodput >= 0.9 * baseline, within: 1ms}}]
+      knownDefects: [{signature: recovers, reason: slow}]
   - keys: "faults[].{sites,calls}"
     with: {system: {model: ./two_bugs.so, nodes: 1}}
     switch: {"faults[].kind": StressChaos, "faults[].action": buggify, "faults[].sites": 100%}
