@@ -28,8 +28,8 @@ static const struct schema_key sometimes_keys[] = {
     {.name = "probe",
      .type = SCHEMA_TEXT,
      .is_required = true,
-     .description = "Coverage probe (a named event in the model) that at least one run must "
-                    "reach",
+     .description =
+         "Coverage probe (a named event, such as a leader change) that at least one run must reach",
      .example = "raft.leader-changed"},
 };
 static const struct schema_object sometimes_object = OBJECT("sometimes", sometimes_keys);
@@ -59,16 +59,14 @@ static const struct schema_key eventually_keys[] = {
     {.name = "for",
      .type = SCHEMA_DURATION,
      .max = DAY,
-     .description = "Time for which the condition must hold. The duration 'for' must not exceed "
-                    "the time limit for recovery ('within'). Default: the value of "
-                    "'availability.window'",
+     .description = "Time for which the recovery condition must hold. It must not exceed the time "
+                    "limit for recovery ('within'). Default: the value of 'availability.window'",
      .example = "5s"},
     {.name = "minBaseline",
      .type = SCHEMA_PERCENT,
      .initial = "90%",
-     .description = "Minimum success rate before the first fault. If the success rate before the "
-                    "first fault is below 'minBaseline', the system was already unhealthy, and the "
-                    "result of the check is unknown",
+     .description = "Minimum success rate before the first fault. Below this rate, the system was "
+                    "already unhealthy, and the result of the check is unknown",
      .example = "90%"},
     {.name = "name",
      .type = SCHEMA_NAME,
@@ -89,8 +87,8 @@ static const struct schema_key check_keys[] = {
     {.name = "sometimes",
      .form = SCHEMA_OBJECT,
      .object = &sometimes_object,
-     .description = "Coverage check. At least one run must reach the given coverage probe, a "
-                    "named event in the model",
+     .description = "Coverage check. At least one run must reach the given coverage probe, a named "
+                    "event, such as a leader change",
      .example = "{probe: raft.leader-changed}"},
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
@@ -127,11 +125,11 @@ static const struct schema_key verdicts_keys[] = {
                   "Configurations that are expected not to recover even after squall "
                   "intervenes, for example by turning retries off",
                   "[action=wipe]"),
-    VERDICT_CELLS("degraded",
-                  "Configurations that recover only in part. Such a configuration does not "
-                  "recover, but keeps at least half of its normal goodput. Normal goodput is "
-                  "measured in a control run, which omits the triggering fault or load spike",
-                  "[replicas=3]"),
+    VERDICT_CELLS(
+        "degraded",
+        "Configurations that are expected to recover only in part, to at least half of their "
+        "normal goodput. squall measures normal goodput in a run without the fault or load spike",
+        "[replicas=3]"),
     {.name = "share",
      .type = SCHEMA_PERCENT,
      .initial = "100%",
@@ -174,20 +172,17 @@ static const struct schema_key expect_keys[] = {
     {.name = "because",
      .form = SCHEMA_MAP_OF_LISTS,
      .type = SCHEMA_TEXT,
-     .description = "Explanations of why the system did or did not recover from a temporary fault, "
-                    "which the report shows next to each verdict. Each combination of the settings "
-                    "that the scenario varies has a label, such as store=raft. In each entry, the "
-                    "key is an explanation and the value is a list of label fragments. For "
-                    "example, 'no leader: [raft]' shows the explanation 'no leader' for every "
-                    "label that contains 'raft'. If fragments of several entries match a label, "
-                    "the longest fragment wins. If none matches, the report shows a built-in "
-                    "explanation of the client's retry policy (see 'retry.preset')",
+     .description =
+         "Your explanations of why the system did or did not recover, for the report. Each "
+         "configuration of a sweep has a label, such as store=raft. The entry 'no leader: [raft]' "
+         "shows the explanation 'no leader' for every label that contains 'raft'. If several "
+         "entries match a label, the longest match wins. If none matches and the scenario sweeps "
+         "'retry.preset', the report describes that retry policy",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description =
-         "Text that the version string of the tested model or library must contain. The scenario "
-         "is skipped if the version of the tested library does not match",
+     .description = "Text that the version string of the tested model or library must contain. "
+                    "Otherwise, squall skips the scenario",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -246,7 +241,7 @@ static const struct schema_key probe_keys[] = {
          "Type of mitigation. With 'retries-off', clients stop retrying.\n      With 'shed', "
          "clients start only a fraction of the operations.\n      With 'restart', every node is "
          "killed and restarted.\n      With 'none', squall applies no mitigation, so a run that "
-         "does not recover fails as did-not-recover",
+         "stays overloaded fails the check 'did-not-recover'",
      .example = "shed"},
     {.name = "to",
      .type = SCHEMA_PERCENT,
@@ -278,16 +273,15 @@ static const struct schema_key gate_keys[] = {
     {.name = "reject",
      .type = SCHEMA_PERCENT,
      .initial = "10%",
-     .description = "Unacceptable percentage of runs that do not recover. The percentage 'reject' "
-                    "must be higher than the percentage 'accept'",
+     .description =
+         "Unacceptable percentage of runs that do not recover. It must be higher than 'accept'",
      .example = "10%"},
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description = "Accepted probability that squall's statistical test of recovery gives the "
-                    "wrong result. The test fails a system if too many of its runs do not recover. "
-                    "It adds runs until the evidence is sufficient. The probability applies both "
-                    "to a wrong pass and to a wrong failure",
+     .description =
+         "Accepted probability of a wrong pass, and of a wrong failure, in the statistical test of "
+         "whether too many runs do not recover. A lower probability needs more runs",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -309,15 +303,15 @@ static const struct schema_key metastability_keys[] = {
      .object = &probe_object,
      .initial = "retries-off",
      .description = "Temporary intervention (mitigation), such as load shedding, that squall "
-                    "applies to a run that does not recover. If the system stays healthy after the "
-                    "mitigation ends, the overload was self-sustaining (metastable)",
+                    "applies to a run that stays overloaded. If the system stays healthy "
+                    "afterwards, the overload was self-sustaining (metastable)",
      .example = "{kind: shed, to: 30%}"},
     {.name = "recovered",
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
-     .description =
-         "Goodput condition for recovery. Here, goodput counts only the operations that succeed "
-         "within the client's timeout, measured from their scheduled start",
+     .description = "Condition for recovery. 'offered' is the rate of scheduled operations. "
+                    "'goodput' is the rate of those that succeed within the client's timeout, "
+                    "measured from their scheduled start",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,

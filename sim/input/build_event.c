@@ -48,9 +48,8 @@ static const struct schema_key event_keys[] = {
      .example = "leader"},
     {.name = "probe",
      .type = SCHEMA_TEXT,
-     .description =
-         "Coverage probe (a named point in the tested system's code) that triggers the fault when "
-         "reached. The command 'squall explain model.NAME' lists a model's probes",
+     .description = "Coverage probe (a named event, such as a snapshot restore) that triggers the "
+                    "fault. The command 'squall explain model.NAME' lists a model's probes",
      .example = "raft.restored-snapshot"},
     {.name = "fsync",
      .type = SCHEMA_TEXT,
