@@ -62,7 +62,7 @@ expect 1 '✗ always +strict' -- workload "$scans" strict-serializable "$forget"
 expect 1 '✗ always +no-lost-acked-write' -- client 'if op["id"] == 100: values.clear()' --set 'checks=[always: no-lost-acked-write]'
 
 # Outcomes. The operation has always taken effect.
-expect 0 'server-error: lost N$' 'reported info, first with .lost 10. \(10 times' -- \
+expect 0 'server-error: lost N$' 'returned .type: info. with an error such as .lost 10. \(10 times' -- \
     client 'if op["id"] % 10 == 0: response.update(type="info", error="lost %d" % op["id"])'
 expect 0 '^  ERROR RESPONSES ' '!NOT DONE' 'server-error: no "café" in C:\\dir$' -- \
     client 'if op["id"] == 10: response.update(type="info", error="no \"caf\xe9\" in C:\\dir")'

@@ -213,7 +213,8 @@ static enum sq_status read_failure(struct process *process, const struct copy *c
         json_display(error, shown, sizeof(shown));
     }
     if (shown[0] != '\0') {
-        (void)snprintf(text, sizeof(text), "the client reported %s, first with `%s`", type, shown);
+        (void)snprintf(text, sizeof(text),
+                       "the client returned `type: %s` with an error such as `%s`", type, shown);
     } else if (is_definite && request->steps[0].kind == SQ_STEP_COMPARE) {
         (void)snprintf(shown, sizeof(shown), "cas");
         (void)snprintf(text, sizeof(text),
