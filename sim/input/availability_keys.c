@@ -36,13 +36,13 @@ static const struct schema_key placement_keys[] = {
          "How the replicas of each data chunk are assigned to nodes.\n      With 'random', the "
          "replicas are on any nodes.\n      With 'window', the nodes form a ring, and a chunk's "
          "other replicas are on the next N nodes after its first replica. The setting 'scatter' "
-         "gives N. squall assumes that every allowed set of nodes holds at least one chunk, so the "
-         "failure of any such set loses data.\n      With 'copysets', each chunk is on one of a "
-         "few fixed sets of nodes (Cidon et al., ATC 2013). To form the sets, squall shuffles the "
-         "nodes and splits them into sets of 'replicas' nodes each. squall repeats the shuffle to "
-         "form more sets. With the default 'replicas: 3', each shuffle gives a node 2 partners. "
-         "The default 'scatter: 10' asks for 10 partners per node, so there are 10 / 2 = 5 "
-         "shuffles",
+         "gives N. squall assumes that every possible replica set within such a window holds a "
+         "chunk, so the failure of any such set loses data.\n      With 'copysets', each chunk is "
+         "on one of a few fixed sets of nodes (Cidon et al., ATC 2013). To form the sets, squall "
+         "shuffles the nodes and splits them into sets of 'replicas' nodes each. squall repeats "
+         "the shuffle to form more sets. With the default 'replicas: 3', each shuffle puts a node "
+         "in a set with 2 partners. The default 'scatter: 10' asks for 10 partners per node, so "
+         "there are 10 / 2 = 5 shuffles",
      .example = "copysets"},
     {.name = "nodes",
      .type = SCHEMA_COUNT,
@@ -145,9 +145,9 @@ static const struct schema_key fleet_group_keys[] = {
      .form = SCHEMA_EITHER,
      .type = SCHEMA_PERCENT,
      .object = &group_shock_object,
-     .description = "Events (shocks) that make all machines of a failure domain, such as a rack, "
-                    "fail simultaneously. After a shock, each machine must be repaired separately. "
-                    "In contrast, one repair ends an outage of the rack itself",
+     .description = "Events (shocks) in which all machines of a rack or other failure domain fail "
+                    "simultaneously. After a shock, each machine must be repaired separately. In "
+                    "contrast, one repair ends an outage of the rack itself",
      .example = "1%"},
 };
 static const struct schema_object fleet_group_object = OBJECT("groups", fleet_group_keys);
@@ -272,10 +272,10 @@ static const struct schema_key episode_keys[] = {
      .initial = "10s",
      .min = 1,
      .max = DAY,
-     .description =
-         "Time that the system gets to reach a steady state, between the warm-up and the failure "
-         "or repair whose downtime squall measures. If a measurement needs machines that are "
-         "already down, as for a second failure, squall stops them at the start of this time",
+     .description = "Time that the system gets to reach a steady state after the warm-up. squall "
+                    "then fails or repairs a machine and measures the downtime. Some measurements "
+                    "need machines that are already down, such as that of a second failure. squall "
+                    "stops those machines at the start of the settling time",
      .example = "10s"},
     {.name = "phase",
      .type = SCHEMA_DURATION,
@@ -324,10 +324,11 @@ static const struct schema_key validate_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 1,
      .max = CENTURY,
-     .description = "Mean time to failure of a machine during the validation run (required). The "
-                    "validation run checks the estimate by making failures far more frequent. If "
-                    "machines fail 100 times as often, so do racks and other failure domains. Each "
-                    "distribution keeps its shape",
+     .description =
+         "Mean time to failure of a machine during the validation run (required). The validation "
+         "run checks the estimate by making failures far more frequent. Racks and other failure "
+         "domains are accelerated by the same factor as machines. For example, if machines fail "
+         "100 times as often, squall divides every time to failure by 100",
      .example = "10m"},
     {.name = "mttr",
      .type = SCHEMA_DURATION,
@@ -369,8 +370,9 @@ static const struct schema_key detector_keys[] = {
      .type = SCHEMA_COUNT,
      .min = 1,
      .max = 1000,
-     .description = "Number of consecutive failed operations after which the failure detector "
-                    "reports an outage. One success reports up again. Default: 3",
+     .description =
+         "Number of consecutive failed operations after which the failure detector reports an "
+         "outage. The reported outage ends at the next successful operation. Default: 3",
      .example = "3"},
     {.name = "gauge",
      .type = SCHEMA_TEXT,
@@ -426,9 +428,9 @@ static const struct schema_key availability_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &placement_object,
      .description =
-         "Estimate the probability that data is lost when many nodes fail simultaneously. squall "
-         "then does not estimate downtime. To set a threshold on the probability, use the metric "
-         "loss{service:NAME}, where NAME is 'placement.name'",
+         "Estimate the probability that data is lost when many nodes fail simultaneously. With "
+         "'placement', squall does not estimate downtime. To set a threshold on the probability, "
+         "use the metric loss{service:NAME}, where NAME is 'placement.name'",
      .example = "{policy: copysets, nodes: 5000, lost: 1%, scatter: 10}"},
     {.name = "machines",
      .type = SCHEMA_COUNT,
@@ -459,10 +461,11 @@ static const struct schema_key availability_keys[] = {
     {.name = "each",
      .form = SCHEMA_LIST,
      .object = &machine_object,
-     .description = "Mean time to failure and to repair of each machine, for machines that are not "
-                    "identical. This list replaces the shared 'mttf' and 'mttr'. It requires the "
-                    "estimator 'exact' or 'decompose'. Machines may still fail together in a zone "
-                    "or rack outage, but not through 'shocks' or 'correlation'",
+     .description =
+         "Mean time to failure and to repair of each machine, for machines that are not identical. "
+         "This list replaces the shared 'mttf' and 'mttr'. It requires the estimator 'exact' or "
+         "'decompose'. Machines may still fail together in a zone or rack outage. The settings "
+         "'shocks' and 'correlation' cannot be combined with 'each'",
      .example = "[{mttf: 99h, mttr: 1h}, {mttf: 9999h, mttr: 1h}]"},
     {.name = "crews",
      .type = SCHEMA_COUNT,
@@ -482,11 +485,11 @@ static const struct schema_key availability_keys[] = {
     {.name = "groups",
      .form = SCHEMA_ONE_OR_MANY,
      .object = &fleet_group_object,
-     .description = "Other failure domains, such as racks or power feeds. An outage of a failure "
-                    "domain takes down all machines in that domain. To define several kinds of "
-                    "failure domain, write a list. At most 4 kinds are allowed, and 'zones' counts "
-                    "as one. Each machine belongs to one failure domain of each kind, such as one "
-                    "rack and one power feed",
+     .description =
+         "Failure domains other than zones, such as racks or power feeds. An outage of a failure "
+         "domain takes down all machines in that domain. To define several kinds of failure "
+         "domain, write a list. At most 4 kinds are allowed, and 'zones' counts as one. Each "
+         "machine belongs to one failure domain of each kind, such as one rack and one power feed",
      .example = "{name: rack, count: 3, mttf: 10000h, mttr: 4h}"},
     {.name = "shocks",
      .form = SCHEMA_EITHER,
@@ -523,7 +526,9 @@ static const struct schema_key availability_keys[] = {
          "sampling).\n      With 'restart', squall clones the simulation as more machines fail, so "
          "that rare outages are sampled more often (RESTART splitting).\n      With 'decompose', "
          "squall runs the system's code in short simulations (episodes) around each failure and "
-         "repair. The default, 'auto', chooses 'exact', 'is' or 'restart'",
+         "repair.\n      With 'auto' (the default), squall uses the estimator 'is' if the Markov "
+         "chain is too large to solve. Otherwise it uses 'exact' if a Markov chain or a formula "
+         "applies, and 'restart' if neither does",
      .example = "exact"},
     {.name = "precision",
      .form = SCHEMA_EITHER,

@@ -197,11 +197,11 @@ static const struct schema_key root_keys[] = {
      .description =
          "Inject many kinds of random faults in quick succession, to find unknown bugs. Each seed "
          "selects a subset of the faults, with a random frequency and severity. Each seed also "
-         "selects administrative commands to send, such as a leadership transfer, and random "
-         "values for the system's options listed in 'system.faultModel.options'. The mix injects "
-         "only the faults that the system claims to tolerate (see 'system.faultModel'). The faults "
-         "start after the warm-up, and each run ends with a period without faults. 'squall replay' "
-         "prints a seed's choices",
+         "selects administrative commands to send, such as a leadership transfer. The options "
+         "listed in 'system.faultModel.options' get random values. The mix injects only the faults "
+         "that the system claims to tolerate (see 'system.faultModel'). The faults start after the "
+         "warm-up, and each run ends with a period without faults. 'squall replay' prints a seed's "
+         "choices",
      .example = "{skip: [clock]}"},
     {.name = "checks",
      .is_usual = true,
@@ -313,9 +313,9 @@ static const struct schema_key root_keys[] = {
      .description =
          "Named groups of swept settings that change together. Normally, squall runs every "
          "combination of the values under 'sweep'. Within a group, the first values of all "
-         "settings form one configuration, the second values form the next, and so on. To name two "
-         "such configurations 'low' and 'high', add the line 'labels.patience: [low, high]' under "
-         "'sweep'. Pair these names with the values by listing the label under 'zip' too, as in "
+         "settings form one configuration, the second values form the next, and so on. You can "
+         "name a group's configurations by sweeping a label too. For example, add "
+         "'labels.patience: [low, high]' under 'sweep'. Then add that label to the group, as in "
          "'patience: [client.timeout, client.deadline, labels.patience]'",
      .example = "{patience: [client.timeout, client.deadline]}"},
 };

@@ -22,10 +22,9 @@ static const struct schema_key always_keys[] = {
                 "read-committed|read-uncommitted|sequential|causal|causal-convergence|"
                 "causal-memory|pram|read-your-writes|monotonic-reads|monotonic-writes|"
                 "writes-follow-reads",
-     .description =
-         "Consistency model that the client history must satisfy. There are per-key models, "
-         "transaction isolation levels and session guarantees. 'squall list checks' describes "
-         "each model",
+     .description = "Consistency model that the client history must satisfy. The choices include "
+                    "per-key consistency models, transaction isolation levels and session "
+                    "guarantees. 'squall list checks' describes each model",
      .example = "linearizable"},
     {.name = "sql",
      .type = SCHEMA_TEXT,

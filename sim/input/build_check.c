@@ -87,8 +87,8 @@ static const struct schema_key check_keys[] = {
     {.name = "sometimes",
      .form = SCHEMA_OBJECT,
      .object = &sometimes_object,
-     .description = "Coverage check. At least one run must reach the given coverage probe, a named "
-                    "event, such as a leader change",
+     .description = "Coverage check. At least one run must reach the given coverage probe. A probe "
+                    "is a named event, such as a leader change",
      .example = "{probe: raft.leader-changed}"},
     {.name = "eventually",
      .form = SCHEMA_OBJECT,
@@ -176,13 +176,13 @@ static const struct schema_key expect_keys[] = {
          "Your explanations of why the system did or did not recover, for the report. Each "
          "configuration of a sweep has a label, such as store=raft. The entry 'no leader: [raft]' "
          "shows the explanation 'no leader' for every label that contains 'raft'. If several "
-         "entries match a label, the longest match wins. If none matches and the scenario sweeps "
-         "'retry.preset', the report describes that retry policy",
+         "entries match a label, the longest match wins. If no entry matches and the scenario "
+         "sweeps 'retry.preset', the report describes the configuration's retry policy",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
      .type = SCHEMA_TEXT,
-     .description = "Text that the version string of the tested model or library must contain. "
-                    "Otherwise, squall skips the scenario",
+     .description = "Required version of the tested model or library. squall skips the scenario "
+                    "unless the version string contains this text",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -206,10 +206,11 @@ static const struct schema_key known_keys[] = {
      .example = "crash:SIGSEGV in apply*"},
     {.name = "after",
      .type = SCHEMA_TEXT,
-     .description = "Event that must come before the failure, such as a power loss or a certain "
-                    "log message. Without that event, the same failure counts as a new bug. "
-                    "`squall list probes` names the built-in events. The option 'probes' of a "
-                    "real program defines further events by patterns of its log",
+     .description =
+         "Event that must come before the failure, such as a power loss or a certain log message. "
+         "Without that event, the same failure counts as a new bug. `squall list probes` names the "
+         "built-in events. For a real program, the option 'probes' defines further events, which "
+         "occur when a log line matches a pattern",
      .example = "node.lost-power"},
     {.name = "consequences",
      .form = SCHEMA_ONE_OR_MANY,
@@ -279,9 +280,9 @@ static const struct schema_key gate_keys[] = {
     {.name = "error",
      .type = SCHEMA_PERCENT,
      .initial = "1%",
-     .description =
-         "Accepted probability of a wrong pass, and of a wrong failure, in the statistical test of "
-         "whether too many runs do not recover. A lower probability needs more runs",
+     .description = "Accepted probability that the statistical test wrongly passes or wrongly "
+                    "fails a configuration. The test decides whether too many runs do not recover. "
+                    "A lower probability needs more runs",
      .example = "1%"},
 };
 static const struct schema_object gate_object = OBJECT("gate", gate_keys);
@@ -302,16 +303,16 @@ static const struct schema_key metastability_keys[] = {
      .choices = "retries-off|shed|restart|none",
      .object = &probe_object,
      .initial = "retries-off",
-     .description = "Temporary intervention (mitigation), such as load shedding, that squall "
-                    "applies to a run that stays overloaded. If the system stays healthy "
-                    "afterwards, the overload was self-sustaining (metastable)",
+     .description = "Temporary intervention (mitigation) that squall applies if a run stays "
+                    "overloaded. An example is load shedding. If the system stays healthy after "
+                    "the intervention ends, the overload was self-sustaining (metastable)",
      .example = "{kind: shed, to: 30%}"},
     {.name = "recovered",
      .type = SCHEMA_TEXT,
      .initial = "goodput >= 0.95 * offered",
      .description = "Condition for recovery. 'offered' is the rate of scheduled operations. "
-                    "'goodput' is the rate of those that succeed within the client's timeout, "
-                    "measured from their scheduled start",
+                    "'goodput' is the rate of operations that succeed within the client's timeout. "
+                    "The timeout counts from an operation's scheduled start",
      .example = "goodput >= 0.95 * offered"},
     {.name = "timeouts",
      .type = SCHEMA_PERCENT,

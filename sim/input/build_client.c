@@ -302,9 +302,9 @@ static const struct schema_key outlier_keys[] = {
      .max = DAY,
      .description =
          "Time between reviews of the failing nodes that the client has stopped using (ejected). "
-         "Each review readmits the nodes whose ejection has expired. For each node already in use, "
-         "the review lowers the count of recent ejections by 1. A lower count shortens the node's "
-         "next ejection (see 'baseEjectionTime'). Envoy and gRPC default to 10s",
+         "Each review readmits the nodes whose ejection has expired. If a node is not ejected, the "
+         "review lowers its count of recent ejections by 1. A lower count shortens the node's next "
+         "ejection (see 'baseEjectionTime'). Envoy and gRPC default to 10s",
      .example = "1s"},
     {.name = "baseEjectionTime",
      .type = SCHEMA_DURATION,

@@ -23,9 +23,9 @@ static const struct schema_key watch_keys[] = {
     {.name = "pollProportion",
      .type = SCHEMA_PERCENT,
      .initial = "30%",
-     .description =
-         "Percentage of operations that open, poll or cancel a watch. The operations that remain "
-         "after these and the compactions are split by 'readProportion' and 'updateProportion'",
+     .description = "Percentage of operations that open, poll or cancel a watch. Compactions take "
+                    "another percentage ('compactProportion'). The remaining operations are split "
+                    "by 'readProportion' and 'updateProportion'",
      .example = "10%"},
     {.name = "compactProportion",
      .type = SCHEMA_PERCENT,
@@ -118,8 +118,8 @@ static const struct schema_key lock_keys[] = {
      .max = 10000,
      .description =
          "Number of clients that compete for the locks. 'recordCount' is the number of locks. All "
-         "contenders share the configured request rate. Set it high enough for each contender to "
-         "send several operations before its lease expires ('ttl')",
+         "contenders share the configured request rate. Set that rate high enough for each "
+         "contender to send several operations before its lease expires ('ttl')",
      .example = "20"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,

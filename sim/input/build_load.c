@@ -46,8 +46,8 @@ static const char workload_words[] =
     ;
 static const char workload_meanings[] =
     "Workload type. Default: register. The tested system must support the type's operations. An "
-    "operation whose precondition fails, such as a compare-and-set, counts as successful and is "
-    "not retried"
+    "operation whose precondition fails counts as successful and is not retried. An example is a "
+    "compare-and-set that finds an unexpected value"
 #define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
     ".\n      Workload '" word "' (use the check '" check "'): " description
 #include "sim/spec/workload.def"
@@ -94,9 +94,10 @@ static const struct schema_key workload_keys[] = {
      .initial = "true",
      .description =
          "Spread the most popular keys of the Zipfian distribution over the whole key range, as "
-         "the YCSB benchmark does. squall samples one of 10 billion numbers and hashes it to a "
-         "key, which also reduces the skew. The most popular of 1000 keys then gets 4% of the "
-         "operations. Without scrambling, key 0 is the most popular (13%), followed by key 1",
+         "the YCSB benchmark does. squall samples from a Zipfian distribution over 10 billion "
+         "numbers, and hashes the result to a key. Scrambling also reduces the skew. The most "
+         "popular of 1000 keys then gets 4% of the operations. Without scrambling, key 0 is the "
+         "most popular (13%), followed by key 1",
      .example = "false"},
     {.name = "readProportion",
      .type = SCHEMA_PERCENT,
@@ -188,12 +189,13 @@ static const struct schema_key replay_keys[] = {
      .type = SCHEMA_TEXT,
      .description =
          "Path of the access log, relative to the scenario file. The log is either a CSV file or a "
-         "web server log in Common or Combined Log Format, in which each URL path becomes a data "
-         "key. A CSV file needs a header line and a column 'time'. Optional columns are 'key' (the "
-         "data key), 'kind' (read, update or an HTTP method) and 'size' (the value size). The log "
-         "may have at most 2000000 requests. Timestamps in the access log are taken relative to "
-         "the log's first request. If timestamps are whole seconds, the requests with the same "
-         "timestamp are spread over that second. Value sizes in the log are capped at 1MiB",
+         "web server log in Common or Combined Log Format. In a web server log, each URL path "
+         "becomes a data key. A CSV file needs a header line and a column 'time'. Optional columns "
+         "are 'key' (the data key), 'kind' (read, update or an HTTP method) and 'size' (the value "
+         "size). The log may have at most 2000000 requests. Timestamps in the access log are taken "
+         "relative to the log's first request. If timestamps are whole seconds, the requests with "
+         "the same timestamp are spread over that second. Value sizes in the log are capped at "
+         "1MiB",
      .example = "access.log"},
     {.name = "requests",
      .type = SCHEMA_TEXT,
@@ -241,7 +243,7 @@ static const struct schema_key load_keys[] = {
      .description = "Arrival rate as a percentage of the system's maximum throughput, instead of "
                     "'rate'. squall first measures that throughput for each configuration by "
                     "running only this load, without faults or retries. If you override or sweep "
-                    "'utilization', squall ignores the scenario's 'rate', and vice versa",
+                    "either 'utilization' or 'rate', squall ignores the other one",
      .example = "70%"},
     {.name = "timeUnit",
      .type = SCHEMA_DURATION,

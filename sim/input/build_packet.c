@@ -9,10 +9,10 @@
 #define CORRELATION                                                                                \
     {                                                                                              \
         .name = "correlation", .type = SCHEMA_PERCENT, .example = "25%",                           \
-        .description =                                                                             \
-            "Correlation between the fault's effects on consecutive messages of a link. It makes " \
-            "the affected messages come in bursts. As in Linux netem, it also distorts the rate: " \
-            "a fault configured for 5% of the messages affects less than 5%"                       \
+        .description = "Correlation between the fault's effects on consecutive messages of a "     \
+                       "link. With a correlation, the affected messages come in bursts. As in "    \
+                       "Linux netem, a correlation also distorts the rate: a fault configured "    \
+                       "for 5% of the messages affects less than 5%"                               \
     }
 
 static const struct schema_key reorder_keys[] = {
@@ -105,9 +105,9 @@ static const struct schema_key fault_loss_keys[] = {
      .object = &bursts_object,
      .description =
          "Lose messages in bursts according to the Gilbert-Elliott model, instead of at the fixed "
-         "percentage 'loss'. The network emulators pumba and netem offer the same model as "
-         "'loss-gemodel' and 'loss gemodel'. With a 1% chance per message of entering a loss burst "
-         "('pg') and a 20% chance of leaving it ('pb'), bursts average 5 messages",
+         "percentage 'loss'. The network emulator pumba calls this model 'loss-gemodel', and netem "
+         "calls it 'loss gemodel'. With a 1% chance per message of entering a loss burst ('pg') "
+         "and a 20% chance of leaving it ('pb'), bursts average 5 messages",
      .example = "{pg: 1%, pb: 20%}"},
 };
 const struct schema_object fault_loss_object = OBJECT_SHORT("faultLoss", fault_loss_keys, "loss");

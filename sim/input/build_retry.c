@@ -123,11 +123,11 @@ static const struct schema_key budget_keys[] = {
      .initial = "10",
      .min = 0,
      .max = 100000,
-     .description =
-         "Retries allowed per second, on top of those that the client earns as a percentage of its "
-         "calls (budget type 'ratio', see 'percent'). They let a client retry even if it makes few "
-         "calls. The rate is averaged over the time window set by 'ttl'. For example, 10 per "
-         "second over a 10s window allows a burst of 100 retries. Finagle and Linkerd use 10",
+     .description = "Retries allowed per second, on top of those that the client earns as a "
+                    "percentage of its calls (budget type 'ratio', see 'percent'). This allowance "
+                    "lets a client retry even if it makes few calls. The rate is averaged over the "
+                    "time window set by 'ttl'. For example, 10 per second over a 10s window allows "
+                    "a burst of 100 retries. Finagle and Linkerd use 10",
      .example = "10"},
     {.name = "ttl",
      .type = SCHEMA_DURATION,
@@ -161,10 +161,10 @@ static const struct schema_key retry_keys[] = {
          "other retry settings, and for the client's 'hedging', 'circuitBreaker', 'limits' and "
          "'rateLimiter'. It also supplies defaults for timeouts ('timeout', 'deadline'), responses "
          "that arrive after a timeout ('lateAnswers'), and the queuing of excess operations "
-         "('maxConcurrency', 'queue', 'dropped'). A preset that you select in a sweep, on the "
-         "command line or in one load discards your settings under 'client.retry'. A preset never "
-         "overrides your settings for timeouts, late responses and queuing. See 'squall explain "
-         "preset'",
+         "('maxConcurrency', 'queue', 'dropped'). If you select a preset in a sweep, on the "
+         "command line or for one load, squall discards your settings under 'client.retry'. A "
+         "preset never overrides your settings for timeouts, late responses and queuing. See "
+         "'squall explain preset'",
      .example = "aws-standard"},
     {.name = "maxAttempts",
      .type = SCHEMA_COUNT,

@@ -162,10 +162,10 @@ static const struct schema_key host_keys[] = {
      .initial = "unlimited",
      .min = 1,
      .max = 100000000,
-     .description =
-         "Maximum number of client connections per node. A node refuses an excess connection after "
-         "the handshake, as PostgreSQL does at max_connections, and not before it, as nginx does. "
-         "The section 'client.connection' configures handshakes",
+     .description = "Maximum number of client connections per node. A node completes the handshake "
+                    "of an excess connection and then refuses it, as PostgreSQL does at "
+                    "max_connections. In contrast, nginx refuses before the handshake. The section "
+                    "'client.connection' configures handshakes",
      .example = "100"},
     {.name = "memory",
      .type = SCHEMA_SIZE,
@@ -183,8 +183,8 @@ static const struct schema_key host_keys[] = {
      .description =
          "Behavior when a process exceeds 'memory'. With 'kill', the process is killed.\n      "
          "With 'fail', malloc returns NULL (ENOMEM), as with ulimit -v or vm.overcommit_memory=2. "
-         "The libraries libraft and SQLite in built-in models get the same error. If an allocation "
-         "fails in code that cannot handle the error, the process is killed",
+         "Allocations also fail inside libraft and SQLite, which some built-in models use. If an "
+         "allocation fails in code that cannot handle the error, the process is killed",
      .example = "fail"},
     {.name = "cpu",
      .form = SCHEMA_OBJECT,
@@ -286,7 +286,7 @@ static const struct schema_key group_keys[] = {
      .object = &client_object,
      .is_inherited = true,
      .description = "Client settings, such as timeouts and retries, for each of the groups that "
-                    "this group calls. This list replaces the single 'client' section",
+                    "this group calls. Use this list instead of the group's 'client' section",
      .example = "[{target: cache, timeout: 50ms}, {target: store}]"},
     MIX_FAULT_MODEL_KEY,
 };
@@ -377,9 +377,9 @@ static const struct schema_key selector_keys[] = {
     {.name = "region",
      .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_NAME,
-     .description =
-         "Select the nodes in these regions. A network fault also affects a region's clients if it "
-         "affects all of the region's nodes and 'region' is the selector's only key",
+     .description = "Select the nodes in these regions. A network fault also affects the clients "
+                    "in a region if two conditions hold. The fault must affect all nodes of the "
+                    "region, and 'region' must be the selector's only key",
      .example = "ireland"},
     {.name = "group",
      .form = SCHEMA_ONE_OR_MANY,
@@ -393,9 +393,9 @@ static const struct schema_key selector_keys[] = {
      .example = "leader"},
     {.name = "as",
      .type = SCHEMA_NAME,
-     .description = "Select the nodes that another fault, named here, affected most recently. If "
-                    "this fault waits for an event ('when'), such as a node becoming leader, 'as: "
-                    "event' selects the node on which the event happened",
+     .description = "Name of another fault. squall selects the nodes that the named fault affected "
+                    "most recently. If this fault waits for an event ('when'), such as a node "
+                    "becoming leader, 'as: event' selects the node on which the event happened",
      .example = "deaf"},
 };
 const struct schema_object selector_object = OBJECT("selector", selector_keys);

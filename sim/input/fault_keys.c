@@ -103,8 +103,8 @@ static const struct schema_key fault_keys[] = {
      .description =
          "Direction of the traffic that a network fault affects (NetworkChaos). 'to' means from "
          "the nodes in 'selector' to those in 'target', and 'from' is the reverse. The default is "
-         "'to', as in Chaos Mesh. The actions partition and reset default to 'both', because a "
-         "connection cut in one direction fails in both",
+         "'to', as in Chaos Mesh. The actions partition and reset default to 'both', because "
+         "blocking one direction of a connection breaks the whole connection",
      .example = "to"},
     {.name = "shape",
      .type = SCHEMA_CHOICE,
@@ -322,8 +322,8 @@ static const struct schema_key fault_keys[] = {
      .type = SCHEMA_NAME,
      .description = "Affected loads (LoadChaos, ClientChaos). A load is a named stream of client "
                     "requests. Default: all loads. However, a ClientChaos fault that sets 'groups' "
-                    "and omits 'loads' affects no load. It changes only the client settings with "
-                    "which those groups of servers call other servers",
+                    "and omits 'loads' affects no load. That fault changes only how the servers in "
+                    "those groups call other servers",
      .example = "[steady]"},
     {.name = "groups",
      .form = SCHEMA_LIST,
@@ -337,7 +337,8 @@ static const struct schema_key fault_keys[] = {
      .form = SCHEMA_OBJECT,
      .object = &client_object,
      .is_overlay = true,
-     .description = "Client policy during the fault (ClientChaos). Omitted keys keep their values",
+     .description = "Client policy during the fault (ClientChaos). The fault changes only the "
+                    "client settings that you list here",
      .example = "{retry: {preset: aws-standard}}"},
     {.name = "signal",
      .type = SCHEMA_NAME,

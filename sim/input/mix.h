@@ -18,9 +18,9 @@ extern const struct schema_object fault_model_object;
         .description =                                                                             \
             "Faults that the software on these nodes is designed to tolerate. This section also "  \
             "lists the administrative commands that squall may send, and the options that it may " \
-            "randomize. It applies only if 'faultMix' turns on random fault injection. A "         \
-            "built-in model or a plugin can declare defaults for this section. Each key that you " \
-            "set here overrides its default",                                                      \
+            "randomize. The section applies only if 'faultMix' turns on random fault injection. "  \
+            "A built-in model or a plugin can declare defaults for this section. Each key that "   \
+            "you set here overrides its default",                                                  \
         .example = "{tolerates: [kill, partition], timeout: 200ms}"                                \
     }
 

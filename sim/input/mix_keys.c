@@ -41,8 +41,8 @@ static const struct schema_key action_keys[] = {
      .word = "node",
      .description = "Integer argument of the command. If the argument is a node's number, such as "
                     "the target of a leadership transfer, write 'value: node'. squall then sends "
-                    "the command with each node's number, counted from 1, at independent random "
-                    "times. It uses only the group's first 5 nodes",
+                    "the command with the argument 1 at random times, and independently with 2, 3 "
+                    "and so on. Only the group's first 5 nodes are used as arguments",
      .example = "node"},
     {.name = "every",
      .type = SCHEMA_COUNT,
@@ -123,12 +123,12 @@ static const struct schema_key mix_keys[] = {
      .type = SCHEMA_DURATION,
      .min = 100000,
      .max = HOUR,
-     .description =
-         "Base time from which squall derives the durations of randomly injected faults and the "
-         "intervals between them. With a lower value, faults come more often and end sooner. "
-         "Default: the longest time that any group of nodes needs to detect a failure, as declared "
-         "in 'faultModel.timeout'. squall caps the value at a tenth of the time between the "
-         "warm-up and the run's final fault-free period ('quiet')",
+     .description = "Base time from which squall derives the durations of randomly injected faults "
+                    "and the intervals between them. With a lower value, faults come more often "
+                    "and end sooner. Default: the longest time that any group of nodes needs to "
+                    "detect a failure, as declared in 'faultModel.timeout'. squall caps the base "
+                    "time at a tenth of the period in which it injects faults. That period lasts "
+                    "from the end of the warm-up until the run's final fault-free time ('quiet')",
      .example = "500ms"},
     {.name = "quiet",
      .type = SCHEMA_DURATION,
