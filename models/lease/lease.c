@@ -51,23 +51,24 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_MEMBERS] = {"members", SQ_OPTION_COUNT, "100", "1..1000000",
                         "number of servers (members) that each node simulates"},
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "manager", NULL,
-                       "group of nodes that grants the leases. This model's nodes must also set "
-                       "`client.target` to the same name"},
+                       "group of nodes that grants the leases. Also set `client.target` on this "
+                       "model's nodes to that group"},
     [OPTION_GRANT_TIME] = {"grantTime", SQ_OPTION_DURATION, "0s", NULL,
                            "duration of a lease. With 0, a lease lasts until the node that holds "
                            "it restarts"},
-    [OPTION_RENEW_BEFORE] = {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
-                             "how long before its lease expires a member renews it"},
+    [OPTION_RENEW_BEFORE] =
+        {"renewBefore", SQ_OPTION_DURATION, "0s", "..<grantTime",
+         "a member renews its lease when this much time remains until the lease expires"},
     [OPTION_RETRY_DELAY] = {"retryDelay", SQ_OPTION_DURATION, "1s", NULL,
-                            "how long a fleet member waits to request a lease again after a "
-                            "request and all its retries have failed"},
+                            "delay between the last failed retry of a lease request and the fleet "
+                            "member's next request"},
     [OPTION_JOIN_TIME] = {"joinTime", SQ_OPTION_DURATION, "0s", NULL,
-                          "period after a node's first boot over which the servers that it "
-                          "simulates request their leases, evenly spaced"},
+                          "each node simulates many servers. After the node's first boot, their "
+                          "lease requests are spread evenly over this period"},
     [OPTION_REJOIN_TIME] =
         {"rejoinTime", SQ_OPTION_DURATION, "0s", NULL,
-         "period after a node's restart over which the servers that it simulates request new "
-         "leases, evenly spaced. A restart discards their old leases"},
+         "each node simulates many servers, which lose their leases when the node restarts. Their "
+         "new lease requests are spread evenly over this period"},
 };
 
 #define MILLION INT64_C(1000000)
@@ -285,9 +286,9 @@ const struct sq_model model_fleet = {
         "lease manager. One node simulates many members, and another group of nodes grants the "
         "leases. The model simulates lease renewals and mass restarts. Each key belongs to one "
         "member (the key modulo `members`), and a read succeeds only while that member holds a "
-        "lease. `squall predict --law batch` predicts whether all members get a lease from a "
-        "`server` model with deterministic service times. A restart discards a node's leases, and "
-        "writes are not supported.",
+        "lease. Writes are not supported. A restart discards a node's leases. `squall predict "
+        "--law batch` predicts whether all members get a lease. The prediction assumes that the "
+        "lease manager is the model `server` with deterministic service times.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

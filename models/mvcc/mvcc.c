@@ -118,8 +118,9 @@ const struct sq_model model_mvcc = {
     .size = sizeof(struct sq_model),
     .name = "mvcc",
     .version = "1",
-    .description = "a single-node store with revisions, watches, leases and locks, like etcd's. "
-                   "It syncs each change to a log, and serves only the workloads watch and lock",
+    .description =
+        "A single-node store with revisions, watches, leases and locks, like etcd's. The store "
+        "syncs each change to a log. It serves only the workloads `watch` and `lock`.",
     .boot = boot,
     .request = request,
     .roles = 1 << SQ_ROLE_LEADER,

@@ -101,7 +101,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_LEASE_TIMEOUT] = {"leaseTimeout", SQ_OPTION_DURATION, "500ms", NULL,
                               "how long a backup waits for the primary before it takes over"},
     [OPTION_LEASE_STEP] = {"leaseStep", SQ_OPTION_DURATION, "200ms", NULL,
-        "delay that staggers takeovers: node 2 adds it to `leaseTimeout` once, node 3 twice, etc."},
+        "staggers takeovers. Node 2 waits `leaseTimeout` plus one step, node 3 two steps, etc."},
     [OPTION_SHIP_INTERVAL] = {"shipInterval", SQ_OPTION_DURATION, "20ms", NULL,
         "with `acks: async`, how long the primary collects writes before sending them to backups"},
     [OPTION_BATCH] = {"batch", SQ_OPTION_COUNT, "64", "1..", "maximum requests per transaction"},
@@ -121,7 +121,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_SESSIONS] = {"sessions", SQ_OPTION_BOOLEAN, "true", NULL,
                          "whether a retried request is recognized and applied only once"},
     [OPTION_READS] = {"reads", SQ_OPTION_CHOICE, "stable", "stable|local",
-        "whether a read waits until its data is replicated as `acks` requires (stable) or not"},
+        "`stable` reads wait until data is replicated as `acks` requires. `local` reads do not"},
 };
 
 enum timer {

@@ -83,7 +83,7 @@ enum observe { OBSERVE_NONE, OBSERVE_REPLICAS };
 #define LAW_FORM(letter)                                                                           \
     ". The paper on Probabilistically Bounded Staleness calls this delay " letter                  \
     ". The value is a mixture of constant, uniform, exponential and pareto distributions, such "   \
-    "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms' (pareto: minimum, then shape)"
+    "as '38% pareto 1.05ms 1.51 + 62% exponential 5.464481ms' (minimum 1.05ms, shape 1.51)"
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_REPLICAS] = {"replicas", SQ_OPTION_COUNT, "3", "1..16|1..nodes",
@@ -883,8 +883,8 @@ const struct sq_model model_quorum = {
     .description =
         "A Dynamo-style store with tunable quorums, read repair and hinted handoff. Any node can "
         "coordinate a request. The coordinator's clock timestamps each write, and the latest "
-        "timestamp wins. Reads are never stale if quorums overlap, hinted writes do not count "
-        "towards a quorum, clocks agree and clients do not retry. Under those conditions, blocking "
+        "timestamp wins. Reads are never stale under four conditions: quorums overlap, quorums "
+        "are not sloppy, clocks agree, and clients do not retry. Under those conditions, blocking "
         "read repair also gives linearizability. Non-overlapping or sloppy quorums allow stale "
         "reads, and a retry can overwrite a newer write. There are no deletes or vector clocks.",
     .options = options,

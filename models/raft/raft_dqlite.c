@@ -59,9 +59,9 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"pageSize", SQ_OPTION_SIZE, "4KiB", "512B..32KiB",
      "size of SQLite's pages, which are the unit of replication"},
     {"localReads", SQ_OPTION_BOOLEAN, "false", NULL,
-     "with `reads: log`, let a leader that has applied its whole log serve reads without first "
-     "committing a log entry to confirm its leadership. Version 1.11 of dqlite's server takes this "
-     "shortcut, which can return stale data"},
+     "with `reads: log`, a leader normally commits a log entry before a read to confirm its "
+     "leadership. With true, the leader skips that step if it has applied its whole log. Version "
+     "1.11 of dqlite's server takes this shortcut, which can return stale data"},
 };
 
 struct update {

@@ -81,8 +81,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     {"isolation", SQ_OPTION_CHOICE, "serializable", "serializable|snapshot",
      "isolation level. A node executes the transactions from the Raft log in batches. With "
      "`snapshot`, the transactions of a batch all read the database as it was before the batch. "
-     "The exception is a transaction that writes the same key as an earlier one in its batch: it "
-     "sees the earlier transactions' writes"},
+     "There is one exception. If two transactions in a batch write the same key, the later one "
+     "sees the writes of the transactions before it"},
 };
 
 enum item_kind {

@@ -109,18 +109,19 @@ enum {
          "from the first node. An aged file was once large and now has `agedPages` free pages"},   \
         {"agedPages", SQ_OPTION_COUNT, "100000", NULL,                                             \
          "number of free pages that an aged BoltDB log file starts with. An aged file imitates a " \
-         "large log that was truncated. It needs `logStore: bolt` and `agedNodes` above 0"},       \
+         "large log that was truncated. This option applies only with `logStore: bolt` and "       \
+         "`agedNodes` above 0"},                                                                   \
         {"commitCost", SQ_OPTION_DURATION, "20us", NULL,                                           \
          "with `logStore: bolt`, CPU time per BoltDB transaction"},                                \
         {"listCost", SQ_OPTION_DURATION, "600ns", NULL,                                            \
          "with `logStore: bolt`, additional CPU time per transaction for every 1,000 free pages"}, \
         {"tickInterval", SQ_OPTION_DURATION, "0s", NULL,                                           \
-         "time between the timer ticks at which libraft checks for expired timeouts. The value 0 " \
-         "selects `heartbeatTimeout`, the interval that libraft requests"},                        \
+         "time between the timer ticks at which libraft checks for expired timeouts. With 0, the " \
+         "interval equals `heartbeatTimeout`, which is libraft's own choice"},                     \
         {"founders", SQ_OPTION_COUNT, "0", "..nodes",                                              \
-         "number of nodes that form the initial cluster, counted from the first node. The other "  \
-         "nodes join only when a fault sends the signal `add` to the leader. With 0, all nodes "   \
-         "form the initial cluster"},                                                              \
+         "number of nodes that form the initial cluster, counted from the first node. Any other "  \
+         "node joins only when a fault with `signal: add` tells the leader to add it. With 0, "    \
+         "all nodes form the initial cluster"},                                                    \
         {"maxCatchUpRounds", SQ_OPTION_COUNT, "10", "1..",                                         \
          "maximum number of log replication rounds that a node gets to catch up before the "       \
          "leader gives up promoting it to voter"},                                                 \

@@ -57,12 +57,12 @@ static const struct sq_option options[RESYNC_OPTION_COUNT] = {
     [RESYNC_LOAD_RATE] = {"loadRate", SQ_OPTION_SIZE, "100MB", "1B..",
                           "snapshot bytes that a replica loads per second"},
     [RESYNC_HARD] = {"bufferHard", SQ_OPTION_SIZE, "256MB", NULL,
-                     "amount of data buffered for a replica at which the primary disconnects it "
-                     "immediately. The value 0 means no limit"},
+                     "hard limit on a replica's output buffer. The primary disconnects the replica "
+                     "as soon as the buffer reaches this size. The value 0 means no limit"},
     [RESYNC_SOFT] =
         {"bufferSoft", SQ_OPTION_SIZE, "64MB", NULL,
-         "amount of data buffered for a replica at which the primary disconnects it, if the buffer "
-         "stays that large for `bufferSoftTime`. The value 0 means no limit"},
+         "soft limit on a replica's output buffer. The primary disconnects the replica if the "
+         "buffer stays above this size for `bufferSoftTime`. The value 0 means no limit"},
     [RESYNC_SOFT_TIME] = {"bufferSoftTime", SQ_OPTION_DURATION, "1m", NULL,
                           "how long a replica's output buffer may exceed the soft limit "
                           "`bufferSoft` before the replica is disconnected"},
@@ -232,13 +232,13 @@ const struct sq_model model_resync = {
     .size = sizeof(struct sq_model),
     .name = "resync",
     .version = "1",
-    .description =
-        "Redis-style replication in memory, in which a replica that falls too far behind needs a "
-        "full resync. The first node is the primary. An in-sync replica has all of its writes. "
-        "`squall predict --law resync` predicts the write rate at which a resync never completes. "
-        "There is no durability or failover: a restarted primary is empty, and its replicas copy "
-        "that state. Limit transfers with `sendRate` and leave the network bandwidth unlimited, "
-        "because messages do not carry the full data.",
+    .description = "Redis-style replication in memory, in which a replica that falls too far "
+                   "behind needs a full resync. The first node is the primary. An in-sync replica "
+                   "has all of the primary's writes. `squall predict --law resync` predicts the "
+                   "write rate above which a resync never completes. There is no durability or "
+                   "failover: a restarted primary is empty, and its replicas copy that state. The "
+                   "simulated messages are smaller than the data that they represent. So set the "
+                   "transfer speed with `sendRate`, and leave the network bandwidth unlimited.",
     .options = options,
     .option_count = RESYNC_OPTION_COUNT,
     .boot = boot,

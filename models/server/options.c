@@ -45,8 +45,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "fraction of requests that fail with 'temporarily-unavailable' after service"},
     [OPTION_QUEUE_LIMIT] = {"queueLimit", SQ_OPTION_COUNT, "0", NULL,
                             "maximum number of requests in the server, queued or in service. The "
-                            "value 0 means no limit. The limit excludes requests that wait in the "
-                            "host's input queue (`host.queue`) for a CPU core to receive them"},
+                            "value 0 means no limit. Requests that are still in the host's input "
+                            "queue (`host.queue`), waiting for a CPU core, do not count"},
     [OPTION_ON_FULL] =
         {"onFull", SQ_OPTION_CHOICE, "reject", "drop|reject",
          "what happens to a request when the queue is full. With `drop`, the server discards the "
@@ -67,9 +67,10 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "requests are dropped"},
     [OPTION_CANCELLATION] =
         {"cancellation", SQ_OPTION_CHOICE, "none", "none|client|deadline",
-         "what the server does with a queued request that its caller has abandoned: serve it "
-         "anyway (`none`), remove it from the queue when the caller's cancellation arrives "
-         "(`client`), or drop it if it has expired when a worker dequeues it (`deadline`)"},
+         "what the server does with a queued request that its caller has abandoned. With `none`, "
+         "the server still serves the request. With `client`, the server removes the request when "
+         "the caller's cancellation arrives. With `deadline`, the worker that dequeues the request "
+         "drops it if its deadline has passed"},
     [OPTION_CANCEL_DELAY] = {"cancelDelay", SQ_OPTION_DURATION, "0s", NULL,
                              "with `cancellation: client`, the delay until a cancellation takes "
                              "effect"},
@@ -104,11 +105,12 @@ const struct sq_option server_options[OPTION_COUNT] = {
     [OPTION_RATE_PER_CLIENT] =
         {"ratePerClient", SQ_OPTION_BOOLEAN, "false", NULL,
          "use a separate token bucket for each caller. A caller is another node, or one of the "
-         "simulated clients, whose number `client.callers` sets"},
-    [OPTION_SHED_FROM] = {"shedFrom", SQ_OPTION_COUNT, "0", "..<shedUntil",
-                          "number of requests in the server at which load shedding begins. The "
-                          "server rejects the lowest-priority requests (`client.priority`) as "
-                          "`overloaded` first, and higher priorities as it fills"},
+         "simulated clients. `client.callers` sets the number of simulated clients"},
+    [OPTION_SHED_FROM] =
+        {"shedFrom", SQ_OPTION_COUNT, "0", "..<shedUntil",
+         "number of requests in the server at which load shedding begins. At first, only requests "
+         "of the lowest priority (`client.priority`) get the error `overloaded`. As the server "
+         "fills, it also rejects higher priorities"},
     [OPTION_SHED_UNTIL] = {"shedUntil", SQ_OPTION_COUNT, "0", NULL,
                            "number of requests in the server at which even requests of the highest "
                            "priority are rejected. The value 0 turns load shedding off"},
@@ -125,8 +127,8 @@ const struct sq_option server_options[OPTION_COUNT] = {
          "retry hint that the server adds to its `overloaded` responses. `wait` asks clients to "
          "retry after `retryAfter`, and `never` asks them not to retry. `drain` asks them to wait "
          "until the server has finished its current requests. Clients obey the hint if "
-         "`client.retry.pushback` is set. The `pushback` option does not apply to requests that "
-         "the rate limit or a full host queue (`host.queue`) rejects"},
+         "`client.retry.pushback` is set. The `pushback` option does not apply when a request is "
+         "rejected by the rate limit or by a full host queue (`host.queue`)"},
     [OPTION_RETRY_AFTER] = {"retryAfter", SQ_OPTION_DURATION, "1s", NULL,
                             "with `pushback: wait`, how long clients are asked to wait before they "
                             "retry"},

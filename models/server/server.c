@@ -793,9 +793,9 @@ const struct sq_model model_server = {
         "A queue with workers, for testing overload and retry storms. It serves requests itself "
         "and can forward them to another group of nodes. The model offers queue disciplines, "
         "concurrency and rate limits, load shedding and garbage collection pauses. Its results "
-        "match the formulas for M/M/1, M/M/c, M/G/1 and D/D/1 queues. If clients ignore responses "
-        "that arrive after their timeout, retry storms also match theory. Values are kept in "
-        "memory and are lost on restart.",
+        "match the formulas for M/M/1, M/M/c, M/G/1 and D/D/1 queues. Its retry storms also match "
+        "queueing theory, provided that clients ignore responses that arrive after their timeout. "
+        "Values are kept in memory and are lost on restart.",
     .options = server_options,
     .option_count = OPTION_COUNT,
     .boot = boot,

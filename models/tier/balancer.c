@@ -45,9 +45,9 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of backend nodes. This model's nodes must also set `client.target` "
-                       "to the same name"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group of backend nodes. Also set `client.target` on this model's nodes to that group"},
     [OPTION_POLICY] = {"policy", SQ_OPTION_CHOICE, "round-robin",
                        "round-robin|least-requests|random",
                        "how the load balancer selects a node for a request among those that are "
@@ -76,8 +76,8 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_EJECT_TIME] = {"ejectTime", SQ_OPTION_DURATION, "30s", NULL,
                            "how long an ejected node stays out of the load balancer's rotation"},
     [OPTION_EJECT_MAX] = {"ejectMax", SQ_OPTION_PERCENT, "10%", NULL,
-                          "maximum fraction of the nodes that can be ejected simultaneously. One "
-                          "node can always be ejected"},
+                          "maximum fraction of the nodes that can be ejected simultaneously. "
+                          "Ejecting a single node is always allowed"},
 };
 
 enum { POLICY_ROUND_ROBIN, POLICY_LEAST_REQUESTS, POLICY_RANDOM };

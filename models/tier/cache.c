@@ -60,9 +60,9 @@ enum option {
 };
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of backend nodes. This model's nodes must also set `client.target` "
-                       "to the same name"},
+    [OPTION_TARGET] =
+        {"target", SQ_OPTION_GROUP, "store", NULL,
+         "group of backend nodes. Also set `client.target` on this model's nodes to that group"},
     [OPTION_CAPACITY] = {"capacity", SQ_OPTION_COUNT, "1000", NULL,
                          "maximum number of cached keys, above which the least recently used key "
                          "is evicted. With 0, nothing is cached"},

@@ -48,12 +48,11 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_CACHE] = {"cache", SQ_OPTION_GROUP, "cache", NULL,
-                      "group of `memcache` nodes. To set timeouts and retries, this model's nodes "
-                      "also need a `clients` entry whose `target` is the same name"},
-    [OPTION_DATABASE] =
-        {"database", SQ_OPTION_GROUP, "store", NULL,
-         "group that is queried on a cache miss. To set timeouts and retries, this model's nodes "
-         "also need a `clients` entry whose `target` is the same name"},
+                      "group of `memcache` nodes. To set timeouts and retries, give this model's "
+                      "nodes a `clients` entry whose `target` names that group"},
+    [OPTION_DATABASE] = {"database", SQ_OPTION_GROUP, "store", NULL,
+                         "group that is queried on a cache miss. To set timeouts and retries, give "
+                         "this model's nodes a `clients` entry whose `target` names that group"},
     [OPTION_QUERIES_PER_MISS] =
         {"queriesPerMiss", SQ_OPTION_COUNT, "1", "1..",
          "number of database queries that each cache miss makes, one after another (at least 1)"},

@@ -46,7 +46,7 @@ static const struct sq_option options[OPTION_COUNT] = {
         {"target", SQ_OPTION_GROUP, "links", NULL,
          "group of nodes to which the application's connection pool sends queries. Each node "
          "represents one network link to a database, so a queue at the node represents congestion. "
-         "This model's nodes must also set `client.target` to the same name"},
+         "Also set `client.target` on this model's nodes to that group"},
     [OPTION_SELECTION] = {"selection", SQ_OPTION_CHOICE, "mru", "lru|mru|random",
                           "which idle connection the pool uses next: the least recently used "
                           "(lru), the most recently used (mru), or a random one"},

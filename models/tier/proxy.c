@@ -26,8 +26,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. This model's nodes "
-                       "must also set `client.target` to the same name"},
+                       "group of nodes to which this model forwards requests. Also set "
+                       "`client.target` on this model's nodes to that group"},
     [OPTION_MAX_IN_FLIGHT] = {"maxInFlight", SQ_OPTION_COUNT, "10000", NULL,
                               "maximum number of requests in flight to the `target` group. Further "
                               "requests get the error `overloaded`"},
@@ -88,9 +88,10 @@ const struct sq_model model_proxy = {
     .size = sizeof(struct sq_model),
     .name = "proxy",
     .version = "1",
-    .description = "A stateless proxy in front of another group. The proxy forwards every request "
-                   "and returns the response. Its own `client` settings define the timeouts and "
-                   "retries. The proxy stores no data and adds no consistency guarantee.",
+    .description =
+        "A stateless proxy in front of another group. The proxy forwards every request and returns "
+        "the response. The `client` settings of the proxy's nodes define the timeouts and retries. "
+        "The proxy stores no data and adds no consistency guarantee.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

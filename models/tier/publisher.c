@@ -38,8 +38,8 @@ enum option {
 
 static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] = {"target", SQ_OPTION_GROUP, "store", NULL,
-                       "group of nodes to which this model forwards requests. This model's nodes "
-                       "must also set `client.target` to the same name"},
+                       "group of nodes to which this model forwards requests. Also set "
+                       "`client.target` on this model's nodes to that group"},
     [OPTION_STREAMING] = {"streaming", SQ_OPTION_BOOLEAN, "true", NULL,
                           "whether a write is acknowledged only after it has been published to all "
                           "subscribers. Writes are published one at a time"},
@@ -217,9 +217,9 @@ const struct sq_model model_publisher = {
         "A service that forwards each write to a store, and publishes the write to subscribers "
         "before acknowledging it. Only one write is published at a time. The CPU time of a write "
         "is `publishCost`, plus `subscriberCost` per subscriber, plus `contentionCost` per queued "
-        "write. Throughput therefore has a ceiling, which contention lowers as writes queue up "
-        "(the Universal Scalability Law's coherence term). Only the cost is simulated: no message "
-        "is delivered to subscribers.",
+        "write. Throughput therefore has a ceiling, and the ceiling falls as writes queue up. "
+        "`contentionCost` corresponds to the coherence term of the Universal Scalability Law. Only "
+        "the cost is simulated: no message is delivered to subscribers.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -45,7 +45,7 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_TARGET] =
         {"target", SQ_OPTION_GROUP, "store", NULL,
          "group of backend nodes that the frontend queries. Each backend node holds one data "
-         "shard. This model's nodes must also set `client.target` to the same name"},
+         "shard. Also set `client.target` on this model's nodes to that group"},
     [OPTION_FAN_OUT] = {"fanOut", SQ_OPTION_CHOICE, "all", "all|one",
                         "which data shards a read queries: all of them (all), or only the shard "
                         "that owns the key (one)"},
@@ -262,10 +262,11 @@ const struct sq_model model_scatter = {
     .name = "scatter",
     .version = "1",
     .description =
-        "A scatter-gather frontend for a group of nodes that each hold one data shard. A read "
-        "queries all shards, or only the one that owns the key. The options `quorum` and "
-        "`harvestMin` let a read succeed without all shards. The gauge `harvest` reports the "
-        "fraction that responded. A read returns no value if the key's own shard did not respond.",
+        "A scatter-gather frontend for a group of nodes that each hold one data shard. By default, "
+        "a read queries all shards. With `fanOut: one`, it queries only the shard that owns the "
+        "key. The options `quorum` and `harvestMin` let a read succeed without all shards. The "
+        "gauge `harvest` reports the fraction of the shards that responded. A read returns no "
+        "value if the key's own shard did not respond.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

@@ -34,11 +34,11 @@
 #define JOBS_MAX 256 /* messages that wait; more are dropped, as they come again */
 
 static const struct sq_option options[OPTION_COUNT] = {
-    [OPTION_TYPE] =
-        {"type", SQ_OPTION_TEXT, "register", NULL,
-         "data type of the values, which determines how concurrent updates merge. With `tree`, "
-         "each key gets its own data type from its first update. For example, an increment makes "
-         "the key a counter. With `tree`, every 10 keys also share one git blob"},
+    [OPTION_TYPE] = {"type", SQ_OPTION_TEXT, "register", NULL,
+                     "data type of the values, which determines how concurrent updates merge. With "
+                     "`tree`, each key gets its own data type from its first update. For example, "
+                     "an increment makes the key a counter. The setting `tree` also stores the "
+                     "keys in groups of 10, with one git blob per group"},
     BRANCH_OPTIONS,
 };
 

@@ -51,16 +51,17 @@ enum branch_option {
                                "number of git objects that each node caches in memory"},           \
     [OPTION_SQUASH] = {                                                                            \
         "squash", SQ_OPTION_CHOICE, "known", "known|any",                                          \
-        "which old commits the signal `squash` may remove from a node's git repository. With "     \
-        "`known`, the node removes only commits that all nodes are known to have had for its "     \
-        "last 10 pulls. With `any`, it may also remove the common ancestor that it needs to "      \
-        "merge with a disconnected peer. That merge then treats all data as new, so a counter "    \
-        "increment that both nodes had applied counts twice"}
+        "which old commits a fault with `signal: squash` may remove from a node's git "            \
+        "repository. With `known`, the node removes a commit only if it has known, for its last "  \
+        "10 pulls, that all nodes have that commit. With `any`, the node may also remove a "       \
+        "commit that a later merge with a disconnected peer needs as its common ancestor. That "   \
+        "merge then treats all data as new, so a counter increment that both nodes had applied "   \
+        "counts twice"}
 
 #define BRANCH_SIGNALS                                                                             \
     {"squash",                                                                                     \
      "removes old commits from the node's git repository, as in a shallow clone. The fault's "     \
-     "`value` is the number of generations to keep behind the newest commit",                      \
+     "`value` is the depth of history to keep, in commits before the newest one",                  \
      NULL, NULL},                                                                                  \
     {                                                                                              \
         "collect",                                                                                 \

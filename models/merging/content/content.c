@@ -63,7 +63,7 @@ static const struct sq_option options[CONTENT_OPTION_COUNT] = {
     [CONTENT_POINTER_LIFE] =
         {"pointerLife", SQ_OPTION_DURATION, "1s", NULL,
          "how long a node caches the pointer to the newest version of the store. With 0s, every "
-         "read asks the first node, which publishes new versions, for the newest one"},
+         "read gets the pointer from the publisher (the first node)"},
     [CONTENT_STALE_READS] = {"staleReads", SQ_OPTION_BOOLEAN, "true", NULL,
                              "serve reads from an old version of the store when the first node, "
                              "which publishes new versions, does not respond. With false, such "

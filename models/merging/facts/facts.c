@@ -55,9 +55,9 @@ static const struct sq_option options[FACTS_OPTION_COUNT] = {
          "Datalog queries and the rules that they use. A fault with 'signal: ask' makes a node "
          "evaluate one query. For example, 'member(Who, staff) at 30s known 40s as ann?' asks who "
          "belonged to staff at 30s. The clause 'known 40s' uses only the facts that the node had "
-         "learned by 40s. Both times default to the current time. The clause 'as ann' includes the "
-         "facts that only the user ann may read. Datalog variables begin with a capital letter, "
-         "and rules cannot use 'not'"},
+         "learned by 40s. If 'at' or 'known' is omitted, its time is the current time. The clause "
+         "'as ann' includes the facts that only the user ann may read. Datalog variables begin "
+         "with a capital letter, and rules cannot use 'not'"},
     [FACTS_STEPS] = {"stepsMax", SQ_OPTION_COUNT, "1000000", "1..1000000000000",
                      "maximum number of fact comparisons per query. A query that reaches this "
                      "limit ends with partial results"},
@@ -620,8 +620,8 @@ static const struct sq_name names[] = {
      "number of updates that are no longer visible, although no causally later update replaced "
      "them"},
     {SQ_NAME_COUNTER, "facts.overruled",
-     "number of updates that are hidden because the store wrongly ranks an already overwritten "
-     "value of the key as newer. The counter `facts.lost` includes these updates"},
+     "number of updates that readers cannot see, because an already overwritten value of the key "
+     "has a later timestamp and wins. The counter `facts.lost` includes these updates"},
     {SQ_NAME_COUNTER, "facts.beside",
      "number of updates that conflicted with a concurrent update to the same key, where the store "
      "kept both versions"},
@@ -630,7 +630,8 @@ static const struct sq_name names[] = {
     {SQ_NAME_COUNTER, "facts.given-up", "queries that exceeded 'stepsMax'"},
 #define NAME(number)                                                                               \
     {                                                                                              \
-        SQ_NAME_GAUGE, QUESTION_GAUGE(number), "number of results of query " #number               \
+        SQ_NAME_GAUGE, QUESTION_GAUGE(number),                                                     \
+            "number of results of query " #number " in the option 'questions'"                     \
     }
     NAME(1),
     NAME(2),
@@ -649,11 +650,12 @@ const struct sq_model model_facts = {
     .size = sizeof(struct sq_model),
     .name = "facts",
     .version = "1",
-    .description = "An append-only, bitemporal store of facts with Datalog queries. Nodes "
-                   "replicate through git as in the model `branch`, with the same guarantees. A "
-                   "merge takes the union of two nodes' facts. With `order: causes`, all "
-                   "concurrent updates of a key are kept, but a client's read returns only one. A "
-                   "retry at a node that has not received the first attempt is applied again.",
+    .description =
+        "An append-only, bitemporal store of facts with Datalog queries. Nodes replicate through "
+        "git as in the model `branch`, with the same guarantees. A merge takes the union of two "
+        "nodes' facts. With `order: causes`, the store keeps all concurrent updates of a key, but "
+        "a client's read returns only one of them. An update is applied twice if its retry reaches "
+        "a node that has not received the first attempt.",
     .options = options,
     .option_count = FACTS_OPTION_COUNT,
     .boot = boot,

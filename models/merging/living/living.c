@@ -55,13 +55,14 @@ static const struct sq_option options[OPTION_COUNT] = {
     [OPTION_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
                          "how often a node announces its log position, so that its peers can "
                          "request the changes that they missed"},
-    [OPTION_STALE_AFTER] = {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
-                            "how far a node's copy of a peer's updates may lag before it counts as "
-                            "stale. Each response reports the fraction of nodes whose updates are "
-                            "not stale (the gauge `harvest`)"},
-    [OPTION_HARVEST_MIN] = {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
-                            "minimum fraction of the nodes whose recent updates (see `staleAfter`) "
-                            "a node must have in order to serve reads"},
+    [OPTION_STALE_AFTER] =
+        {"staleAfter", SQ_OPTION_DURATION, "3s", "1ms..365d",
+         "how far a node's copy of a peer's updates may lag before it counts as stale. At each "
+         "read, the gauge `harvest` records the fraction of nodes for which the copy is not stale"},
+    [OPTION_HARVEST_MIN] =
+        {"harvestMin", SQ_OPTION_PERCENT, "0%", NULL,
+         "a node serves reads only if it is up to date with at least this fraction of the nodes. "
+         "Up to date means that it lags by at most `staleAfter`"},
     [OPTION_STORAGE] = {"storage", SQ_OPTION_CHOICE, "synced", "synced|written",
                         "where a change is stored before it is acknowledged: on disk (synced), or "
                         "in the page cache (written), which a power loss discards"},
@@ -498,7 +499,8 @@ static const struct sq_name names[] = {
     VIEWS_NAMES,
     RESULTS_NAMES,
     {SQ_NAME_GAUGE, "harvest",
-     "fraction of the nodes whose latest changes a response covers, in thousandths"},
+     "fraction of the nodes with which the node that serves a read is up to date (see "
+     "`staleAfter`), in thousandths"},
     {SQ_NAME_GAUGE, "living.view-age-us",
      "upper bound on the staleness of the data in a response, in microseconds"},
 };

@@ -59,7 +59,8 @@ void results_tick(struct results *results);
         {SQ_NAME_COUNTER, "living.reminders", "number of query results resent to a subscriber"},   \
         {SQ_NAME_GAUGE, "living.result-age-us",                                                    \
          "time from an update until a subscriber receives a query result that includes it, in "    \
-         "microseconds. If the result includes several new updates, the oldest counts"},           \
+         "microseconds. If the result includes several new updates, the time starts at the "       \
+         "oldest one"},                                                                            \
         {SQ_NAME_GAUGE, "living.results-waiting",                                                  \
          "number of continuous queries whose latest result the node's subscriber has not yet "     \
          "received"},                                                                              \

@@ -528,7 +528,8 @@ static const struct sq_signal signals[] = {
 static const struct sq_name names[] = {
     GOSSIP_NAMES,
     {SQ_NAME_GAUGE, "presence.online", "number of users that a node shows as online"},
-    {SQ_NAME_GAUGE, "harvest", "fraction of the nodes whose users a read can see, in thousandths"},
+    {SQ_NAME_GAUGE, "harvest",
+     "fraction of the nodes that the node serving a read considers alive, in thousandths"},
     {SQ_NAME_INVARIANT, "presence.no-ghost-of-old-process",
      "no node lists a user who was connected to a process that has since been restarted"},
 };

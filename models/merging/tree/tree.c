@@ -27,12 +27,12 @@
 #define CACHED 4096 /* objects */
 
 static const struct sq_option options[TREE_OPTION_COUNT] = {
-    [TREE_STRATEGY] =
-        {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
-         "how a transaction commits if other transactions have committed since it began. With "
-         "`set`, it overwrites the whole store, so their changes are lost. With `test-and-set`, it "
-         "aborts. With `merge`, the changes are combined, but the transaction aborts with "
-         "`txn-conflict` if another transaction changed the same value"},
+    [TREE_STRATEGY] = {"strategy", SQ_OPTION_CHOICE, "merge", "set|test-and-set|merge",
+                       "how a transaction commits if other transactions have committed since it "
+                       "began. With `set`, the transaction overwrites the whole store, so the "
+                       "other transactions' changes are lost. With `test-and-set`, the transaction "
+                       "aborts. With `merge`, the changes are combined, but the transaction aborts "
+                       "with `txn-conflict` if another transaction changed the same value"},
     [TREE_TYPE] = {"type", SQ_OPTION_TEXT, "tree", NULL,
                    "data type of the values, such as `register` or `counter`, which determines how "
                    "concurrent updates merge. The special setting `tree` lets each key get its own "
@@ -51,10 +51,10 @@ static const struct sq_option options[TREE_OPTION_COUNT] = {
     [TREE_FSYNC] = {"fsync", SQ_OPTION_BOOLEAN, "true", NULL,
                     "sync all data before responding. With false, data survives a process crash "
                     "but not a power loss, as on a tmpfs"},
-    [TREE_KEEP_WATCHES] = {"keepWatches", SQ_OPTION_BOOLEAN, "true", NULL,
-                           "whether subscriptions to changes (watches) are saved on disk, each "
-                           "with the last change that was delivered to it. With false, a restart "
-                           "loses all watches"},
+    [TREE_KEEP_WATCHES] =
+        {"keepWatches", SQ_OPTION_BOOLEAN, "true", NULL,
+         "whether subscriptions to changes (watches) are saved on disk. Each saved watch records "
+         "the last change that its watcher received. With false, a restart loses all watches"},
     [TREE_INTERVAL] = {"interval", SQ_OPTION_DURATION, "1s", "1ms..1d",
                        "how often the store resends change notifications that a watcher has not "
                        "acknowledged. At the same interval, watchers poll for missed changes, and "
