@@ -236,14 +236,21 @@ static const char *lonely(struct judging *judging, const struct effect *effect)
     }
     if (fault->kind == SPEC_TIME_CHAOS && fault->action != SPEC_ACTION_STOP &&
         fault->clock_drift_ppm == 0 && !fault->jumps_monotonic) {
-        return "no node read the wall-clock time";
+        return "no node read the wall-clock time while the fault shifted it";
     }
     return wording_of(fault).no_items;
 }
 
 /* Things passed by that it left as they were. */
-static const char *powerless(const struct spec_fault *fault)
+static const char *powerless(struct judging *judging, const struct spec_fault *fault)
 {
+    struct arena *arena = &judging->outcome->arena;
+    if (fault->action == SPEC_ACTION_SIGNAL) {
+        return arena_printf(arena,
+                            "no node could execute the command '%s' that this fault sends; "
+                            "`squall replay --trace text` shows why",
+                            arena_one_line(arena, fault->signal));
+    }
     if (fault->kind == SPEC_NETWORK_CHAOS && fault->correlation > 0) {
         return "with a correlation, the actual percentage is lower than the configured one";
     }
@@ -288,7 +295,7 @@ static const char *reason(struct judging *judging, const struct effect *effect)
         return "its nodes served no request and exchanged no message; select other nodes";
     case FAULT_BEGAN:
     case FAULT_FOUND_FILE:
-        return effect->passed == 0 ? lonely(judging, effect) : powerless(fault);
+        return effect->passed == 0 ? lonely(judging, effect) : powerless(judging, fault);
     }
     UNREACHABLE();
 }
@@ -374,9 +381,10 @@ static void add_effect(struct judging *judging, const struct effect *effect, int
     power->discarded += effect->power.discarded;
     if (power->counted > 0) {
         row->effect = arena_printf(
-            arena, "%s. Nodes had unsynced data at %lld of %lld %s, and lost some of it at %lld",
+            arena, "%s. Nodes had unsynced data at %lld of %lld %s, and lost data at %lld %s",
             row->effect, (long long)power->unsynced, (long long)power->counted,
-            power->counted == 1 ? "power loss" : "power losses", (long long)power->discarded);
+            power->counted == 1 ? "power loss" : "power losses", (long long)power->discarded,
+            power->discarded == 1 ? "power loss" : "power losses");
     }
 }
 

@@ -152,8 +152,9 @@ static const char *counts_of(struct judging *judging, const struct outcome_findi
     return later == 0 ? runs
            : finding->first_in == 0
                ? arena_printf(arena, "%s, always after another failure", runs)
-               : arena_printf(arena, "%s. In %lld of them, another failure came first", runs,
-                              later);
+               : arena_printf(
+                     arena, "%s. In %lld of those %lld runs, a different failure occurred earlier",
+                     runs, later, (long long)finding->runs);
 }
 
 static void claim_finding(struct judging *judging, const struct outcome_finding *finding)

@@ -158,8 +158,7 @@ static void add_corrected(struct text *text, const struct predict_request *reque
     system.retry_delay_s += service;
     double tipping = fluid_tipping_duration(&system, request->load_per_s, request->trigger,
                                             request->budget_burst);
-    add_time(text, "  corrected", tipping,
-             "the same, with the mean service time taken off the timeout");
+    add_time(text, "  corrected", tipping, "tipping duration, allowing for the mean service time");
 }
 
 static void add_trigger(struct text *text, const struct predict_request *request)

@@ -14,11 +14,11 @@
 
 void story_add_left_out(const struct story *story, struct text *out)
 {
-    static const char *const names[] = {"operation", "message",     "handler call",
-                                        "disk call", "lifecycle",   "fault",
-                                        "note",      "gauge value", "violation"};
+    static const char *const names[] = {"operation",   "message",     "handler call",
+                                        "disk call",   "lifecycle",   "fault",
+                                        "status line", "gauge value", "violation"};
     static_assert(ARRAY_COUNT(names) == STORY_KIND_COUNT, "a name for each kind");
-    const char *before = "omitted: ";
+    const char *before = "events not shown: ";
     for (uint32_t i = 0; i < STORY_KIND_COUNT; i++) {
         if (story->left_out[i] > 0) {
             text_printf(out, "%s%u %s%s", before, story->left_out[i], names[i],
@@ -95,6 +95,10 @@ void story_write_text(const struct story *story, struct text *out)
         width = who.length > width ? who.length : width;
     }
     width = width < WHO_WIDTH_MAX ? width : WHO_WIDTH_MAX;
+    if (story->events.count > 0) {
+        text_printf(out, "    %-15s %-*s event (A > B is a message from A to B)\n", "time",
+                    (int)width, "node/client");
+    }
     for (uint32_t i = 0; i < story->events.count; i++) {
         const struct story_event *event = story_at(story, i);
         char when[32];

@@ -32,7 +32,7 @@ uint32_t story_write_shiviz(const struct story *story, struct text *out);
 /* Appends how the event ended, to follow its text: ", until 7s", ": in flight". An event that is
  * open when the story stops may still end before the run does. */
 void story_add_end(const struct story_event *event, struct text *out);
-/* "omitted: 12 operations, 31 messages"; "" when nothing is. */
+/* "events not shown: 12 operations, 31 messages"; "" when nothing is. */
 void story_add_left_out(const struct story *story, struct text *out);
 
 #endif

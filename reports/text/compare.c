@@ -8,6 +8,7 @@
 #include "analysis/outcome/compare.h"
 #include "sim/base/base.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #define GAIN_SHOWN  1.2
@@ -47,13 +48,15 @@ static void print_loss(const struct compare_pair *pair, double half, FILE *out)
         (unsigned long long)pair->paired.difference.count);
 }
 
-static void print_clients(const struct compare_pair *pair, double half, FILE *out)
+static void print_clients(const struct outcome *outcome, const struct compare_pair *pair,
+                          double half, FILE *out)
 {
+    const double mean = pair->paired.difference.mean;
     fprintf(out,
-            "    The clients' unavailability differs by %.4g +- %.3g percentage points (95%% CI, "
-            "%llu paired seeds",
-            100 * pair->paired.difference.mean, 100 * half,
-            (unsigned long long)pair->paired.difference.count);
+            "    With %s, the clients' unavailability is %.4g +- %.3g percentage points %s "
+            "(95%% CI, %llu paired seeds",
+            outcome->cells[pair->left].name, 100 * fabs(mean), 100 * half,
+            mean < 0 ? "lower" : "higher", (unsigned long long)pair->paired.difference.count);
 }
 
 static void print_pair(void *context, const struct compare_pair *pair)
@@ -74,18 +77,20 @@ static void print_pair(void *context, const struct compare_pair *pair)
         printing->right = pair->right;
     }
     if (pair->service[0] == '\0') {
-        print_clients(pair, half, printing->out);
+        print_clients(printing->outcome, pair, half, printing->out);
     } else if (printing->asked->cells[pair->left].spec->fleet.placement.is_asked) {
         print_loss(pair, half, printing->out);
     } else {
         print_fleet(pair, half, printing->out);
     }
+    fputs(")", printing->out);
     if (pair->paired.gain > GAIN_SHOWN) {
         fprintf(printing->out,
-                "; unpaired seeds would need %.3g times as many runs for this precision",
+                ". With different seeds for each configuration, this precision would need %.3g "
+                "times as many runs",
                 pair->paired.gain);
     }
-    fprintf(printing->out, ")\n");
+    fputs("\n", printing->out);
 }
 
 bool text_differences(struct results *results, const struct asked *asked,

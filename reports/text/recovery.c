@@ -172,11 +172,11 @@ bool text_recovery(struct results *results, const struct asked *asked,
     if (!print_verdicts(results, outcome, out, err)) {
         return false;
     }
-    fputs(
-        "    Each row averages its runs over the time after the trigger (a fault or load spike).\n"
-        "    Goodput is the rate of timely successes, relative to a run without the trigger.\n"
-        "    Wasted work is work on requests whose client has stopped waiting.\n",
-        out);
+    fputs("    Each row shows averages of its runs, measured after the trigger (a fault or load "
+          "spike).\n"
+          "    Goodput is the rate of timely successes, relative to a run without the trigger.\n"
+          "    Wasted work is work on requests whose client has stopped waiting.\n",
+          out);
     print_extended_probes(asked, outcome, out);
     print_probabilities(asked, outcome, out);
     return true;

@@ -168,7 +168,7 @@ static void print_check(const struct page *page, const struct outcome_check *che
 
 static void print_checks(const struct page *page)
 {
-    heading(page, "CHECKS (result, when the condition must be true, name of the check)");
+    heading(page, "CHECKS");
     if (page->asked->cells[0].spec->check_count == 0 && !page->is_quiet) {
         fputs(
             page->asked->cells[0].spec->metastability.is_asked

@@ -31,7 +31,7 @@ static void print_entry(const struct outcome *outcome, const struct outcome_clai
     }
     /* The text has the counts of one cell, so a sweep always names that cell. */
     if (outcome->cell_count > 1) {
-        text_printf(&text, "   seen in configuration %s", label);
+        text_printf(&text, "   occurred in the runs with %s", label);
     }
     if (cell_count > 1) {
         text_printf(&text, " (also in %llu other %s)", (unsigned long long)cell_count - 1,
@@ -78,13 +78,8 @@ void text_unmet(const struct outcome *outcome, bool is_quiet, FILE *out)
             map_put(&counts, key_of(claim), count == NULL ? 1 : *count + 1);
         }
     }
-    print_section(
-        outcome, &counts, false,
-        is_quiet ? ""
-                 : "\n  REQUESTED BUT NOT DONE (requests of the scenario or of a tested program)\n",
-        out);
+    print_section(outcome, &counts, false, is_quiet ? "" : "\n  REQUESTED BUT NOT DONE\n", out);
     print_section(outcome, &counts, true,
-                  is_quiet ? "" : "\n  ERROR RESPONSES (grouped by error; N stands for a number)\n",
-                  out);
+                  is_quiet ? "" : "\n  ERROR RESPONSES (N stands for a number)\n", out);
     map_release(&counts);
 }

@@ -66,9 +66,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
 static void print_points(const struct pinpoint_found *found, uint32_t continuations)
 {
     char when[32];
-    printf(
-        "  From each time below, the run was continued %u times with different random choices.\n",
-        continuations);
+    printf("  From each time below, the run was continued %u times with different random choices.\n"
+           "  The column 'failed' shows the percentage of these continuations that failed.\n",
+           continuations);
     printf("  %-14s %-6s %s\n", "time", "failed", "95% CI");
     for (uint32_t i = 0; i < found->points.count; i++) {
         const struct pinpoint_point *point = vec_at(&found->points, i);
@@ -102,8 +102,9 @@ static void print_events(const struct failure *failure, const struct pinpoint_fo
     crash_watch(&runner, failure->cell->spec.cpu_limit_ns);
     runner_begin(&runner, failure->cell, failure->seed);
     world_run(runner.world, later->at_ns - 1, UINT64_MAX);
-    printf("  The failure was decided at %s. The last events up to then:\n"
-           "  (columns: time, event number, node or client, kind of event, details)\n",
+    printf("  The failure was decided at %s: later continuations fail more often.\n"
+           "  The last events up to that time (columns: time, event number, node or client, kind, "
+           "details):\n",
            units_format_instant(earlier->at_ns, when, sizeof(when)));
     trace_text_print_last(&trace, stdout);
     trace.keeps_last = false;

@@ -142,7 +142,7 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
            has_reason ? result->reason : "");
     printf("  digest %s, %llu events", hex, (unsigned long long)result->events);
     if (result->estimates.count == 0) {
-        printf(", until %s of simulated time, %llu request%s, %llu succeeded",
+        printf(", ended at %s of simulated time, %llu request%s, of which %llu succeeded",
                units_format_instant(result->sim_ns, until, sizeof(until)),
                (unsigned long long)result->offered, result->offered == 1 ? "" : "s",
                (unsigned long long)result->ok);
@@ -519,11 +519,14 @@ static void print_mix(const struct run_spec *spec, uint64_t seed, FILE *out)
     spec_mix_describe(spec, seed, &text);
     fprintf(out, "For this seed, `faultMix` randomly chose %s.\n", text_of(&text));
     text_release(&text);
+    const char *introduction =
+        "The faults in scenario syntax (`squall explain faults` describes the keys):\n";
     for (uint32_t i = 0; i < spec->fault_count; i++) {
         const struct spec_fault *fault = &spec->faults[i];
         const int variant = fault->mixed != NULL ? spec_mix_variant(fault, seed) : -1;
         if (variant >= 0) {
-            fprintf(out, "  - %s\n", fault->mixed->texts[variant]);
+            fprintf(out, "%s  - %s\n", introduction, fault->mixed->texts[variant]);
+            introduction = "";
         }
     }
     fflush(out);
@@ -535,7 +538,7 @@ static void add_story(const struct failure_trace *telling, const struct result_v
     struct story story;
     story_init(&story);
     failure_trace_make(telling, violation, &story);
-    text_printf(out, "  what led to %s\n", violation->check);
+    text_printf(out, "  events that led to the failure of %s:\n", violation->check);
     story_write_text(&story, out);
     story_release(&story);
     if (violation->other_order != 0) {

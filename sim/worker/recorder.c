@@ -18,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BEFORE_NS INT64_C(1000000000) /* how far back messages of a node matter */
+#define BEFORE_NS       INT64_C(1000000000) /* how far back messages of a node matter */
 #define EARLIER_FAULTS  3 /* kept from before the first operation of a violation */
 #define EARLIER_LEADERS 4 /* leader changes kept from that time */
 
@@ -430,7 +430,7 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
 {
     struct story *story = recorder->story;
     struct text *words = &recorder->words;
-    text_printf(words, "write %s at ", call->path != NULL ? call->path : "a file");
+    text_printf(words, "write %s at offset ", call->path != NULL ? call->path : "a file");
     struct story_event *last =
         story->events.count > 0 ? story_at(story, story->events.count - 1) : NULL;
     if (last != NULL && last->kind == STORY_DISK && last->who == record->node && last->value > 0 &&
@@ -439,7 +439,7 @@ static void add_write(struct recorder *recorder, const struct trace_record *reco
         last->value++;
         text_clear(words);
         text_add_bytes(words, before, strcspn(before, ","));
-        text_printf(words, ", %" PRId64 " times", last->value);
+        text_printf(words, ", the first of %" PRId64 " writes", last->value);
         finish(recorder, story->events.count - 1, record->time_ns);
         set_words(recorder, last);
         return;
@@ -634,7 +634,7 @@ static void on_fault(struct recorder *recorder, const struct trace_record *recor
             : NULL;
     if (event != NULL) {
         event->start_order = recorder->order;
-        text_printf(&recorder->words, "%s: %s of ", fault->name, fault->action);
+        trace_add_action(&recorder->words, fault);
         event->weight = add_target(recorder, fault->target) ? STORY_CAUSE : STORY_ASIDE;
         set_words(recorder, event);
         map_put(&recorder->faults, fault->id, keep_open(recorder, event));

@@ -6,6 +6,7 @@
 
 #include "analysis/history/coordination_write.h"
 #include "analysis/history/record.h"
+#include "analysis/outcome/answer.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/host/node.h"
@@ -197,7 +198,7 @@ void trace_add_call(struct text *out, const struct disk_call *call)
         text_printf(out, " %s", path);
     }
     if (call->method == DISK_READ || call->method == DISK_WRITE) {
-        text_printf(out, ", %zu bytes at %" PRIu64, call->size, call->offset);
+        text_printf(out, ", %zu bytes at offset %" PRIu64, call->size, call->offset);
     } else if (call->method == DISK_RENAME || call->method == DISK_LINK) {
         text_printf(out, " to %s", call->name_to);
     }
@@ -228,9 +229,19 @@ void trace_add_target(struct text *out, const char *target)
     }
 }
 
+void trace_add_action(struct text *out, const struct sq_fault_event *fault)
+{
+    /* "kill of n1" is clear, but "reset of n1" would not say what is reset. */
+    const bool is_clear =
+        strcmp(fault->kind, "NodeChaos") == 0 || strcmp(fault->action, "partition") == 0;
+    const char *noun = is_clear ? NULL : answer_action_noun(fault->action);
+    text_printf(out, "%s: %s %s ", fault->name, noun != NULL ? noun : fault->action,
+                noun != NULL ? "on" : "of");
+}
+
 static void add_fault(struct text *out, const struct sq_fault_event *fault)
 {
-    text_printf(out, "%s: %s of ", fault->name, fault->action);
+    trace_add_action(out, fault);
     trace_add_target(out, fault->target);
     text_add(out, fault->end == INT64_MAX ? " begins" : " ends");
 }
@@ -326,7 +337,8 @@ void trace_add_words(struct text *out, const struct world *world, const struct t
         add_message(out, world, record, NULL);
         return;
     case TRACE_LIFE:
-        text_printf(out, "%s, incarnation %" PRIu64, life_word(record->word), record->extra);
+        text_printf(out, "%s (%sboot %" PRIu64 ")", life_word(record->word),
+                    record->word == SQ_LIFE_BOOT ? "" : "after ", record->extra);
         return;
     case TRACE_SEEN:
         add_seen(out, record, subject);

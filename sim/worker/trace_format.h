@@ -19,7 +19,9 @@ void trace_add_operation(struct text *out, const struct world *world,
 void trace_add_packet(struct text *out, const struct world *world, const struct packet *packet);
 /* A fault's targets: "n1,n2 | n3". Long lists are shortened: "n1,n2,n3,... (500 nodes)". */
 void trace_add_target(struct text *out, const char *target);
-/* "write kv.db-wal, 4096 bytes at 0". */
+/* What precedes the target of a fault: "crash: kill of ", "flap: connection reset on ". */
+void trace_add_action(struct text *out, const struct sq_fault_event *fault);
+/* "write kv.db-wal, 4096 bytes at offset 0". */
 void trace_add_call(struct text *out, const struct disk_call *call);
 /* Describes the event, without its time and actor. `subject` is that of the record, or NULL. */
 void trace_add_words(struct text *out, const struct world *world, const struct trace_record *record,

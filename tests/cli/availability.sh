@@ -58,7 +58,7 @@ for name in any-copy writes; do
     expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- sh -c "$line --expect-hash 0123456789abcdef"
     cp split.log "$log"
 done
-expect 0 'digest [0-9a-f]{16}, [0-9]+ events, until' -- \
+expect 0 'digest [0-9a-f]{16}, [0-9]+ events, ended at' -- \
     squall replay fleet.yaml --set availability.estimator=restart --seed 0x2a/3 --trace text
 expect 2 'is not a trajectory path' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/x
 expect 2 'branch 99999, at position 2 of the path, does not exist' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999
@@ -116,7 +116,7 @@ expect 0 -- squall report p1
 holds 'the report has the difference' grep -q 'writes,crews=1,crews=2' p1/report/data/differences.csv
 # Clients of the real code are compared as well, and sweeps over more than one thing along each of them.
 expect 0 'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=1s route=random' \
-    '  The clients. unavailability differs by -?[0-9.e-]+ \+- [0-9.e+-]+ percentage points \(95% CI, 3 paired seeds' \
+    '  With [^,]+, the clients. unavailability is [0-9.e-]+ \+- [0-9.e+-]+ percentage points (higher|lower) \(95% CI, 3 paired seeds' \
     'DIFFERENCE +electionTimeout=300ms route=random minus electionTimeout=300ms route=leader' '!electionTimeout=300ms route=random minus electionTimeout=1s route=leader' -- \
     squall run pairs.yaml --out pairs
 # Placements lose data at once: their differences have no year in them.

@@ -74,11 +74,11 @@ faults: [{name: outage, kind: NodeChaos, action: power-loss, at: 800ms, duration
 checks: [{always: {invariant: no-lost-acked-write}}]
 seeds: 1..12
 END
-expect 1 'data at 12 of 12 power losses, and lost some of it at ([1-9]|1[01])$' -- squall run unsynced.yaml --out out/all
+expect 1 'data at 12 of 12 power losses, and lost data at ([1-9]|1[01]) power loss(es)?$' -- squall run unsynced.yaml --out out/all
 kept="FROM run JOIN metric USING(run_id) WHERE name='power_loss.discarded.0' AND value=0"
 expect 0 '^0$' -- rows out/all/results.sqlite "SELECT count(*) $kept AND verdict<>'pass'"
 seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
-expect 0 ' data at 1 of 1 power loss, and lost some of it at 0$' \
+expect 0 ' data at 1 of 1 power loss, and lost data at 0 power losses$' \
     'outage \.+ by chance, all unsynced data survived 1 power loss, so fsync was not tested; run more seeds' \
     -- squall run unsynced.yaml --seed "$seed" --out out/kept
 

@@ -76,9 +76,9 @@ expect 125 -- squall replay tiny.yaml --bisect --set time.eventLimit=100
 
 # ---------------------------------------------------------------------------------------------- what led to a failure
 told='^ +1s +fault +kill: kill of n1'
-expect 1 'what led to no-lost-acked-write' '^ +[0-9.]+s +n1 > steady +update key [0-9]+ := [0-9]+ -> ok$' "$told" 'FAIL +no-lost-acked-write$' -- \
+expect 1 'events that led to the failure of no-lost-acked-write' '^ +time +node/client +event' '^ +[0-9.]+s +n1 > steady +update key [0-9]+ := [0-9]+ -> ok$' "$told" 'FAIL +no-lost-acked-write$' -- \
     squall replay echo.yaml --seed 1
-expect 0 '!what led' -- squall replay tiny.yaml
+expect 0 '!events that led' -- squall replay tiny.yaml
 expect 0 "$told" '!digest' -- squall trace echo.yaml --seed 1
 expect 0 '^sequenceDiagram' 'participant p0 as n1' -- squall trace echo.yaml --seed 1 --to mermaid
 expect 0 '^<svg .*xmlns' 'prefers-color-scheme' '^</svg>' -- squall trace echo.yaml --seed 1 --to svg

@@ -32,7 +32,7 @@ END
         squall replay lossy-files.yaml --seed 5 --git disks --expect-hash "$digest"
     holds 'git finds nothing wrong' sh -c '[ -z "$(git -C disks/n1.git fsck --strict 2>&1)" ]'
     holds 'a run can be cloned' git clone -q disks/n1.git clone
-    expect 0 'update key [0-9]+ := [0-9]+: write store, 8 bytes at [0-9]+$' 'lost power, incarnation 1$' -- \
+    expect 0 'update key [0-9]+ := [0-9]+: write store, 8 bytes at offset [0-9]+$' 'lost power \(after boot 1\)$' -- \
         git -C clone log --graph --oneline
     expect 0 '^no-lost-acked-write: key [0-9]+: ' -- git -C clone tag -n failure --format='%(contents)'
     # The value that the check misses: which event took it?
@@ -44,7 +44,7 @@ END
 END
     written=$(git -C clone log --format=%H --grep "update key $key := $value: write" failure)
     git -C clone bisect start failure "$written" >"$log" 2>&1
-    expect 0 'is the first bad commit' '^    lost power, incarnation 1$' -- git -C clone bisect run sh "$work/holds.sh"
+    expect 0 'is the first bad commit' '^    lost power \(after boot 1\)$' -- git -C clone bisect run sh "$work/holds.sh"
     squall replay tiny.yaml --set system.host.memory=4MiB --git gauges >"$log" 2>&1
     expect 0 '^process.memory [0-9]+$' -- git -C gauges/n1.git show main:gauges.txt
     squall replay lossy-files.yaml --seed 5 --stop-before-failure --git until-then >"$log" 2>&1

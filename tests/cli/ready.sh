@@ -74,7 +74,7 @@ END
 expect 1 'no-lost-acked-write' -- run kill.yaml
 expect 1 'all nodes are ready after 7\.0' '^ *0\.0+ +n1 +accepting' '^ *1\.5s +fault +crash' '^ *8\.6.* accepting' -- \
     squall replay kill.yaml --allow-processes --seed 1 --program-log
-expect 0 'boots, incarnation 2' '!ready at' -- squall trace kill.yaml --allow-processes --seed 1
+expect 0 'boots \(boot 2\)' '!ready at' -- squall trace kill.yaml --allow-processes --seed 1
 expect 0 'action: kill' 'port: \[6379' '!name: nap' -- \
     squall shrink kill.yaml --allow-processes --seed 1 -j1 --max-runs 12
 

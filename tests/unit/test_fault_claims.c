@@ -163,7 +163,7 @@ TEST(fault_claims, a_fault_of_any_kind_that_does_nothing_is_unknown_and_says_why
         {SERVER "time}", "kind: StressChaos, action: cpu, slowdown: 2x" FOR_A_SECOND, EXIT_UNKNOWN,
          "the work on its nodes takes time but uses no CPU"},
         {"cache, nodes: 1", "kind: AppChaos, signal: compact, at: 1s", EXIT_UNKNOWN,
-         "no node could execute the command"},
+         "no node could execute the command 'compact'"},
         {"raft, nodes: 3", "kind: AppChaos, signal: add, value: 2, mode: all, at: 2900ms",
          EXIT_UNKNOWN, "no node could execute the command"},
         {"raft, nodes: 3", "kind: AppChaos, signal: remove, value: 9, mode: all, at: 2900ms",
