@@ -4,8 +4,8 @@
 #ifndef SQUALL_MODELS_PROCESS_TIMESTAMP_H
 #define SQUALL_MODELS_PROCESS_TIMESTAMP_H
 
-/* Call these when a node starts and when it stops. In between, squall must not execute any program
- * but its loader: the dynamic linker reads the counter, and would crash. */
+/* Call these when a node starts and when it stops. In between, squall must enable the counter to
+ * execute any program but its loader: the dynamic linker reads the counter, and would crash. */
 void timestamp_disable(void);
 void timestamp_restore(void);
 

@@ -15,6 +15,7 @@
 #include <signal.h>
 #include <spawn.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -61,7 +62,12 @@ static int start(pid_t *pid, char *const *arguments, const int *from)
     }
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP); /* Ctrl-C is for us alone */
+    /* While real programs run, reading the timestamp counter traps. git would inherit that. */
+    int counter = PR_TSC_ENABLE;
+    prctl(PR_GET_TSC, &counter);
+    prctl(PR_SET_TSC, PR_TSC_ENABLE);
     const int error = posix_spawnp(pid, "git", &actions, &attributes, arguments, variables.items);
+    prctl(PR_SET_TSC, counter);
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
     vec_release(&variables);

@@ -151,4 +151,15 @@ plugin -o before.so -D_GNU_SOURCE -DVERSION=6 "$root/tests/plugins/files.c"
 expect 0 'warning: the plugin calls .*open.* on the real machine, because it was built with an older squall.h' ': valid' -- \
     squall check files.yaml --set system.model=./before.so
 
+# With `ready`, the programs are already running when git starts.
+scenario server.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 1
+  options: {command: [sh, -c, 'echo up; sleep 0.1; echo saved >data; sleep 9'], protocol: none, ready: {log: up}}
+END
+expect 0 'git clone server/n1.git' -- squall replay server.yaml --allow-processes --git server
+expect 0 '^saved$' -- git -C server/n1.git show main:disk/data
+
 finish
