@@ -12,11 +12,11 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 2/s, workload: {recordCount: 100}}
-# This signature covers every lost write, so only crashes and hangs remain as new findings.
-# A power loss can also corrupt the stream metadata on a majority, which leaves that run UNKNOWN.
+# These bugs can also leave the stream unavailable. Such a run is UNKNOWN.
 knownDefects:
-  - signature: no-lost-acked-write
-    reason: JetStream does not sync (see nats-power-loss), and replicas diverge (see nats-diverging-replica)
+  - {signature: no-lost-acked-write, after: node.lost-power, reason: see nats-power-loss and nats-lost-stream}
+  - {signature: no-lost-acked-write, after: nats.log-conflict, reason: see nats-diverging-replica}
+  - {signature: no-lost-acked-write, after: nats.raft-reset, reason: see nats-raft-reset}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

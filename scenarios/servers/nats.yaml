@@ -33,7 +33,11 @@ system:
             grep -v ^cluster nats.conf >/tmp/nats.conf
             exec nats-server --config /tmp/nats.conf
         ready: {log: Server is ready}
-        probes: {snapshot.installed: Catchup for stream .* completed, log.truncated: Truncating and repairing WAL}
+        probes:
+          snapshot.installed: Catchup for stream .* completed
+          log.truncated: Truncating and repairing WAL
+          nats.log-conflict: ' - S-.*(pindex less than ours|Truncating and repairing WAL)'
+          nats.raft-reset: Resetting stream cluster state
         roles:  # in the stream's Raft group, whose name starts with S-
           leader: [' - S-.*Switching to leader', ^single server]
           candidate: ' - S-.*Switching to candidate'

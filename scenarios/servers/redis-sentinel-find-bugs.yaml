@@ -12,12 +12,12 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100}}
-# This signature covers every lost write, so only crashes and hangs remain as new findings.
+# The safest settings. With the recipe's, most runs lose writes: see redis-sentinel-partition and redis-sentinel-empty-primary.
+sweep:
+  appendonly=system.groups.redis.options.environment.APPENDONLY: ["yes"]
+  wait=system.groups.app.options.environment.WAIT: [2]
 knownDefects:
-  - signature: no-lost-acked-write
-    reason: >
-      replication is asynchronous (see redis-sentinel-partition), and the recipe has no persistence
-      (see redis-sentinel-empty-primary)
+  - {signature: "process.runs * Bad file format reading the append only file *", after: node.lost-power, reason: see redis-torn-log}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1

@@ -20,14 +20,17 @@ system:
           redis.conf: |
             protected-mode no
             save ""
+            appendfsync always
             repl-diskless-sync-delay 0
+        environment:
+          APPENDONLY: "no"  # "yes" logs and syncs every write
         # redis-1 is the first primary. After a failover, the rewritten redis.conf has the role.
         command:
           - sh
           - -c
           - |
             [ ${{index}} = 1 ] || grep -q REWRITE redis.conf || set -- --replicaof redis-1 6379
-            exec redis-server redis.conf "$@"
+            exec redis-server redis.conf --appendonly $APPENDONLY "$@"
         ready: {port: 6379}
         probes: {snapshot.installed: 'REPLICA sync: Finished with success'}
         roles: {leader: [':M .* Ready to accept', MASTER MODE enabled], follower: '^[0-9]+:S '}

@@ -12,7 +12,10 @@ faultMix: true
 faults: []
 load:
   writes: {rate: 10/s, workload: {recordCount: 100}}
+knownDefects:
+  - {signature: "process.runs * java.io.EOFException in org.apache.jute.BinaryInputArchive.readInt", reason: see zookeeper-2332-empty-log}
+  - {signature: no-lost-acked-write, after: zookeeper.log-thread-died, reason: see zookeeper-4409-log-gap}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss]
+# tests/servers.sh adds: --set time.limit=3s --set faultMix.skip=[kill,power-loss] --set knownDefects=[]

@@ -47,7 +47,10 @@ system:
         command: [java, -XX:SharedArchiveFile=classes.jsa, "@jvm.options", zoo.cfg]
         # ZooKeeper does not sync its first snapshot, and cannot start if a power loss discards it.
         ready: {log: 'state changed: .* - broadcast', command: sync data/version-2/snapshot.0}
-        probes: {snapshot.installed: Getting a snapshot from leader, log.truncated: Truncating log to get in sync}
+        probes:
+          snapshot.installed: Getting a snapshot from leader
+          log.truncated: Truncating log to get in sync
+          zookeeper.log-thread-died: 'unrecoverable error, from thread : SyncThread'
         roles:
           leader: 'state changed: leading - broadcast'
           follower: 'state changed: following - broadcast'
