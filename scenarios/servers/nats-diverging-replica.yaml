@@ -9,6 +9,7 @@ description: >
   conflicting entry. The old leader applies it, and logs "skipping message" for the committed write
   with that sequence number. Two orderly stops make it the leader again, so that reads show the
   loss. Writes were lost in 7 of 8 runs, and in 0 of 8 with a follower held back instead.
+  Deleting the conflicting entry reduces the failures to 2 of 8.
   nats-server pull request 5957 fixes a similar case.
 labels: {class: defect, tier: server}
 time: {limit: 28s}

@@ -13,6 +13,7 @@ faults: []
 load:
   writes: {rate: 2/s, workload: {recordCount: 100}}
 # These bugs can also leave the stream unavailable. Such a run is UNKNOWN.
+# A rare run fails because a deposed leader serves a read: see nats-stale-read.
 knownDefects:
   - {signature: no-lost-acked-write, after: node.lost-power, reason: see nats-power-loss and nats-lost-stream}
   - {signature: no-lost-acked-write, after: nats.log-conflict, reason: see nats-diverging-replica}

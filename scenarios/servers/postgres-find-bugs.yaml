@@ -12,7 +12,9 @@ faultMix: true
 faults: []
 load:
   app: {workload: {recordCount: 100}}
+knownDefects:
+  - {signature: 'process.runs * lock file "postmaster.pid" is empty', reason: see postgres-empty-lock-file}
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..1
-# tests/servers.sh adds: --set time.limit=2s
+# tests/servers.sh adds: --set time.limit=2s --set knownDefects=[]

@@ -20,4 +20,4 @@ sweep:
 thresholds:
   success: ["rate > 5%"]
 expect: {violated: [process.runs], cells: [action=power-loss]}
-seeds: 1..5
+seeds: 4..10
