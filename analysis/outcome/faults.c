@@ -485,7 +485,7 @@ static void take_mix(struct judging *judging, uint32_t cell, const struct result
     const char *observed =
         has_effect
             ? arena_printf(&judging->outcome->arena,
-                           "%lld of its %lld faults were not injected in any run; more "
+                           "%lld of its %lld faults stayed unused in all runs; more "
                            "seeds may inject them",
                            (long long)row->values[1].integer, (long long)row->values[0].integer)
             : "none of its faults had an effect in any run; run more seeds";
