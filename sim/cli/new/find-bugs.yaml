@@ -18,6 +18,7 @@ faultMix: true
 load:
   steady: {rate: 20/s, arrivals: poisson, workload: {recordCount: 4, readProportion: 40%, updateProportion: 60%}}
 
+# Retries send a write again after a timeout. If your store does not deduplicate writes, use `maxAttempts: 1`.
 client: {count: 4, timeout: 300ms, deadline: 1s, retry: {maxAttempts: 3, backoff: exponential, initialBackoff: 20ms}}
 
 checks:
