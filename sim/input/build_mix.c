@@ -27,6 +27,7 @@ enum aim {
     AIM_LEADER_OR_ANY, /* any node in a system without leaders */
     AIM_NEW_LEADER,    /* the node whose election triggers the fault */
     AIM_SOURCE,        /* the node whose I/O triggers the fault */
+    AIM_INSTALLER,     /* the node that starts to install a snapshot, if its model reports that */
     AIM_PROGRAM,
     AIM_PLUGIN,
     AIM_TCP, /* any node, if the network has connections */
@@ -254,8 +255,22 @@ static bool has_leader(const struct spec_group *group)
     return roles == 0 || (roles & (1U << SQ_ROLE_LEADER)) != 0;
 }
 
+static bool reports_installs(const struct sq_model *model)
+{
+    for (uint32_t i = 0; i < spec_name_count(model); i++) {
+        if (model->names[i].kind == SQ_NAME_PROBE &&
+            strcmp(model->names[i].name, "snapshot.installed") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_aimed_at(const struct row *row, const struct spec_group *group)
 {
+    if (row->aim == AIM_INSTALLER) {
+        return group->model != NULL && reports_installs(group->model);
+    }
     const bool is_plugin = strpbrk(group->model_name, "/.") != NULL;
     return row->aim == AIM_PROGRAM ? spec_runs_programs(group)
                                    : row->aim != AIM_PLUGIN || is_plugin;
@@ -285,7 +300,8 @@ static void add_row(struct mixer *mixer, const struct row *kind, const struct ro
         return;
     }
     is_everyone |= build->entry_count == 1 || row->aim == AIM_LOADS;
-    const bool is_triggered = row->aim == AIM_NEW_LEADER || row->aim == AIM_SOURCE;
+    const bool is_triggered =
+        row->aim == AIM_NEW_LEADER || row->aim == AIM_SOURCE || row->aim == AIM_INSTALLER;
     const bool is_on_leader = row->aim == AIM_LEADER || (row->aim == AIM_LEADER_OR_ANY && is_led);
     const struct draft draft = {
         .row = *row,
