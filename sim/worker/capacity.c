@@ -162,9 +162,13 @@ static void search(void *context, uint32_t load, struct run_result *result)
     if (flat == 0) {
         result->verdict = VERDICT_UNKNOWN;
     } else if (best > 0) {
-        spec.loads[0].vus = plateau_users;
-        result->ok = three_digits(run_trial(world, &spec, LONG_RESPONSES));
-        result->is_cut = world->end == WORLD_CPU_LIMIT;
+        /* If a full queue rejects most users, their requests can use up the trial's events. */
+        for (uint32_t users = plateau_users; users > 0 && result->ok == 0 && !result->is_cut;
+             users /= 2) {
+            spec.loads[0].vus = users;
+            result->ok = three_digits(run_trial(world, &spec, LONG_RESPONSES));
+            result->is_cut = world->end == WORLD_CPU_LIMIT;
+        }
     }
 }
 

@@ -92,4 +92,8 @@ expect 0 '^capacity (99\.[0-9]|10[01])/s' '^timeout 1s, 3 retries' 'was measured
     squall predict api-tier.yaml --set load.users.rate=70/s
 expect 0 '^capacity 50/s' '!was measured' -- squall predict api-tier.yaml --set load.users.rate=7/s --capacity 50/s
 
+# A short queue rejects most requests of the measurement, but does not change the capacity.
+expect 0 '^    users +(9[789]|10[0-3])[.0-9]*/s +70.0%' -- \
+    squall run api-tier.yaml --seed 1 --set system.groups.store.options.queueLimit=10 --out short-queue
+
 finish
