@@ -7,16 +7,19 @@
 
 #include "analysis/check/check.h"
 #include "analysis/check/probes.h"
+#include "sim/base/node_set.h"
 
 struct activity {
     struct probes *probes;
     const struct check_run *run;
     sq_node leaders[NODE_SET_MAX]; /* by group: the latest one, or SQ_NODE_NONE */
+    struct node_set leading;       /* running nodes whose latest role is leader */
 };
 
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);
 void activity_on_role(struct activity *activity, sq_node node, enum sq_role role);
 void activity_on_life(struct activity *activity, const struct sq_life_event *life);
+void activity_finish(struct activity *activity);
 
 static inline void activity_on_seen(struct activity *activity, const struct sq_seen *seen)
 {

@@ -344,6 +344,14 @@ static const char *find_weakness(struct judging *judging, const struct outcome_r
             return weakness;
         }
     }
+    const long long split = runs_of(reach, "leader.several-at-end");
+    if (split > 0) {
+        return arena_printf(&outcome->arena,
+                            "%lld of %lld runs ended with several leaders. An old leader may "
+                            "discard acknowledged writes when it steps down. Raise time.limit, so "
+                            "that the checks see this.",
+                            split, runs);
+    }
     if (chooses_faults(spec) && changes >= 0 && changes * RARE_RUNS < runs) {
         return arena_printf(&outcome->arena,
                             "the leader changed in %lld of %lld runs, so failover was hardly "

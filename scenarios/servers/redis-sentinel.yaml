@@ -74,7 +74,8 @@ load:
   writes: {rate: 20/s, target: app, workload: {recordCount: 20, updateProportion: 80%}}
 
 faults:
-  # Try `role: leader`, or `kind: NetworkChaos, action: partition` for 5s.
+  # For a failover, raise time.limit to 20s, because the old primary steps down late. Then use:
+  #   {name: isolate, kind: NetworkChaos, action: partition, selector: {role: leader}, at: 2s, duration: 4s}
   - {name: crash, kind: NodeChaos, action: kill, selector: {role: follower}, at: 2s, duration: 1s}
 
 checks:

@@ -95,6 +95,21 @@ expect 0 'warning: this PASS says little: the leader changed in 0 of 20 runs' \
 expect 0 '!PASS says little' '[1-9][0-9]* had a leader change' -- squall run calm.yaml --format json=calm.json \
     --set 'faults=[{name: kill, kind: NodeChaos, action: kill, selector: {role: leader}, at: 1s, duration: 1s}]'
 holds 'each injection changed the leader' json calm.json 'p["leader.changed"] == p["node.restarted"] == p["fault.struck"]'
+# A run that ends before the old leader steps down has not shown what that leader discards.
+scenario split.yaml <<'END'
+time: {warmup: 0s, limit: 1s}
+system:
+  model: process
+  nodes: 2
+  options:
+    protocol: none
+    command: [sh, -c, 'sleep 0.${{index}}; echo leading; sleep 2; [ ${{index}} = 2 ] || echo following; sleep 9']
+    roles: {leader: leading, follower: following}
+checks: [{always: {invariant: process.runs}}]
+seeds: 1
+END
+expect 0 'PASS says little: 1 of 1 runs ended with several leaders' -- squall run split.yaml --allow-processes
+expect 0 '!several leaders' -- squall run split.yaml --allow-processes --set time.limit=3s
 # Older results have no rows for the newer probes, which does not mean that no run hit them.
 cp -r out/calm aged
 python3 -c 'import sqlite3
