@@ -298,7 +298,7 @@ static void add_chain(struct text *text, const struct predict_request *request)
     double queue = system->queue_limit > 0 ? system->queue_limit : ceil(2.5 * work);
     double orbit = ceil(1.5 * (system->retries + 1) * request->load_per_s * system->timeout_s);
     text_add(text,
-             "\neffect of random variation, from a Markov chain of the queue and the retries\n  ");
+             "\ncollapse caused by random bursts of load (Markov model of queue and retries)\n  ");
     if (is_budget_binding(system) || system->service != PREDICT_EXPONENTIAL) {
         text_add(text, "needs exponential service times and no retry budget\n");
         return;

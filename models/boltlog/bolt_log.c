@@ -363,8 +363,8 @@ const struct sq_model model_bolt_log = {
     .description = "The log store of one Raft node, as in BoltDB and raft-boltdb. The store is a "
                    "copy-on-write B+tree of 4096-byte pages in one file. Each transaction syncs "
                    "twice and writes the whole freelist. An acknowledged update survives any power "
-                   "loss, until log truncation removes the update. There is no replication, "
-                   "truncated entries are not kept in a snapshot, and tree pages have no checksum.",
+                   "loss, until log truncation removes the update. The model does not replicate or "
+                   "take snapshots. Tree pages have no checksum.",
     .options = options,
     .option_count = OPTION_COUNT,
     .boot = boot,

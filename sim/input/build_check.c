@@ -135,8 +135,8 @@ static const struct schema_key verdicts_keys[] = {
      .initial = "100%",
      .description = "Minimum percentage of a configuration's runs that must end with the expected "
                     "verdict. Each configuration of a sweep must reach this percentage separately. "
-                    "You can expect several verdicts for one configuration, for example by listing "
-                    "it under both 'stable' and 'degraded'. A run may then end with any of them",
+                    "To accept several verdicts for one configuration, list it under each, such as "
+                    "both 'stable' and 'degraded'",
      .example = "90%"},
 };
 static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
