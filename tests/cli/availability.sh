@@ -58,7 +58,7 @@ for name in any-copy writes; do
     expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- sh -c "$line --expect-hash 0123456789abcdef"
     cp split.log "$log"
 done
-expect 0 'digest [0-9a-f]{16}, [0-9]+ events, ended at' -- \
+expect 0 'digest [0-9a-f]{16}, [0-9]+ events, until' -- \
     squall replay fleet.yaml --set availability.estimator=restart --seed 0x2a/3 --trace text
 expect 2 'is not a trajectory path' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/x
 expect 2 'branch 99999, at position 2 of the path, does not exist' -- squall replay fleet.yaml --set availability.estimator=restart --seed 42/3/99999

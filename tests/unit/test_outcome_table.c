@@ -149,8 +149,9 @@ TEST(outcome_table, html_escapes_names_and_labels)
     CHECK(strstr(html, "\"queue\">&lt;b&gt;&quot;%s" REPLACEMENT
                        "</td><td data-head=\"configuration\">a&lt;1<") != NULL);
     CHECK(strstr(html, "\"Acked\">75%</td><td class=\"n\" data-head=\"Full\">50%<") != NULL);
-    CHECK(strstr(html, "\"Wait\">250 ms</td><td class=\"no long\" data-head=\"Back\">none") !=
-          NULL);
+    CHECK(
+        strstr(html, "\"Wait\">250 ms</td><td class=\"no long\" data-head=\"Back\">no recovery") !=
+        NULL);
     CHECK(strstr(html, ": 25%, seed 0x2a<") != NULL);
     CHECK(strstr(html, "\"Acked\">" DASH "<") != NULL);
     CHECK(strstr(html, "no fault injected</td><td data-head=\"Worst\">" DASH "<") != NULL);
