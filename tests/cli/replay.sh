@@ -38,7 +38,7 @@ db = sqlite3.connect("changed/results.sqlite")
 db.execute("UPDATE run SET trace_hash=?", ("00000000deadbeef",))
 db.commit()'
 expect 4 'NONDETERMINISM: the stored digest is 00000000deadbeef' -- squall replay tiny.yaml --seed 2 --out changed
-expect 0 'stopped$' 'until 0\.9[0-9]+s' -- squall replay tiny.yaml --until 1s
+expect 0 'stopped$' 'ended at 0\.9[0-9]+s' -- squall replay tiny.yaml --until 1s
 expect 0 'stopped' ' 100 events' -- squall replay tiny.yaml --until 100
 at=$(squall replay tiny.yaml --trace text | awk '$4 == "attempt" { print $1; exit }')
 expect 0 ' attempt ' '!timeout' -- squall replay tiny.yaml --trace text --until "${at}s"
