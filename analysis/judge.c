@@ -865,8 +865,7 @@ static void judge_rest(struct judge *judge, const struct judge_end *end, struct 
     for (uint32_t i = fault_effects_add(judge->run.spec, end->faults, result); i > 0; i--) {
         probes_hit(&judge->probes, "fault.struck");
     }
-    activity_finish(&judge->activity);
-    probes_finish(&judge->probes, result);
+    activity_finish(&judge->activity, result);
     measures_finish(&judge->measures, end->sim_ns, result);
     evidence_add_metrics(&judge->evidence, result);
     fault_effects_add_power(judge->run.spec, end->powers, result);

@@ -45,7 +45,7 @@ void activity_on_life(struct activity *activity, const struct sq_life_event *lif
     }
 }
 
-void activity_finish(struct activity *activity)
+void activity_finish(struct activity *activity, struct run_result *result)
 {
     const struct check_run *run = activity->run;
     for (sq_node node = 0; node < run->node_count; node++) {
@@ -57,4 +57,5 @@ void activity_finish(struct activity *activity)
             probes_hit(activity->probes, "leader.several-at-end");
         }
     }
+    probes_finish(activity->probes, result);
 }

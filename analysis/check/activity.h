@@ -19,7 +19,8 @@ struct activity {
 void activity_begin(struct activity *activity, const struct check_run *run, struct probes *probes);
 void activity_on_role(struct activity *activity, sq_node node, enum sq_role role);
 void activity_on_life(struct activity *activity, const struct sq_life_event *life);
-void activity_finish(struct activity *activity);
+/* Hits the probes of the run's final state, and adds all probes to the result. */
+void activity_finish(struct activity *activity, struct run_result *result);
 
 static inline void activity_on_seen(struct activity *activity, const struct sq_seen *seen)
 {
