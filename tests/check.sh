@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs one or more test suites. The last line is `N passed, N failed`; the exit status is 0 only when something ran and nothing
-# failed. CONTRIBUTING.md lists the make targets and their times.
+# Runs one or more test suites. The last line is `N passed, N failed`, followed by `, N skipped` if tests were skipped. The exit
+# status is 0 only when something passed and nothing failed. CONTRIBUTING.md lists the make targets and their times.
 #   check.sh SUITE...
 #     quick   unit tests, golden digests, layers and sizes
 #     main    those, and every feature through the command line, with one release build
@@ -41,17 +41,19 @@ counted()
     "$@" >"$log" 2>&1
     status=$?
     last=$(tail -n 1 "$log")
-    if echo "$last" | grep -Eq '^[0-9]+ passed, [0-9]+ failed$'; then
+    if echo "$last" | grep -Eq '^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$'; then
         good=$(echo "$last" | cut -d' ' -f1)
         bad=$(echo "$last" | cut -d' ' -f3)
+        skipped=$(echo "$last" | cut -d' ' -f5)
     else
         good=0
         bad=1
+        skipped=0
     fi
     [ "$status" -eq 0 ] || [ "$bad" -gt 0 ] || bad=1
-    [ "$good" -gt 0 ] || [ "$bad" -gt 0 ] || bad=1
-    echo "$good" "$bad" >>"$out/tally"
-    if [ "$bad" -eq 0 ] && [ "$good" -gt 0 ]; then
+    [ $((good + bad + ${skipped:-0})) -gt 0 ] || bad=1
+    echo "$good" "$bad" "$skipped" >>"$out/tally"
+    if [ "$bad" -eq 0 ]; then
         echo "ok    $name: $last ($(($(date +%s) - started)) s)"
         grep ': skipped: ' "$log" | sed 's/^/      /'
         grep '^not run' "$log" | sed 's/^/      /'
@@ -150,4 +152,6 @@ for suite in "$@"; do
     *) step "unknown suite '$suite'" false ;;
     esac
 done
-awk '{ passed += $1; failed += $2 } END { print passed + 0 " passed, " failed + 0 " failed"; exit failed > 0 || passed == 0 }' "$out/tally"
+awk '{ passed += $1; failed += $2; skipped += $3 }
+    END { print passed + 0 " passed, " failed + 0 " failed" (skipped > 0 ? ", " skipped " skipped" : "")
+          exit failed > 0 || passed == 0 }' "$out/tally"

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs the command-line tests in tests/cli/: all topics, or those named. Each case checks the exit status and the output of
-# a command. JOBS sets how many topics run in parallel (default 1). The last line is `N passed, N failed`.
+# a command. JOBS sets how many topics run in parallel (default 1). The last line is `N passed, N failed`, followed by
+# `, N skipped` if cases were skipped.
 #   cli.sh SQUALL MINE_SO [TOPIC...]
 set -u
 topics=$(dirname "$0")/cli
@@ -18,12 +19,14 @@ trap 'rm -rf "$out"' EXIT
 printf '%s\n' "$@" | xargs -P "${JOBS:-1}" -I '{}' sh -c 'sh "$1/$2.sh" "$3" "$4" >"$5/$2" 2>&1' cli "$topics" '{}' "$squall" "$mine" "$out"
 passed=0
 failed=0
+skipped=0
 for topic in "$@"; do
     last=$(tail -n 1 "$out/$topic")
-    if echo "$last" | grep -Eq '^[0-9]+ passed, [0-9]+ failed$' && [ "$last" != '0 passed, 0 failed' ]; then
+    if echo "$last" | grep -Eq '^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$' && [ "$last" != '0 passed, 0 failed' ]; then
         sed '$d' "$out/$topic"
         passed=$((passed + $(echo "$last" | cut -d' ' -f1)))
         failed=$((failed + $(echo "$last" | cut -d' ' -f3)))
+        skipped=$((skipped + $(echo "$last 0 0" | cut -d' ' -f5)))
         echo "$topic: $last"
     else
         cat "$out/$topic"
@@ -31,5 +34,5 @@ for topic in "$@"; do
         failed=$((failed + 1))
     fi
 done
-echo "$passed passed, $failed failed"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
+[ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]

@@ -11,6 +11,7 @@ trap 'umount "$work/small" 2>/dev/null; rm -rf "$work"' EXIT
 log=$work/log
 passed=0
 failed=0
+skipped=0
 export LC_ALL=C.UTF-8
 export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
@@ -31,6 +32,13 @@ bad()
     failed=$((failed + 1))
     echo "FAIL $*"
     sed 's/^/     /' "$log" | tail -n 30
+}
+
+# skip TEXT REASON: counts one skipped case.
+skip()
+{
+    skipped=$((skipped + 1))
+    echo "$1: skipped: $2"
 }
 
 # expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
@@ -122,11 +130,11 @@ seeds: 1..10
 END
 }
 
-# finish: prints the counts. The status is 0 when a case ran and none failed.
+# finish: prints the counts. The status is 0 when there was a case and none failed.
 finish()
 {
-    echo "$passed passed, $failed failed"
-    [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+    echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
+    [ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]
 }
 
 # ---------------------------------------------------------------------------------------------- files for all that follows
