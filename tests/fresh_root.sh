@@ -1,8 +1,17 @@
 #!/bin/sh
-# Runs the README's two commands on a clone of the last commit, in a new minimal Debian 12 root that has only git and make added.
+# Runs the README's two commands on a clone of the last commit, in a new minimal Debian root that has only git and make added.
 # This finds packages that the Makefile forgets to install. It needs root. MIRROR selects another Debian mirror.
+#   fresh_root.sh [RELEASE]     12 or bookworm, 13 or trixie (default)
 set -eu
 cd "$(dirname "$0")/.."
+case ${1:-13} in
+12 | bookworm) release=bookworm ;;
+13 | trixie) release=trixie ;;
+*)
+    echo "unknown release '$1'. Use 12 (bookworm) or 13 (trixie)" >&2
+    exit 2
+    ;;
+esac
 if [ "$(id -u)" -ne 0 ]; then
     echo 'debootstrap and chroot need root: run this with sudo' >&2
     exit 2
@@ -20,7 +29,7 @@ in_root()
         PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"' in "$root" "$1"
 }
 
-debootstrap --variant=minbase bookworm "$root" ${MIRROR:+"$MIRROR"} >/dev/null
+debootstrap --variant=minbase "$release" "$root" ${MIRROR:+"$MIRROR"} >/dev/null
 cp /etc/hosts "$root/etc/hosts"
 in_root 'apt-get update -qq && apt-get install -y -qq --no-install-recommends git make >/dev/null'
 git clone -q "file://$PWD" "$root/squall"
