@@ -10,6 +10,7 @@
  * allocators. */
 #include "heap.h"
 
+#include <dlfcn.h>
 #include <raft.h>
 #include <stdlib.h>
 
@@ -102,10 +103,36 @@ static void heap_aligned_free(void *data, size_t alignment, void *pointer)
     heap_free(data, start);
 }
 
+/* Calls the raft_heap_set of the shared library that defines `symbol`, if there is one. */
+static void set_heap_of(const char *symbol, struct raft_heap *heap)
+{
+    const void *address = dlsym(RTLD_DEFAULT, symbol);
+    Dl_info info;
+    if (address == NULL || dladdr(address, &info) == 0) {
+        return;
+    }
+    void *library = dlopen(info.dli_fname, RTLD_NOW | RTLD_NOLOAD);
+    if (library == NULL) {
+        return;
+    }
+    const void *found = dlsym(library, "raft_heap_set");
+    if (found != NULL) {
+        void (*set)(struct raft_heap *);
+        memcpy((void *)&set, (const void *)&found, sizeof(set));
+        set(heap);
+    }
+    dlclose(library);
+}
+
+/* dqlite 1.18 contains a fork of libraft, and exports raft_malloc, raft_free and raft_heap_set with
+ * a heap pointer of its own. Which copy a call reaches depends on the link order and on how the
+ * libraries were linked. So both copies get the same heap. */
 void raft_heap_install(void)
 {
     /* libraft keeps the pointer; nothing ever changes what it points to. */
     static struct raft_heap heap = {NULL,         heap_malloc,        heap_free,        heap_calloc,
                                     heap_realloc, heap_aligned_alloc, heap_aligned_free};
     raft_heap_set(&heap);
+    set_heap_of("raft_init", &heap);
+    set_heap_of("dqlite_vfs_init", &heap);
 }

@@ -29,6 +29,9 @@
 #include "transport.h"
 #include "wire.h"
 
+#define RETRY_DELAY INT64_C(5000000000) /* UV__DISK_RETRY_RATE of libraft 0.22 */
+#define RETRY_POLLS 50                  /* checks for raft_close during that delay */
+
 enum io_kind {
     JOB_APPEND,
     JOB_CUT,     /* remove entries from `index` on */
@@ -62,8 +65,10 @@ struct io_job {
     raft_io_snapshot_put_cb on_put;
     struct raft_io_snapshot_get *get;
     raft_io_snapshot_get_cb on_got;
+#if !LIBRARY_HAS_STEPS
     struct raft_io_async_work *work;
     raft_io_async_work_cb on_worked;
+#endif
 };
 
 static struct io *io_of(const struct raft_io *raft_io)
@@ -180,7 +185,9 @@ static void job_run_callbacks(struct io_job *job)
         job->on_got(job->get, job->got, job->status);
         break;
     case JOB_WORK:
+#if !LIBRARY_HAS_STEPS
         job->on_worked(job->work, job->status);
+#endif
         break;
     case JOB_CUT:
     case JOB_PRUNE:
@@ -244,6 +251,31 @@ static void submit_write(struct io *io, struct io_job *job)
 
 /* ---------------------------------------------------------------------------------- the writer */
 
+/* libraft 0.22 expects that a failed write is repeated until it succeeds or the node closes. True:
+ * the delay has passed, and the caller must repeat the write that ended with `status`. */
+static bool wait_to_retry(struct io *io, enum sq_status status)
+{
+    if (!LIBRARY_HAS_STEPS || status == SQ_OK) {
+        return false;
+    }
+    io->env->trace->log(io->env, "raft: write failed: %s", raft_strerror(error_of(io, status)));
+    for (uint32_t i = 0; i < RETRY_POLLS && io->on_closed == NULL; i++) {
+        io->env->clock->sleep(io->env, RETRY_DELAY / RETRY_POLLS);
+    }
+    return io->on_closed == NULL;
+}
+
+/* The status for libraft of a write that has ended. libraft 0.22 accepts no error. So the process
+ * restarts after a write that the store cannot repeat, and recovers the log from the disk. */
+static int finish_write(struct io *io, enum sq_status status)
+{
+    if (wait_to_retry(io, status)) {
+        io->env->trace->log(io->env, "raft: restarting to recover the log");
+        io->env->fiber->exit(io->env);
+    }
+    return LIBRARY_HAS_STEPS && status != SQ_OK ? RAFT_CANCELED : error_of(io, status);
+}
+
 /* Plant: tells raft that the entries are written before they are. */
 static void acknowledge_early(struct io_job *job)
 {
@@ -280,7 +312,11 @@ static const char *file_of(struct io *io, uint64_t index)
 
 static enum sq_status write_append(struct io *io, struct io_job *job)
 {
-    enum sq_status status = store_append(&io->store, &job->batch);
+    enum sq_status status;
+    do {
+        status = store_append(&io->store, &job->batch);
+        library_set_disk_full(&io->raft_io, status == SQ_E_NOSPC);
+    } while (io->store.bolt == NULL && wait_to_retry(io, status));
     if (status != SQ_OK) {
         return status;
     }
@@ -316,7 +352,10 @@ static enum sq_status put_snapshot(struct io *io, const struct raft_snapshot *sn
         .configuration = {configuration, size},
         .data = {snapshot->bufs[0].base, snapshot->bufs[0].len},
     };
-    enum sq_status status = store_put_snapshot(&io->store, &stored);
+    enum sq_status status;
+    do {
+        status = store_put_snapshot(&io->store, &stored);
+    } while (wait_to_retry(io, status));
     env->mem->free(env, configuration);
     if (status == SQ_OK) {
         env->trace->see(env, SQ_SEE_SNAPSHOT, stored.index, stored.term, 0, NULL);
@@ -370,7 +409,7 @@ static void write_job(struct io *io, struct io_job *job)
         break;
     }
     io->is_broken = io->is_broken || status != SQ_OK;
-    job->status = error_of(io, status);
+    job->status = finish_write(io, status);
     if (job->kind == JOB_CUT || job->kind == JOB_COMPACT) {
         job_free(job);
     } else {
@@ -536,9 +575,9 @@ static int io_recover(struct raft_io *raft_io, const struct raft_configuration *
 static int io_set_term(struct raft_io *raft_io, raft_term term)
 {
     struct io *io = io_of(raft_io);
-    observe(io->env, io->raft, &io->observer);
+    observe_before_write(io->env, io->raft, &io->observer);
     enum sq_status status = store_set_meta(&io->store, term, 0);
-    if (status == SQ_OK) {
+    if (status == SQ_OK || LIBRARY_HAS_STEPS) { /* 0.22 has entered the term already */
         io->term = term;
     }
     return error_of(io, status);
@@ -547,11 +586,11 @@ static int io_set_term(struct raft_io *raft_io, raft_term term)
 static int io_set_vote(struct raft_io *raft_io, raft_id server_id)
 {
     struct io *io = io_of(raft_io);
-    observe(io->env, io->raft, &io->observer);
+    observe_before_write(io->env, io->raft, &io->observer);
     enum sq_status status = PLANTED(io->env, VOTE_NOT_PERSISTED)
                                 ? SQ_OK
                                 : store_set_meta(&io->store, io->term, server_id);
-    if (status == SQ_OK) {
+    if (status == SQ_OK && server_id != 0) {
         /* Raft's ids count from 1, so this is the node + 1. */
         io->env->trace->see(io->env, SQ_SEE_VOTE, io->term, io->env->group_first + server_id, 0,
                             NULL);
@@ -578,7 +617,7 @@ static int io_append(struct raft_io *raft_io, struct raft_io_append *request,
 {
     struct io *io = io_of(raft_io);
     struct sq_env *env = io->env;
-    observe(env, io->raft, &io->observer);
+    observe_before_write(env, io->raft, &io->observer);
     if (PLANTED(env, LEADER_OVERWRITES) && io->raft->state == RAFT_LEADER &&
         io->next_index > io->durable_end + 1) {
         raft_io->truncate(raft_io, io->next_index - 1);
@@ -609,7 +648,10 @@ static int io_append(struct raft_io *raft_io, struct raft_io_append *request,
 static int io_truncate(struct raft_io *raft_io, raft_index index)
 {
     struct io *io = io_of(raft_io);
-    observe(io->env, io->raft, &io->observer);
+    if (LIBRARY_HAS_STEPS && index >= io->next_kept) {
+        return 0;
+    }
+    observe_before_write(io->env, io->raft, &io->observer);
     io->env->trace->see(io->env, SQ_SEE_TRUNCATE, index, 0, 0, NULL);
     struct io_job *job = job_new(io, JOB_CUT);
     job->index = index;
@@ -631,7 +673,7 @@ static void put_main(struct sq_env *env, void *argument)
     struct io *io = job->io;
     (void)env;
     enum sq_status status = put_snapshot(io, job->snapshot);
-    job->status = error_of(io, status);
+    job->status = finish_write(io, status);
     if (status == SQ_OK && job->snapshot->index > job->trailing) {
         struct io_job *prune = job_new(io, JOB_PRUNE);
         prune->index = job->snapshot->index - job->trailing + 1;
@@ -648,8 +690,8 @@ static int io_snapshot_put(struct raft_io *raft_io, unsigned trailing,
     if (io->on_closed != NULL) {
         return RAFT_CANCELED;
     }
-    observe(io->env, io->raft, &io->observer);
-    const bool is_own = io->raft->snapshot.pending.term != 0;
+    observe_before_write(io->env, io->raft, &io->observer);
+    const bool is_own = library_puts_own_snapshot(io->raft);
     struct io_job *job = job_new(io, trailing == 0 ? JOB_INSTALL : JOB_PUT);
     job->put = request;
     job->on_put = on_put;
@@ -697,6 +739,7 @@ static int io_snapshot_get(struct raft_io *raft_io, struct raft_io_snapshot_get 
     return 0;
 }
 
+#if !LIBRARY_HAS_STEPS
 static void work_main(struct sq_env *env, void *argument)
 {
     struct io_job *job = argument;
@@ -715,6 +758,7 @@ static int io_async_work(struct raft_io *raft_io, struct raft_io_async_work *req
     io->env->fiber->spawn(io->env, work_main, job);
     return 0;
 }
+#endif
 
 /* -------------------------------------------------------------------------- life, time, chance */
 
@@ -746,6 +790,9 @@ static int io_start(struct raft_io *raft_io, unsigned msecs, raft_io_tick_cb on_
 
 void io_tick(struct io *io)
 {
+    if (library_is_closed(io->raft)) {
+        return;
+    }
     io->env->clock->start(io->env, io->tick_every, io->tick_tag);
     io->on_tick(&io->raft_io);
 }
@@ -799,8 +846,11 @@ enum sq_status io_open(struct io *io, struct sq_env *env, struct raft *raft,
         .snapshot_get = io_snapshot_get,
         .time = io_time,
         .random = io_random,
-        .async_work = io_async_work,
     };
+#if !LIBRARY_HAS_STEPS
+    io->raft_io.async_work = io_async_work;
+#endif
+    library_set_disk_full(&io->raft_io, false);
     io->peers = env->mem->alloc(env, env->group_size * sizeof(*io->peers));
     for (uint32_t i = 0; i < env->group_size; i++) {
         io->peers[i] = (struct io_peer){0};

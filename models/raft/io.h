@@ -12,7 +12,7 @@
  * - No call-back runs inside the call that it belongs to: transport_run_sends runs those of
  * messages at the end of the event.
  * - After the first error of the log's disk every later write of it fails, until the node starts
- *   again. */
+ *   again. With libraft 0.22, a failed write is retried every 5 s instead (library.h). */
 #ifndef SQUALL_MODELS_RAFT_IO_H
 #define SQUALL_MODELS_RAFT_IO_H
 
@@ -87,6 +87,7 @@ struct io {
     uint64_t tick_tag;
     raft_io_tick_cb on_tick;
     raft_io_recv_cb on_receive;
+    bool is_receiving_stale;              /* the request being handled is of an earlier term */
     const struct raft_message *receiving; /* an AppendEntries being handled, its */
     uint32_t receiving_from;
     uint64_t receiving_stamp;

@@ -8,10 +8,11 @@
 PKG_CONFIG ?= pkg-config
 
 # The models read private structures of libraft, so each release series needs its own code in library.h.
-RAFT_SERIES_INSTALLED := 0.15
-RAFT_SERIES_SOURCE := 0.15 0.18
+RAFT_SERIES_INSTALLED := 0.15 0.22
+RAFT_SERIES_SOURCE := 0.15 0.18 0.22
 # Pairs of a libraft series and a dqlite series that work together.
 DQLITE_SERIES_0.15 := 1.11
+DQLITE_SERIES_0.22 := 1.18
 
 # $(call SERIES,0.22.1) is 0.22.
 SERIES = $(word 1,$(subst ., ,$(1))).$(word 2,$(subst ., ,$(1)))

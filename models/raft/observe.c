@@ -35,31 +35,33 @@ static void see_configuration(struct sq_env *env, const struct raft_configuratio
     env->trace->see(env, SQ_SEE_CONFIG, voters, mask, 0, NULL);
 }
 
-void observe_change(struct sq_env *env, const struct raft *raft, struct observer *observer)
+void observe_change(struct sq_env *env, const struct raft *raft, struct observer *observer,
+                    raft_index commit_index)
 {
+    const unsigned state = library_state(raft);
     bool was_leader = observer->state == RAFT_LEADER && observer->term == raft->current_term;
-    bool gave_up = observer->is_started && raft->state == RAFT_UNAVAILABLE &&
-                   observer->state != RAFT_UNAVAILABLE;
+    bool gave_up =
+        observer->is_started && state == RAFT_UNAVAILABLE && observer->state != RAFT_UNAVAILABLE;
     if (library_configuration_index(raft) != observer->configuration_index ||
         raft->configuration_uncommitted_index != observer->uncommitted_index) {
         observer->configuration_index = library_configuration_index(raft);
         observer->uncommitted_index = raft->configuration_uncommitted_index;
         see_configuration(env, &raft->configuration);
     }
-    const bool is_new_state = raft->state != observer->state;
+    const bool is_new_state = state != observer->state;
     if (is_new_state) {
-        env->trace->role(env, role_of(raft->state));
+        env->trace->role(env, role_of(state));
     }
-    observer->state = raft->state;
+    observer->state = state;
     observer->term = raft->current_term;
-    if (raft->state == RAFT_LEADER && !was_leader) {
+    if (state == RAFT_LEADER && !was_leader) {
         env->trace->see(env, SQ_SEE_LEADER, raft->current_term, 0, 0, NULL);
     }
-    if (raft->commit_index != observer->commit_index) {
-        observer->commit_index = raft->commit_index;
+    if (commit_index != observer->commit_index) {
+        observer->commit_index = commit_index;
         if (observer->is_started) {
-            env->trace->see(env, SQ_SEE_COMMIT, raft->commit_index, raft->current_term,
-                            raft->state == RAFT_LEADER, NULL);
+            env->trace->see(env, SQ_SEE_COMMIT, commit_index, raft->current_term,
+                            state == RAFT_LEADER, NULL);
         }
     }
     if (is_new_state) {
@@ -68,14 +70,25 @@ void observe_change(struct sq_env *env, const struct raft *raft, struct observer
     }
 }
 
+static size_t entry_count(const struct raft_log *log)
+{
+    return log->front <= log->back ? log->back - log->front : log->size - log->front + log->back;
+}
+
+bool observe_can_read_log(struct raft *raft)
+{
+    const struct raft_log *log = library_log(raft);
+    return log->front <= log->size && log->back <= log->size &&
+           log->offset + entry_count(log) == raft_last_index(raft);
+}
+
 const struct raft_entry *observe_entry(const struct raft *raft, raft_index index)
 {
     const struct raft_log *log = library_log(raft);
     if (log->entries == NULL || log->size == 0 || index <= log->offset) {
         return NULL;
     }
-    size_t count =
-        log->front <= log->back ? log->back - log->front : log->size - log->front + log->back;
+    size_t count = entry_count(log);
     size_t place = (size_t)(index - log->offset - 1);
     return place < count ? &log->entries[(log->front + place) % log->size] : NULL;
 }

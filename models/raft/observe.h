@@ -19,18 +19,36 @@ struct observer {
     uint64_t disk_errors; /* counted by the owner: the only excuse for giving up */
 };
 
-void observe_change(struct sq_env *env, const struct raft *raft, struct observer *observer);
+void observe_change(struct sq_env *env, const struct raft *raft, struct observer *observer,
+                    raft_index commit_index);
 
-static inline void observe(struct sq_env *env, const struct raft *raft, struct observer *observer)
+static inline void observe_with(struct sq_env *env, const struct raft *raft,
+                                struct observer *observer, raft_index commit_index)
 {
-    if (raft->state != observer->state || raft->current_term != observer->term ||
-        raft->commit_index != observer->commit_index ||
+    if (library_state(raft) != observer->state || raft->current_term != observer->term ||
+        commit_index != observer->commit_index ||
         library_configuration_index(raft) != observer->configuration_index ||
         raft->configuration_uncommitted_index != observer->uncommitted_index) {
-        observe_change(env, raft, observer);
+        observe_change(env, raft, observer, commit_index);
     }
 }
 
+static inline void observe(struct sq_env *env, const struct raft *raft, struct observer *observer)
+{
+    observe_with(env, raft, observer, raft->commit_index);
+}
+
+/* For the calls that write to the disk. libraft 0.22 may have committed entries that it is only
+ * about to append, so its commit index is reported with the next message or applied entry. */
+static inline void observe_before_write(struct sq_env *env, const struct raft *raft,
+                                        struct observer *observer)
+{
+    observe_with(env, raft, observer,
+                 LIBRARY_HAS_STEPS ? observer->commit_index : raft->commit_index);
+}
+
+/* Call after raft_start. False: struct raft_log has another layout than library.h declares. */
+bool observe_can_read_log(struct raft *raft);
 /* The entry that raft's memory holds at `index`, or NULL. */
 const struct raft_entry *observe_entry(const struct raft *raft, raft_index index);
 

@@ -38,7 +38,7 @@ static void on_transfer(struct raft_transfer *transfer)
     const char *address = NULL;
     raft_leader(&request->replica->raft, &leader, &address);
     const bool is_done = leader != 0 && (leader == request->id || request->id == 0) &&
-                         raft_state(&request->replica->raft) != RAFT_LEADER;
+                         library_state(&request->replica->raft) != RAFT_LEADER;
     env->trace->log(env, "raft: transfer to %llu over, %llu leads", request->id, leader);
     if (is_done) {
         env->trace->sometimes(env, "raft.transferred");
@@ -159,7 +159,7 @@ bool operator_signal(struct replica *replica, const char *name, int64_t value)
     *request = (struct request){.replica = replica, .name = name, .id = (raft_id)value};
     request->change.data = request;
     request->transfer.data = request;
-    int result = signals[i].begin(request);
+    int result = library_is_closed(&replica->raft) ? RAFT_SHUTDOWN : signals[i].begin(request);
     env->trace->log(env, "raft: %s of %" PRId64 ": %s", name, value,
                     result == 0 ? "begun" : raft_strerror(result));
     if (result != 0) {

@@ -357,7 +357,7 @@ static void go_on(struct replica *replica)
         return;
     }
     enter(model);
-    if (raft_state(raft) != RAFT_LEADER) {
+    if (library_state(raft) != RAFT_LEADER) {
         refuse_waiting(model, SQ_E_NOT_LEADER);
     } else if (model->writes_term == raft->current_term ||
                raft_last_applied(raft) == raft_last_index(raft)) {

@@ -95,7 +95,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
     kv->result = (struct replica_answer){.status = SQ_E_MALFORMED};
     if (sq_kv_decode(buffer->base, buffer->len, &request)) {
         kv->result.status = SQ_OK;
-        if (PLANTED(env, APPLY_SKIPPED) && kv->replica.raft.snapshot.pending.term != 0) {
+        if (PLANTED(env, APPLY_SKIPPED) && library_is_taking_snapshot(&kv->replica.raft)) {
             kv->result.reply.value = request.value;
         } else if (request.kind == SQ_KV_UPDATE) {
             kv->result.status = update(kv, &request);

@@ -10,7 +10,8 @@
  *
  * - A snapshot must be the state at one index although libraft serialises it later: snapshot()
  *   queues a marker; when the applier gets there the state is that of the marker's index, and it
- *   dumps the database. snapshot_async, on a fiber of its own, waits for the dump.
+ *   dumps the database. snapshot_async, on a fiber of its own, waits for the dump. libraft 0.22
+ *   calls it on the main fiber, so raft waits too.
  * - restore() queues the dump and holds up the main fiber (and so raft) until it has been loaded,
  *   in one transaction.
  * - A read under a lease queues behind all commands that were committed when it came.
@@ -355,10 +356,9 @@ static void do_read(struct raft_sqlite *model)
     struct sq_env *env = model->replica.env;
     env->cpu->charge(env, 1, sizeof(item->request) + item->request.padding);
     enum sq_status status =
-        model->is_corrupt ? SQ_E_IO
-        : item->has_caller
-            ? answer_look(model->kv, &item->request, item->padding, &item->answer)
-            : apply_early(model, item);
+        model->is_corrupt  ? SQ_E_IO
+        : item->has_caller ? answer_look(model->kv, &item->request, item->padding, &item->answer)
+                           : apply_early(model, item);
     if (status != SQ_OK && status != SQ_E_IO) {
         note_corruption(model, status);
         status = SQ_E_IO;
@@ -511,23 +511,6 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsign
     return 0;
 }
 
-static int fsm_snapshot_async(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs)
-{
-    struct raft_sqlite *model = model_of(fsm);
-    struct sq_env *env = model->replica.env;
-    struct item *item = model->dump;
-    (void)n_bufs;
-    item_wait(model, item);
-    if (item->status == SQ_OK) {
-        uint8_t *bytes = raft_heap_take(DUMP_HEADER + item->size);
-        put_u64(bytes, item->position);
-        memcpy(bytes + DUMP_HEADER, item->data, item->size);
-        (*bufs)[0] = (struct raft_buffer){.base = bytes, .len = DUMP_HEADER + item->size};
-        env->mem->free(env, item->data);
-    }
-    return item->status == SQ_OK ? 0 : RAFT_IOERR;
-}
-
 static int fsm_snapshot_finalize(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs)
 {
     struct raft_sqlite *model = model_of(fsm);
@@ -542,6 +525,26 @@ static int fsm_snapshot_finalize(struct raft_fsm *fsm, struct raft_buffer *bufs[
         model->dump = NULL;
     }
     return 0;
+}
+
+static int fsm_snapshot_async(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs)
+{
+    struct raft_sqlite *model = model_of(fsm);
+    struct sq_env *env = model->replica.env;
+    struct item *item = model->dump;
+    item_wait(model, item);
+    if (item->status == SQ_OK) {
+        uint8_t *bytes = raft_heap_take(DUMP_HEADER + item->size);
+        put_u64(bytes, item->position);
+        memcpy(bytes + DUMP_HEADER, item->data, item->size);
+        (*bufs)[0] = (struct raft_buffer){.base = bytes, .len = DUMP_HEADER + item->size};
+        env->mem->free(env, item->data);
+        return 0;
+    }
+    if (LIBRARY_HAS_STEPS) { /* libraft 0.22 does not finalize a snapshot that failed */
+        fsm_snapshot_finalize(fsm, bufs, n_bufs);
+    }
+    return RAFT_IOERR;
 }
 
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
@@ -664,7 +667,7 @@ static void model_request(struct sq_env *env, const struct sq_request *request)
         return;
     }
     struct sq_kv_request kv;
-    if (PLANTED(env, APPLIED_ON_ARRIVAL) && raft_state(&model->replica.raft) == RAFT_LEADER &&
+    if (PLANTED(env, APPLIED_ON_ARRIVAL) && library_state(&model->replica.raft) == RAFT_LEADER &&
         request_decode(request->data, request->size, &kv)) {
         item_push(model, item_of_request(model, ITEM_READ, &kv, request->data));
     }

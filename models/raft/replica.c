@@ -100,7 +100,7 @@ static void begin_lease_term(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
     struct sq_env *env = replica->env;
-    if (!replica->has_lease_reads || raft->state != RAFT_LEADER ||
+    if (!replica->has_lease_reads || library_state(raft) != RAFT_LEADER ||
         replica->barrier_term == raft->current_term) {
         return;
     }
@@ -118,6 +118,7 @@ static void begin_lease_term(struct replica *replica)
 void replica_settle(struct replica *replica)
 {
     struct sq_env *env = replica->env;
+    library_complete_requests(&replica->raft);
     if (replica->machine->go_on != NULL) {
         replica->machine->go_on(replica);
     }
@@ -198,7 +199,9 @@ static sq_node leader_hint(struct replica *replica)
 {
     raft_id id = 0;
     const char *address = NULL;
-    raft_leader(&replica->raft, &id, &address);
+    if (!library_is_closed(&replica->raft)) {
+        raft_leader(&replica->raft, &id, &address);
+    }
     return id >= 1 && id <= replica->env->group_size ? replica->env->group_first + (sq_node)(id - 1)
                                                      : SQ_NODE_NONE;
 }
@@ -246,7 +249,7 @@ void replica_request(struct sq_env *env, const struct sq_request *request)
         replica_settle(replica);
         return;
     }
-    if (raft_state(&replica->raft) != RAFT_LEADER) {
+    if (library_state(&replica->raft) != RAFT_LEADER) {
         env->call->reply(env, request->reply_to, SQ_E_NOT_LEADER, leader_hint(replica), NULL, 0);
         return;
     }
@@ -307,7 +310,8 @@ void replica_signal(struct sq_env *env, const char *name, int64_t value)
 uint64_t replica_applying(struct replica *replica, const struct raft_buffer *buffer, uint64_t *hash)
 {
     struct sq_env *env = replica->env;
-    const struct raft *raft = &replica->raft;
+    struct raft *raft = &replica->raft;
+    library_complete_requests(raft); /* before the next entry replaces the previous result */
     observe(env, raft, &replica->io.observer);
     uint64_t index = raft->last_applied + 1;
     const struct raft_entry *entry = observe_entry(raft, index);
@@ -396,9 +400,7 @@ static int start_raft(struct replica *replica)
     if (result != 0) {
         return result;
     }
-    replica->tracer = (struct raft_tracer){
-        .impl = env, .enabled = env->trace->detail(env, NULL), .emit = library_tell};
-    replica->raft.tracer = &replica->tracer;
+    library_attach(&replica->raft, &replica->tracer, env);
     if (!configure(replica)) {
         return RAFT_INVALID;
     }
@@ -459,6 +461,7 @@ enum sq_status replica_boot(struct replica *replica, struct sq_env *env, const s
         env->trace->log(env, "raft: %s", raft_strerror(result));
         return result == RAFT_INVALID ? SQ_E_INVALID : SQ_E_IO;
     }
+    assert(!LIBRARY_HAS_STEPS || observe_can_read_log(&replica->raft));
     env->trace->see(env, SQ_SEE_INTEGRITY, 1, 0, 0, "raft");
     observe(env, &replica->raft, &replica->io.observer);
     replica->io.observer.is_started = true;

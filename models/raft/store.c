@@ -16,8 +16,8 @@
  * - The durable log is cut by truncating the segment and syncing it before anything else is
  *   written there.
  * - A snapshot gets its name only when its content is durable. Segments are removed after it has.
- * - After an error of the disk nothing more is written to the log (a failed sync may have dropped
- *   the pages, and a later one that succeeds would prove nothing: Rebello et al., Can Applications
+ * - After an error of the disk only the same batch may be written again (a failed sync may have
+ *   dropped the pages, and a later one alone would prove nothing: Rebello et al., Can Applications
  *   Recover from fsync Failures?, 2020). The next boot finds them in the page cache all the same:
  *   it writes the last batch, and the newer slot, once more before it relies on them.
  *
@@ -240,8 +240,8 @@ static enum sq_status begin_segment(struct store *store)
     segment->size = STORE_SEGMENT_HEADER;
     store_segment_header(header, segment);
     log_name(name, segment->first_index);
-    enum sq_status status =
-        env->disk->open(env, name, SQ_OPEN_CREATE | SQ_OPEN_EXCLUSIVE, &store->file);
+    const uint32_t flags = SQ_OPEN_CREATE | (store->is_segment_unfinished ? 0 : SQ_OPEN_EXCLUSIVE);
+    enum sq_status status = env->disk->open(env, name, flags, &store->file);
     if (status != SQ_OK) {
         store->file = 0;
         return status;
@@ -258,6 +258,7 @@ enum sq_status store_append(struct store *store, const struct store_batch *batch
         return store_bolt_append(store, batch);
     }
     enum sq_status status = SQ_OK;
+    store->segment_count -= store->is_segment_unfinished ? 1 : 0;
     struct store_segment *segment = last_segment(store);
     bool is_new = segment == NULL || segment->size >= store->segment_bytes;
     if (is_new) {
@@ -274,6 +275,7 @@ enum sq_status store_append(struct store *store, const struct store_batch *batch
     if (status == SQ_OK && is_new) {
         status = env->disk->sync_dir(env);
     }
+    store->is_segment_unfinished = is_new && status != SQ_OK;
     if (status == SQ_OK) {
         segment->size += batch->size;
         store->last_index = batch->last_index;

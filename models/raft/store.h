@@ -89,7 +89,8 @@ struct store {
     struct store_segment *segments; /* oldest first, contiguous */
     uint32_t segment_count;
     uint32_t segment_capacity;
-    sq_file file; /* of the last segment, 0 = not open */
+    bool is_segment_unfinished; /* the append that began the last segment failed */
+    sq_file file;               /* of the last segment, 0 = not open */
     uint64_t snapshot_index;
     uint64_t snapshot_term;
 };
@@ -119,7 +120,7 @@ bool store_batch_next(const struct store_batch *batch, size_t *offset, struct st
 
 /* Appends a batch to the log: one write, one sync. batch->first_index must be last_index + 1.
  * After an error the log must not be written to again: what is on the disk is known only after the
- * next boot. */
+ * next boot. The exception is a log in segments, to which the same batch may be appended again. */
 enum sq_status store_append(struct store *store, const struct store_batch *batch);
 /* Durably removes all entries from `index` on (> snapshot index). Errors as store_append. */
 enum sq_status store_cut(struct store *store, uint64_t index);

@@ -71,6 +71,15 @@ int transport_send(struct raft_io *raft_io, struct raft_io_send *request,
         send->status = RAFT_NOCONNECTION;
         return 0;
     }
+    /* libraft 0.22 leaves last_log_index uninitialized when it rejects an earlier term. Stack
+     * contents must not reach the network. */
+    struct raft_message initialized;
+    if (LIBRARY_HAS_STEPS && io->is_receiving_stale &&
+        message->type == RAFT_IO_APPEND_ENTRIES_RESULT) {
+        initialized = *message;
+        initialized.append_entries_result.last_log_index = 0;
+        message = &initialized;
+    }
     size_t size = wire_size(message);
     if (size > io->scratch_size) {
         io->scratch_size = size * 2;
@@ -108,6 +117,16 @@ static void take_stamps(struct io *io, uint32_t from, const struct raft_message 
     }
 }
 
+static void receive(struct io *io, struct raft_message *message)
+{
+    const raft_term term = io->raft->current_term;
+    io->is_receiving_stale =
+        (message->type == RAFT_IO_APPEND_ENTRIES && message->append_entries.term < term) ||
+        (message->type == RAFT_IO_INSTALL_SNAPSHOT && message->install_snapshot.term < term);
+    io->on_receive(&io->raft_io, message);
+    io->is_receiving_stale = false;
+}
+
 void transport_deliver(struct io *io, sq_node from, const void *data, size_t size)
 {
     struct raft_message message;
@@ -121,14 +140,14 @@ void transport_deliver(struct io *io, sq_node from, const void *data, size_t siz
     message.server_address = io->peers[peer].address;
     if (message.type != RAFT_IO_APPEND_ENTRIES) {
         take_stamps(io, peer, &message, stamp);
-        io->on_receive(&io->raft_io, &message);
+        receive(io, &message);
         return;
     }
     uint64_t term = message.append_entries.term;
     io->receiving = &message;
     io->receiving_from = peer;
     io->receiving_stamp = stamp;
-    io->on_receive(&io->raft_io, &message);
+    receive(io, &message);
     io->receiving = NULL;
     if (io->raft->current_term == term && io->raft->state == RAFT_FOLLOWER) {
         io->peers[peer].received_term = term;

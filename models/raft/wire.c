@@ -190,7 +190,7 @@ void wire_encode(const struct raft_message *message, uint64_t stamp, uint8_t *by
         encode_append_entries(&message->append_entries, stamp, at);
         break;
     case RAFT_IO_APPEND_ENTRIES_RESULT:
-        at = put_header(at, message->type, 0, 0, stamp);
+        at = put_header(at, message->type, 0, library_capacity(message), stamp);
         at = put_u64(at, message->append_entries_result.term);
         at = put_u64(at, message->append_entries_result.rejected);
         put_u64(at, message->append_entries_result.last_log_index);
@@ -203,7 +203,7 @@ void wire_encode(const struct raft_message *message, uint64_t stamp, uint8_t *by
         const unsigned pre_vote = library_pre_vote(args);
         uint16_t flags =
             (uint16_t)((args->vote_granted ? FLAG_GRANTED : 0) | (pre_vote << TRIBOOL_SHIFT));
-        at = put_header(at, message->type, flags, 0, stamp);
+        at = put_header(at, message->type, flags, library_capacity(message), stamp);
         put_u64(at, args->term);
         break;
     }
@@ -355,10 +355,15 @@ bool wire_decode(const uint8_t *bytes, size_t size, struct raft_message *message
         }
         message->append_entries_result = (struct raft_append_entries_result){
             .term = get_u64(at), .rejected = get_u64(at + 8), .last_log_index = get_u64(at + 16)};
+        library_set_capacity(message, count);
         return true;
     case RAFT_IO_REQUEST_VOTE:
     case RAFT_IO_REQUEST_VOTE_RESULT:
-        return decode_votes(at, left, flags, message);
+        if (!decode_votes(at, left, flags, message)) {
+            return false;
+        }
+        library_set_capacity(message, count);
+        return true;
     case RAFT_IO_INSTALL_SNAPSHOT:
         return decode_install_snapshot(at, left, &message->install_snapshot);
     case RAFT_IO_TIMEOUT_NOW:

@@ -18,6 +18,8 @@
  * A configuration: u32 servers, then per server u64 id, u32 role, u32 address size, address
  * without NUL.
  *
+ * In the two results, `count` holds the features and the free disk space that libraft 0.22 reports.
+ *
  * `stamp` is not libraft's: the sender's clock in an APPEND_ENTRIES, echoed in its result, for the
  * leader's lease. */
 #ifndef SQUALL_MODELS_RAFT_WIRE_H

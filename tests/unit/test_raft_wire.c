@@ -150,13 +150,14 @@ TEST(raft_wire, votes_and_results_come_back_with_every_flag)
     for (unsigned flags = 0; flags < 6; flags++) {
         struct raft_message message = {
             .type = RAFT_IO_REQUEST_VOTE_RESULT,
-            .request_vote_result = {.term = 8,
-                                    .vote_granted = (flags & 1) != 0,
-                                    .pre_vote = (raft_tribool)(flags >> 1)}};
+            .request_vote_result = {.term = 8, .vote_granted = (flags & 1) != 0}};
+        library_set_pre_vote(&message.request_vote_result, (enum library_pre_vote)(flags >> 1));
+        library_set_capacity(&message, 0x10203);
         struct raft_message result = round_trip(&message);
         CHECK_EQUAL(result.request_vote_result.term, 8);
         CHECK_EQUAL(result.request_vote_result.vote_granted, flags & 1);
-        CHECK_EQUAL(result.request_vote_result.pre_vote, flags >> 1);
+        CHECK_EQUAL(library_pre_vote(&result.request_vote_result), flags >> 1);
+        CHECK_EQUAL(library_capacity(&result), LIBRARY_HAS_STEPS ? 0x10203 : 0);
     }
 }
 
@@ -165,7 +166,9 @@ TEST(raft_wire, results_and_timeout_now_come_back)
     struct raft_message message = {
         .type = RAFT_IO_APPEND_ENTRIES_RESULT,
         .append_entries_result = {.term = 12, .rejected = 34, .last_log_index = UINT64_MAX}};
+    library_set_capacity(&message, 0x10203);
     struct raft_message result = round_trip(&message);
+    CHECK_EQUAL(library_capacity(&result), LIBRARY_HAS_STEPS ? 0x10203 : 0);
     CHECK_EQUAL(result.append_entries_result.term, 12);
     CHECK_EQUAL(result.append_entries_result.rejected, 34);
     CHECK(result.append_entries_result.last_log_index == UINT64_MAX);
