@@ -21,7 +21,7 @@ cd "$1"
 unpack()
 {
     [ "$(dpkg-query -W -f '${Status}' "$1" 2>/dev/null)" != 'install ok installed' ] || return 0
-    [ ! -e "$1.unpacked" ] || return 0
+    [ ! -e "root/var/lib/dpkg/info/$1.list" ] || return 0
     echo "unpacking: $1"
     if ! apt-get download -qq "$1" 2>download.log; then
         if [ "$(id -u)" -eq 0 ]; then apt-get update -qq; else sudo apt-get update -qq; fi
@@ -29,8 +29,11 @@ unpack()
     fi
     dpkg-deb -f "$1"_*.deb Depends | tr , '\n' | awk '$1 ~ /^(lib|zlib)/ && $1 !~ /^libllvm/ { print $1 }' | xargs "$deps"
     dpkg-deb -x "$1"_*.deb root
+    # squall reads this database to name a program's package and version.
+    mkdir -p root/var/lib/dpkg/info
+    { dpkg-deb -f "$1"_*.deb Package Version; echo; } >>root/var/lib/dpkg/status
+    dpkg-deb --fsys-tarfile "$1"_*.deb | tar -t | sed 's|^\.||; s|/$||' >"root/var/lib/dpkg/info/$1.list"
     rm "$1"_*.deb download.log
-    touch "$1.unpacked"
 }
 
 postgresql=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
