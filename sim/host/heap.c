@@ -15,9 +15,11 @@
 
 #include "sim/base/base.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #define HEAP_ORIGIN     UINT64_C(0x10000000000)
 #define HEAP_WIDE       4096 /* places that have more room */
@@ -184,14 +186,23 @@ static char *part_address(const struct heap *heap, uint32_t part)
                                heap->place * part_bytes(part));
 }
 
+/* With pages of 16 or 64 KiB, the first parts of neighboring heaps share a page. The first heap
+ * that needs such a page maps it, and it stays mapped. */
+static bool shares_page(uint32_t part)
+{
+    return part_bytes(part) < (size_t)sysconf(_SC_PAGESIZE);
+}
+
 static void reserve(struct heap *heap, uint32_t part)
 {
+    const size_t bytes = shares_page(part) ? (size_t)sysconf(_SC_PAGESIZE) : part_bytes(part);
     char *wanted = part_address(heap, part);
-    const size_t bytes = part_bytes(part);
+    wanted -= ((uintptr_t)wanted - HEAP_ORIGIN) % bytes;
     const char *memory =
         mmap(wanted, bytes, PROT_READ | PROT_WRITE,
              MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
-    if (memory != wanted) {
+    const bool is_there = memory == MAP_FAILED && errno == EEXIST && shares_page(part);
+    if (memory != wanted && !is_there) {
         machine_refused("cannot reserve %zu KiB of address space for a node's heap", bytes >> 10);
     }
 #ifdef MADV_HUGEPAGE
@@ -243,7 +254,12 @@ void heap_init(struct heap *heap, uint32_t place, int fill)
 void heap_release(struct heap *heap)
 {
     for (uint32_t part = 0; part < PARTS_WIDE; part++) {
-        if ((heap->reserved >> part & 1) != 0) {
+        if ((heap->reserved >> part & 1) == 0) {
+            continue;
+        }
+        if (shares_page(part)) {
+            memset(part_address(heap, part), 0, part_bytes(part));
+        } else {
             munmap(part_address(heap, part), part_bytes(part));
         }
     }

@@ -7,8 +7,13 @@
 #include "sim/base/base.h"
 
 #include <sys/mman.h>
+#include <unistd.h>
 
-#define PAGE_BYTES ((size_t)DISK_PAGE_BYTES)
+/* The host's pages may be larger than the simulated disk's. A plugin sees the host's size. */
+static size_t page_bytes(void)
+{
+    return (size_t)sysconf(_SC_PAGESIZE);
+}
 
 static struct fs_view *view_at(const struct fs *fs, uint32_t index)
 {
@@ -17,7 +22,7 @@ static struct fs_view *view_at(const struct fs *fs, uint32_t index)
 
 static size_t whole_pages(size_t size)
 {
-    return (size + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+    return (size + page_bytes() - 1) / page_bytes() * page_bytes();
 }
 
 static void require(const void *mapped)
@@ -55,7 +60,8 @@ int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address)
 {
     struct fs *fs = node_of(env)->fs;
     fs_call(env, &(struct fs_call){.op = FS_HOLD, .file = call->file});
-    const int64_t result = call->offset < 0 ? -EINVAL : fs_call(env, call);
+    const bool is_aligned = call->offset >= 0 && (size_t)call->offset % page_bytes() == 0;
+    const int64_t result = !is_aligned ? -EINVAL : fs_call(env, call);
     if (result < 0) {
         fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = call->file});
         return (int)result;
@@ -67,8 +73,8 @@ int fs_view_map(struct sq_env *env, const struct fs_call *call, void **address)
                            .is_shared = (call->flags & MAP_TYPE) != MAP_PRIVATE};
     /* mprotect(2) is not simulated, so it could make any shared view writable. */
     view.file->inode->window->is_writable |= view.is_shared && fs_is_writable(view.file);
-    view.block = env->mem->alloc(env, view.size + PAGE_BYTES);
-    view.start = (char *)view.block + (PAGE_BYTES - (uintptr_t)view.block % PAGE_BYTES);
+    view.block = env->mem->alloc(env, view.size + page_bytes());
+    view.start = (char *)view.block + (page_bytes() - (uintptr_t)view.block % page_bytes());
     show(&view);
     vec_append(&fs->views, &view);
     *address = view.start;
@@ -83,7 +89,7 @@ int fs_view_unmap(struct sq_env *env, void *address, size_t size)
     if (fs == NULL || index == fs->views.count) {
         return 1;
     }
-    if (size == 0 || (uintptr_t)address % PAGE_BYTES != 0) {
+    if (size == 0 || (uintptr_t)address % page_bytes() != 0) {
         return -EINVAL;
     }
     struct fs_view *view = view_at(fs, index);
@@ -115,7 +121,7 @@ int fs_view_sync(struct sq_env *env, const void *address, size_t size, int flags
     }
     const struct fs_view *view = view_at(fs, index);
     const size_t before = (size_t)((const char *)address - view->start);
-    if (before % PAGE_BYTES != 0 || (flags & ~(MS_ASYNC | MS_SYNC | MS_INVALIDATE)) != 0 ||
+    if (before % page_bytes() != 0 || (flags & ~(MS_ASYNC | MS_SYNC | MS_INVALIDATE)) != 0 ||
         (flags & (MS_ASYNC | MS_SYNC)) == (MS_ASYNC | MS_SYNC)) {
         return -EINVAL;
     }
