@@ -56,6 +56,11 @@
 #else
 #define PAGE_BYTES ((size_t)4096)
 #endif
+/* Above the node heaps and below every address that the kernel chooses. Pools whose slots differ by
+ * 128 have room for 50,000 stacks each. */
+#define STACK_ORIGIN    UINT64_C(0x520000000000)
+#define SLOT_BYTES      (UINT64_C(4) << 30)
+#define SLOTS           256
 #define GUARD_BYTES     ((size_t)1 << 20)
 #define LINE_BYTES      64
 #define COLOURS         61
@@ -351,7 +356,7 @@ void fiber_pool_release(struct fiber_pool *pool)
         munmap(fiber->mapping, fiber->mapping_bytes);
         fiber = next;
     }
-    *pool = (struct fiber_pool){.stack_bytes = pool->stack_bytes};
+    *pool = (struct fiber_pool){.stack_bytes = pool->stack_bytes, .slot = pool->slot};
 }
 
 static _Noreturn void out_of_stacks(const struct fiber_pool *pool)
@@ -364,7 +369,10 @@ static _Noreturn void out_of_stacks(const struct fiber_pool *pool)
 static struct fiber *fiber_map(struct fiber_pool *pool)
 {
     size_t bytes = GUARD_BYTES + pool->stack_bytes + 2 * PAGE_BYTES;
-    char *mapping = mmap(NULL, bytes, PROT_READ | PROT_WRITE,
+    /* A fixed address, because plugins may hash or order pointers to their stack. It is only a
+     * hint, so that sanitizers and other pools may occupy it. */
+    const uint64_t wanted = STACK_ORIGIN + pool->slot % SLOTS * SLOT_BYTES + pool->total * bytes;
+    char *mapping = mmap((void *)(uintptr_t)wanted, bytes, PROT_READ | PROT_WRITE,
                          MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_STACK, -1, 0);
     if (mapping == MAP_FAILED || mprotect(mapping, GUARD_BYTES, PROT_NONE) != 0) {
         out_of_stacks(pool);

@@ -24,12 +24,14 @@ struct fiber_pool {
     uint32_t live;      /* taken and not given back */
     uint32_t total;
     struct fiber *all;
+    uint32_t slot; /* picks the addresses of new stacks (0) */
 };
 
 /* stack_bytes is rounded up to pages; 64 KiB .. 8 MiB. What a fiber does not use of it costs no
  * memory. With AddressSanitizer it gets 256 KiB at most. */
 void fiber_pool_init(struct fiber_pool *pool, size_t stack_bytes);
-/* No fiber of the pool may be running. Unmaps all stacks. */
+/* No fiber of the pool may be running. Unmaps all stacks. The pool can be used again, and then
+ * hands out the same addresses as a new pool with its slot. */
 void fiber_pool_release(struct fiber_pool *pool);
 
 /* A suspended fiber that will run entry(argument) at the first resume. When entry returns the fiber

@@ -8,11 +8,20 @@
 
 extern char **environ;
 
-enum what { WHAT_NOTHING, WHAT_STACK, WHAT_HEAP, WHAT_COUNTER, WHAT_ENVIRONMENT, WHAT_MEMORY };
+enum what {
+    WHAT_NOTHING,
+    WHAT_STACK,
+    WHAT_HEAP,
+    WHAT_COUNTER,
+    WHAT_ENVIRONMENT,
+    WHAT_MEMORY,
+    WHAT_STATIC,
+    WHAT_ENV,
+};
 
 static const struct sq_option options[] = {
-    {"what", SQ_OPTION_CHOICE, "nothing", "nothing|stack|heap|counter|environment|memory",
-     "what leaks"},
+    {"what", SQ_OPTION_CHOICE, "nothing",
+     "nothing|stack|heap|counter|environment|memory|static|env", "what leaks"},
 };
 
 static uint64_t counter(void)
@@ -51,6 +60,12 @@ static uint64_t leak(struct sq_env *env, enum what what)
         break;
     case WHAT_MEMORY:
         memcpy(&here, block + 100, sizeof(here));
+        break;
+    case WHAT_STATIC:
+        here = (uint64_t)(uintptr_t)options;
+        break;
+    case WHAT_ENV:
+        here = (uint64_t)(uintptr_t)env;
         break;
     }
     env->mem->free(env, block);

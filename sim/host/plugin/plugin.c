@@ -9,6 +9,7 @@
 #include "sim/base/arena.h"
 #include "sim/base/vec.h"
 #include "sim/host/plugin/foreign_calls.h"
+#include "sim/host/plugin/load_address.h"
 #include "sim/host/plugin/plugin_memory.h"
 #include "sim/host/plugin/plugin_output.h"
 #include "sim/host/plugin/shared_objects.h"
@@ -41,6 +42,11 @@ static const struct plugin *find(const struct sq_model *model)
         }
     }
     return NULL;
+}
+
+bool plugin_is_any_loaded(void)
+{
+    return plugins.count > 0;
 }
 
 struct statics *plugin_statics(const struct sq_model *model)
@@ -139,7 +145,10 @@ void *plugin_open(const char *path, const char *symbol, struct err *err)
         err_set(err, ERR_INPUT, "cannot read plugin '%s'", path);
         return NULL;
     }
+    struct load_address address;
+    load_address_init(&address, path);
     void *object = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+    load_address_release(&address);
     if (object == NULL) {
         err_set(err, ERR_INPUT, "cannot load plugin '%s': %s", path, dlerror());
         return NULL;

@@ -21,6 +21,8 @@ void *plugin_open(const char *path, const char *symbol, struct err *err);
 const struct sq_model *plugin_load(const char *path, struct err *err);
 /* Is this table one that this squall can run? */
 bool plugin_check(const struct sq_model *model, const char *path, struct err *err);
+/* Has plugin_load loaded a model in this process? */
+bool plugin_is_any_loaded(void);
 /* Static variables of the plug-in that has the model, when its ordinary calls are simulated; NULL:
  * they are not, or the model is built in. */
 struct statics *plugin_statics(const struct sq_model *model);
