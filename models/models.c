@@ -12,12 +12,15 @@ const struct sq_model *const models_builtin[] = {
 };
 
 const struct models_absent models_absent[] = {
-#ifndef HAVE_RAFT
-    {"raft", "libraft"},
-    {"raft-sqlite", "libraft"},
+#ifdef RAFT_OMITTED
+    {"raft", RAFT_OMITTED},
+    {"raft-sqlite", RAFT_OMITTED},
 #endif
-#ifndef HAVE_DQLITE
-    {"raft-dqlite", "libdqlite"},
+#ifdef DQLITE_OMITTED
+    {"raft-dqlite", DQLITE_OMITTED},
+#endif
+#ifdef PROCESS_OMITTED
+    {"process", PROCESS_OMITTED},
 #endif
     {NULL, NULL},
 };

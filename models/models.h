@@ -12,10 +12,10 @@
 /* NULL-terminated, in the order in which they are listed to users. Names are unique. */
 extern const struct sq_model *const models_builtin[];
 
-/* Those that this build lacks, with the library that was not there; the last has no name. */
+/* Those that this build lacks, each with the reason and the remedy; the last has no name. */
 struct models_absent {
     const char *name;
-    const char *library;
+    const char *reason;
 };
 extern const struct models_absent models_absent[];
 

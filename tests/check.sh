@@ -5,6 +5,7 @@
 #     quick   unit tests, golden digests, layers and sizes
 #     main    those, and every feature through the command line, with one release build
 #     extra   other compilers, sanitizers, lints, planted bugs, generated and statistical tests, packaging, job schedulers
+#     emulated  a cross build in the directory $EMULATED, for tests/arm64.sh
 set -u
 cd "$(dirname "$0")/.."
 make_quiet='make --no-print-directory'
@@ -129,6 +130,14 @@ extra_second()
     counted 'headers and lints' tests/tidy/tidy.sh build/release headers lints
 }
 
+emulated_tests()
+{
+    counted 'unit tests' tests/units.sh "$EMULATED/emulated/unit"
+    counted 'golden digests' tests/golden/golden.sh check "$EMULATED/emulated/squall"
+    counted 'the example of the README' tests/docs.py "$EMULATED/emulated/squall" README.md
+    counted 'plugins' env JOBS="$jobs" tests/cli.sh "$EMULATED/emulated/squall" "$EMULATED/release/mine.so" plugins file_calls file_system
+}
+
 squall=build/release/squall
 : >"$out/tally"
 for suite in "$@"; do
@@ -149,6 +158,7 @@ for suite in "$@"; do
         step 'build with clang -O2' $make_quiet -j"$jobs" CC=clang BUILD=build/clang WERROR=1 CFLAGS=-g0 all
         in_parallel extra_first extra_second
         ;;
+    emulated) emulated_tests ;;
     *) step "unknown suite '$suite'" false ;;
     esac
 done

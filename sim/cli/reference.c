@@ -13,6 +13,7 @@
 #include "sim/input/schema.h"
 #include "sim/spec/model.h"
 #include "sim/spec/status.h"
+#include "sim/worker/catalog.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -351,7 +352,9 @@ static bool print_scenarios(struct err *err)
 
 static bool print_system_calls(struct err *err)
 {
-    (void)err;
+    if (!catalog_check_built(model_process.name, err)) {
+        return false;
+    }
     models_print_system_calls(stdout);
     return true;
 }

@@ -72,6 +72,17 @@ static bool find_checker(struct spec_checker *checker, const char *name, const c
     return wrong == NULL || err_set(err, ERR_INPUT, "plugin '%s': %s", name, wrong);
 }
 
+bool catalog_check_built(const char *name, struct err *err)
+{
+    const struct models_absent *absent = models_absent;
+    while (absent->name != NULL && strcmp(absent->name, name) != 0) {
+        absent++;
+    }
+    return absent->name == NULL ||
+           err_set(err, ERR_INPUT, "the model '%s' is not available because %s", name,
+                   absent->reason);
+}
+
 static const struct sq_model *find_model(void *context, const char *name, const char *base,
                                          struct err *err)
 {
@@ -85,14 +96,8 @@ static const struct sq_model *find_model(void *context, const char *name, const 
             return models_builtin[count];
         }
     }
-    for (const struct models_absent *absent = models_absent; absent->name != NULL; absent++) {
-        if (strcmp(absent->name, name) == 0) {
-            err_set(err, ERR_INPUT,
-                    "the model '%s' is not available because squall was built without %s. Rebuild "
-                    "it with `make deps all`",
-                    name, absent->library);
-            return NULL;
-        }
+    if (!catalog_check_built(name, err)) {
+        return NULL;
     }
     const char *nearest = text_nearest(name, model_names, count);
     if (nearest != NULL) {
@@ -228,6 +233,9 @@ static const struct sq_model absent = {
 static const struct sq_model *find_or_absent(void *context, const char *name, const char *base,
                                              struct err *err)
 {
+    if (strcmp(name, model_process.name) == 0) {
+        return &model_process; /* is_program must know it even if the build omits it */
+    }
     const struct sq_model *model = is_path(name) ? NULL : find_model(context, name, base, err);
     return model != NULL ? model : &absent;
 }

@@ -1,0 +1,36 @@
+#!/bin/sh
+# Unpacks Debian's libraries for another architecture into DIRECTORY, for a cross compiler and qemu-user.
+# apt uses the host's sources but a state directory of its own, so the host's packages stay unchanged. It needs no root.
+#   sysroot.sh DIRECTORY ARCHITECTURE PACKAGE...
+set -eu
+mkdir -p "$1"
+root=$(cd "$1" && pwd)
+architecture=$2
+shift 2
+[ "$(cat "$root/packages" 2>/dev/null)" != "$architecture $*" ] || exit 0
+echo "unpacking for $architecture: $*"
+state=$(mktemp -d)
+trap 'rm -rf "$state"' EXIT
+chmod 755 "$state"
+mkdir -p "$state/lists/partial" "$state/archives/partial" "$root/usr/lib"
+touch "$state/status"
+
+private_apt()
+{
+    apt-get -qq -o Dir::State="$state" -o Dir::State::status="$state/status" -o Dir::Cache="$state" \
+        -o APT::Architecture="$architecture" -o APT::Architectures="$architecture" "$@"
+}
+
+private_apt update
+private_apt install -y --download-only --no-install-recommends "$@"
+ln -sfn usr/lib "$root/lib"
+# qemu-user prefers every file of the sysroot to the host's, so only libraries and headers are unpacked.
+for package in "$state"/archives/*.deb; do
+    dpkg-deb --fsys-tarfile "$package" | tar -x -C "$root" --keep-directory-symlink --anchored \
+        --exclude=./etc --exclude=./var --exclude=./bin --exclude=./sbin --exclude=./usr/bin --exclude=./usr/sbin --exclude=./usr/share
+done
+# An absolute link would point into the host.
+find "$root" -type l -lname '/*' | while read -r link; do
+    ln -sfnr "$root$(readlink "$link")" "$link"
+done
+echo "$architecture $*" >"$root/packages"

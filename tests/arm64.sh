@@ -1,0 +1,19 @@
+#!/bin/sh
+# Cross-builds squall for arm64 and tests it under qemu-user. `make check-arm64` installs the compiler and fills DIRECTORY/sysroot.
+# The last line is `N passed, N failed, N skipped`.
+#   arm64.sh DIRECTORY
+set -eu
+cd "$(dirname "$0")/.."
+sysroot=$(cd "$1/sysroot" && pwd)
+export CC="aarch64-linux-gnu-gcc --sysroot=$sysroot"
+emulator="qemu-aarch64 -L $sysroot"
+PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" \
+    BUILD="$1" CC="$CC" EMULATOR="$emulator" CFLAGS=-g0 WERROR=1 all "$1/release/unit"
+
+# The tests start these scripts, so the kernel needs no handler for arm64 programs.
+mkdir -p "$1/emulated"
+for program in squall unit; do
+    printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$emulator" "${sysroot%/*}/release/$program" >"$1/emulated/$program"
+    chmod +x "$1/emulated/$program"
+done
+EMULATED=$1 tests/check.sh emulated
