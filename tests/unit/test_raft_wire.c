@@ -242,7 +242,8 @@ TEST(raft_wire, equal_messages_have_equal_bytes)
         messages[i].type = RAFT_IO_REQUEST_VOTE_RESULT;
         messages[i].request_vote_result.term = 4;
         messages[i].request_vote_result.vote_granted = true;
-        messages[i].request_vote_result.pre_vote = raft_tribool_false;
+        library_set_pre_vote(&messages[i].request_vote_result, LIBRARY_VOTE);
+        library_set_capacity(&messages[i], 1);
         bytes[i] = encode(&messages[i], &sizes[i]);
     }
     CHECK_EQUAL(sizes[0], sizes[1]);
