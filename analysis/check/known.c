@@ -5,13 +5,15 @@
 
 #include "analysis/check/signature.h"
 #include "analysis/result.h"
+#include "sim/spec/versions.h"
 
 #include <string.h>
 
 static bool is_library(const struct spec_group *group, const struct spec_known *known)
 {
-    return known->library == NULL || (group->model != NULL && group->model->version != NULL &&
-                                      strstr(group->model->version, known->library) != NULL);
+    return known->library == NULL ||
+           (group->model != NULL && group->model->version != NULL &&
+            versions_compare(group->model->version, known->library) == VERSIONS_MATCH);
 }
 
 static bool is_listed(const struct spec_known *known, const struct known_violation *violation)

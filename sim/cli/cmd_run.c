@@ -15,6 +15,7 @@
 #include "sim/campaign/question.h"
 #include "sim/campaign/rounds.h"
 #include "sim/search/corpus.h"
+#include "sim/spec/versions.h"
 #include "sim/worker/failure_trace.h"
 
 #include <argp.h>
@@ -247,24 +248,6 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     }
 }
 
-/* Does this library take part? An expectation may hold for one version of the code under test
- * only. */
-static bool is_skipped(const struct plan *plan, FILE *out)
-{
-    const struct run_spec *spec = &plan->cells[0].spec;
-    if (spec->expect_library == NULL) {
-        return false;
-    }
-    for (uint32_t i = 0; i < spec->group_count; i++) {
-        if (strstr(spec->groups[i].model->version, spec->expect_library) != NULL) {
-            return false;
-        }
-    }
-    fprintf(out, "%s: skipped: its expectation applies to %s, and this build has %s\n", plan->name,
-            spec->expect_library, spec->groups[0].model->version);
-    return true;
-}
-
 static bool has_label(const struct opened *opened, const char *label)
 {
     const char *equals = strchr(label, '=');
@@ -281,7 +264,8 @@ struct entry {
     int status;              /* of opening it */
     uint32_t regressions;    /* seeds of CORPUS_FILE, before ... */
     const char *usual_seeds; /* ... those that would run without it */
-    bool is_wanted;          /* it has the label that was asked for, or could not be opened */
+    bool is_skipped;
+    bool is_wanted; /* it has the label that was asked for, or could not be opened */
     bool has_baseline;
     const char *out;   /* folder of the results; NULL: the usual one */
     const char *spare; /* used instead of out/NAME, which holds another scenario's failure */
@@ -504,10 +488,66 @@ static const char *place_results(struct entry *entry, const struct arguments *ar
                : arena_printf(&plan->arena, "%s/shard-%u-of-%u", usual, shard->index, shard->of);
 }
 
+/* The versions of the code that a group runs, as "NAME VERSION, NAME VERSION". */
+static void versions_of(const struct spec_group *group, struct text *versions)
+{
+    text_add(versions, group->model->version);
+}
+
+/* The distinct versions in all configurations. The text belongs to the plan. */
+static const char *tested_versions(struct plan *plan)
+{
+    const char *all = "";
+    for (uint32_t cell = 0; cell < plan->cell_count; cell++) {
+        const struct run_spec *spec = &plan->cells[cell].spec;
+        for (uint32_t i = 0; i < spec->group_count; i++) {
+            struct text versions;
+            text_init(&versions);
+            versions_of(&spec->groups[i], &versions);
+            if (strstr(all, text_of(&versions)) == NULL) {
+                all = arena_printf(&plan->arena, "%s%s%s", all, all[0] != '\0' ? ", " : "",
+                                   text_of(&versions));
+            }
+            text_release(&versions);
+        }
+    }
+    return all;
+}
+
+/* An expectation may apply only to some versions of the code under test. A scenario is skipped only
+ * if another version is known to be in use. */
+static bool is_skipped(struct entry *entry, FILE *out)
+{
+    struct plan *plan = &entry->opened.plan;
+    const char *declared = plan->cells[0].spec.expect_library;
+    if (declared == NULL) {
+        return false;
+    }
+    const char *versions = tested_versions(plan);
+    const enum versions_result result = versions_compare(versions, declared);
+    if (result == VERSIONS_UNKNOWN) {
+        fprintf(stderr,
+                "squall: warning: %s: expect.library names %s, but the known versions are: %s. "
+                "The scenario runs anyway\n",
+                plan->name, declared, versions);
+    }
+    if (result != VERSIONS_DIFFER) {
+        return false;
+    }
+    const char *reason = arena_printf(&plan->arena,
+                                      "skipped: its expectation applies to %s, but the tested "
+                                      "version is %s. To run it anyway, add --set expect=pass",
+                                      declared, versions);
+    fprintf(out, "%s: %s\n", plan->name, reason);
+    outcome_set_error(&entry->outcome, reason, 0);
+    return true;
+}
+
 static int run_one(struct entry *entry, const struct arguments *arguments)
 {
     struct plan *plan = &entry->opened.plan;
-    if (is_skipped(plan, arguments->outputs.text)) {
+    entry->is_skipped = is_skipped(entry, arguments->outputs.text);
+    if (entry->is_skipped) {
         return EXIT_HELD;
     }
     if (!arguments->is_quiet) {
@@ -686,6 +726,7 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
     int status = EXIT_HELD;
     uint32_t total = 0;
     uint32_t held = 0;
+    uint32_t skipped = 0;
     bool is_over = false;
     for (uint32_t i = 0; i < entries->count; i++) {
         struct entry *entry = vec_at(entries, i);
@@ -696,7 +737,8 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
         int one = is_run && entry->status == EXIT_HELD ? run_one(entry, arguments) : entry->status;
         status = exit_worse(status, one);
         total += entry->is_wanted ? 1 : 0;
-        held += is_run && one == EXIT_HELD ? 1 : 0;
+        held += is_run && one == EXIT_HELD && !entry->is_skipped ? 1 : 0;
+        skipped += entry->is_skipped ? 1 : 0;
         is_over |= one == EXIT_INTERRUPTED ||
                    (one == EXIT_CHECK_FAILED && arguments->fail_fast != UINT64_MAX);
     }
@@ -711,8 +753,11 @@ static int run_entries(const struct vec *entries, const struct arguments *argume
                 arguments->out);
     }
     if (entries->count > 1) {
-        fprintf(out, "%u of %u scenarios passed: %s (exit %d)\n", held, total, exit_word(status),
-                status);
+        fprintf(out, "%u of %u scenarios passed", held, total);
+        if (skipped > 0) {
+            fprintf(out, ", %u skipped", skipped);
+        }
+        fprintf(out, ": %s (exit %d)\n", exit_word(status), status);
     }
     return status;
 }

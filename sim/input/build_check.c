@@ -11,6 +11,7 @@
 #include "sim/input/language.h"
 #include "sim/input/predicate.h"
 #include "sim/spec/judging.h"
+#include "sim/spec/versions.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -180,9 +181,13 @@ static const struct schema_key expect_keys[] = {
          "sweeps 'retry.preset', the report describes the configuration's retry policy",
      .example = "{without a leader all requests are rejected: [store=raft]}"},
     {.name = "library",
+     .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Required version of the tested model or library. squall skips the scenario "
-                    "unless the version string contains this text",
+     .description =
+         "Versions of the tested library or program that the expectation applies to. Each value is "
+         "an inclusive range, such as 'sqlite 3.7.0..3.51.2' or 'etcd ..3.4', or a text that the "
+         "version string must contain. squall skips the scenario if it tests another version. If "
+         "squall knows no version for that name, it warns and runs the scenario",
      .example = "libraft 0.15.0"},
 };
 const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
@@ -220,9 +225,11 @@ static const struct schema_key known_keys[] = {
                     "in which this bug has already occurred",
      .example = "[raft.log-matching]"},
     {.name = "library",
+     .form = SCHEMA_ONE_OR_MANY,
      .type = SCHEMA_TEXT,
-     .description = "Limits the known bug to one version of the tested library. The library's "
-                    "version string must contain this text. Required if the entry has 'check'",
+     .description = "Limits the known bug to these versions of the tested library. Each value is "
+                    "an inclusive range, such as 'libraft 0.15..0.22', or a text that the version "
+                    "string must contain. Required if the entry has 'check'",
      .example = "libraft 0.15.0"},
     {.name = "reason",
      .type = SCHEMA_TEXT,
@@ -601,13 +608,34 @@ static void check_gate(struct build *build, const struct yaml_node *node)
     }
 }
 
+/* The alternatives of the key `library` as one text, or NULL. */
+static const char *read_library(struct build *build, struct view view)
+{
+    const char *declared = NULL;
+    if (view_has(view, "library") && view_count(view, "library") == 0) {
+        build_complain(build, view, "library", "'library' is empty: name at least one version");
+    }
+    for (uint32_t index = 0; index < view_count(view, "library"); index++) {
+        const char *alternative = view_item_text(view, "library", index);
+        if (!versions_is_valid(alternative)) {
+            build_complain(build, view, "library",
+                           "'%s' is not a range of versions: write for example 'etcd 3.5.0..3.5.8'",
+                           alternative);
+        }
+        declared = declared == NULL
+                       ? alternative
+                       : arena_printf(build->arena, "%s" VERSIONS_OR "%s", declared, alternative);
+    }
+    return declared;
+}
+
 static void read_expect(struct build *build, struct view view)
 {
     struct run_spec *spec = build->spec;
     uint32_t count = view_count(view, "violated");
     spec->expect = SPEC_EXPECT_PASS;
     spec->expect_place = view.node == NULL ? (struct spec_place){0} : view.node->place;
-    spec->expect_library = view_text(view, "library");
+    spec->expect_library = read_library(build, view);
     spec->expect_cell_count = view_count(view, "cells");
     spec->expect_cells =
         arena_alloc_array(build->arena, spec->expect_cell_count + 1, sizeof(*spec->expect_cells));
@@ -674,7 +702,7 @@ static void read_known(struct build *build)
         struct spec_known *known = &spec->known[spec->known_count++];
         *known = (struct spec_known){
             .check = view_text(view, "check"),
-            .library = view_text(view, "library"),
+            .library = read_library(build, view),
             .reason = view_text(view, "reason"),
             .signature = view_text(view, "signature"),
             .after = view_text(view, "after"),

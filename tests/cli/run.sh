@@ -20,6 +20,14 @@ expect 0 '^tiny: PASS \(exit 0\)$' '!CHECKS' '!results' -- squall run tiny -q --
 expect 0 'ok   always' '!✓' -- env LC_ALL=C squall run tiny --out o4
 sed 's/name: tiny/name: second/' tiny.yaml >second.yaml
 expect 0 '2 of 2 scenarios passed: PASS \(exit 0\)' -- squall run tiny.yaml second.yaml -q
+# expect.library: only another version of the same library skips a scenario.
+expect 0 '^second: skipped: .*sqlite \.\.2 or sqlite 9.*sqlite 3' '1 of 2 scenarios passed, 1 skipped' -- \
+    sh -c "echo 'expect: {library: [sqlite ..2, sqlite 9]}' | cat second.yaml - >old.yaml && squall run tiny.yaml old.yaml -q"
+expect 0 '"runs":0,' '"answer":\{"text":"skipped: ' -- squall run old.yaml --format json
+expect 0 '^second: PASS' '!skipped' -- squall run old.yaml -q --set expect=pass
+expect 0 '^second: PASS' '!skipped|warning' -- squall run old.yaml -q --set 'expect.library=[sqlite ..2, sqlite 3.7..]'
+expect 1 'warning: .*sqlte 3' '!skipped' -- squall run old.yaml -q --set 'expect={violated: linearizable, library: sqlte 3}'
+expect 2 'not a range' -- squall run old.yaml --set 'expect.library=sqlite 4..3'
 expect 1 '1 of 2 scenarios passed: FAIL \(exit 1\)' '!keeps' -- squall run echo.yaml tiny.yaml -q
 expect 1 "'shared' keeps the outcome of the last scenario only" -- squall run echo.yaml tiny.yaml -q --out shared
 expect 2 'tiny: PASS' 'WRONG INPUT \(exit 2\)' -- squall run bad.yaml tiny.yaml -q
