@@ -24,6 +24,10 @@ static const struct {
     [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
     [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
     [REFUSAL_UNSUPPORTED] = {"the call", "squall does not simulate this call, so it failed", false},
+    [REFUSAL_ENTROPY] = {NULL,
+                         "squall cannot replace it in this program, so it reads the CPU's "
+                         "random numbers. If the program uses it, runs are not repeatable",
+                         false},
 };
 
 /* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
@@ -72,6 +76,10 @@ void note_refusal(struct process *process, const struct shm_record *record, cons
     char subject[SHM_NAME + 64];
     char text[SHM_NAME + 96];
     (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
+    if (reason == REFUSAL_ENTROPY) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "std::random_device", refusals[reason].reason);
+        return;
+    }
     if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS) {
         const bool has_detail = argument[0] != '\0';
         (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,

@@ -10,6 +10,8 @@
 #include <linux/audit.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/uio.h>
 #include <ucontext.h>
 
 #define SA_RESTORER 0x04000000
@@ -24,18 +26,18 @@ __asm__(".pushsection .text\n"
 /* Returns only if the program is hosted already. */
 static long restart_hosted(void)
 {
-    if (initial.handoff.is_hosted) {
+    if (RESIDENT->handoff.is_hosted) {
         return -ENOSYS;
     }
-    initial.handoff.is_hosted = true;
-    handoff_write(&initial.handoff, initial.variable);
+    RESIDENT->handoff.is_hosted = true;
+    handoff_write(&RESIDENT->handoff, initial.variable);
     REAL(SYS_execve, ARG(initial.loader), ARG(initial.words), ARG(initial.variables));
-    loader_fail();
+    loader_fail(START_NO_MEMORY);
 }
 
 static long look_up(long number, const struct syscall_args *args, const char *path)
 {
-    if (path[0] != '/' && path[0] != '\0' && !initial.handoff.is_exec) {
+    if (path[0] != '/' && path[0] != '\0' && !RESIDENT->handoff.is_exec) {
         return -ENOENT; /* an empty entry of a search path is common, and means "." */
     }
     const bool is_simulated = (path[0] != '/' && path[0] != '\0') ||
@@ -47,20 +49,56 @@ static long look_up(long number, const struct syscall_args *args, const char *pa
 /* The dynamic linker expands $ORIGIN with /proc/self/exe. */
 static long read_link(const char *path, char *target, long size)
 {
-    char link[] = "/proc/self/fd/0000000000";
-    char *end = link + sizeof("/proc/self/fd/");
+    char link[32] = "/proc/self/fd/";
     if (!text_begins(path, "/proc/self/exe")) {
         return restart_hosted();
     }
-    for (int32_t rest = initial.handoff.program / 10; rest > 0; rest /= 10) {
-        end++;
-    }
-    *end = '\0';
-    for (int32_t rest = initial.handoff.program; end[-1] != '/'; rest /= 10) {
-        *--end = (char)('0' + rest % 10);
-    }
+    resident_write_number(link + sizeof("/proc/self/fd"), RESIDENT->handoff.program);
     const long length = REAL(SYS_readlink, ARG(link), ARG(target), size);
     return length > 0 && text_begins(target, "/memfd:") ? restart_hosted() : length;
+}
+
+static long checked(long result)
+{
+    if (RESIDENT->space.host_is_short) {
+        loader_fail(START_NO_MEMORY);
+    }
+    return result;
+}
+
+/* For a hosted program, this dynamic linker loads only the library and its libc. */
+static long map(const long *arg)
+{
+    struct space *space = &RESIDENT->space;
+    const bool is_own = RESIDENT->handoff.is_hosted || space_is_linker_cache(arg);
+    const long place = arg[0] == LIBRARY_ADDRESS ? MAP_FIXED : 0;
+    const long result =
+        space_map(space, is_own ? SPACE_OWN : SPACE_PROGRAM,
+                  (const long[]){arg[0], arg[1], arg[2], arg[3] | place, arg[4], arg[5]});
+    if (result == -EPERM && (arg[2] & PROT_EXEC) != 0) {
+        loader_fail(START_NO_EXECUTE);
+    }
+    return checked(result);
+}
+
+static long number_file(long error, long status)
+{
+    if (error == 0) {
+        resident_number_file(POINTER(struct stat, status));
+    }
+    return error;
+}
+
+/* A missing library is a host error if squall has started the program. */
+static long write_error(const struct iovec *parts, long count)
+{
+    if (RESIDENT->handoff.is_exec) {
+        restart_hosted();
+    }
+    for (long i = 0; i < count; i++) {
+        loader_explain(parts[i].iov_base, parts[i].iov_len);
+    }
+    return -EBADF;
 }
 
 static long handle(long number, const struct syscall_args *args)
@@ -70,22 +108,34 @@ static long handle(long number, const struct syscall_args *args)
     case SYS_read:
     case SYS_pread64:
     case SYS_lseek:
-    case SYS_fstat:
     case SYS_close:
-    case SYS_mmap:
-    case SYS_mremap:
     case SYS_uname:
-    case SYS_set_tid_address:
-    case SYS_set_robust_list:
         return real_syscall(number, args);
+    case SYS_mmap:
+        return map(arg);
+    case SYS_munmap:
+        return checked(space_unmap(&RESIDENT->space, arg));
+    case SYS_mremap:
+        return checked(space_remap(&RESIDENT->space, arg));
+    case SYS_brk:
+        return checked(space_break(&RESIDENT->space, arg));
+    case SYS_set_tid_address:
+        RESIDENT->clear_tid = (uint64_t)arg[0];
+        return RESIDENT->handoff.tid;
+    case SYS_set_robust_list:
+        RESIDENT->robust_list = (uint64_t)arg[0];
+        return 0;
+    case SYS_fstat:
+        return number_file(real_syscall(number, args), arg[1]);
     case SYS_openat:
         return (arg[2] & ~(O_CLOEXEC | O_DIRECTORY | O_NONBLOCK)) != O_RDONLY
                    ? restart_hosted()
                    : look_up(number, args, POINTER(const char, arg[1]));
     case SYS_newfstatat:
-        return look_up(number, args, POINTER(const char, arg[1]));
-    case SYS_access:
+        return number_file(look_up(number, args, POINTER(const char, arg[1])), arg[2]);
     case SYS_stat:
+        return number_file(look_up(number, args, POINTER(const char, arg[0])), arg[1]);
+    case SYS_access:
         return look_up(number, args, POINTER(const char, arg[0]));
     case SYS_readlink:
         return read_link(POINTER(const char, arg[0]), POINTER(char, arg[1]), arg[2]);
@@ -99,15 +149,10 @@ static long handle(long number, const struct syscall_args *args)
     case SYS_rseq: /* the kernel would write the number of the real CPU into memory */
         return -ENOSYS;
     case SYS_writev:
+        return write_error(POINTER(const struct iovec, arg[1]), arg[2]);
     case SYS_exit_group:
-        /* A missing library is a host error if squall has started the program. */
-        if (initial.handoff.is_exec) {
-            restart_hosted();
-        }
-        if (number == SYS_exit_group) {
-            loader_fail();
-        }
-        return -EBADF;
+        write_error(NULL, 0);
+        loader_fail(START_NO_LIBRARY);
     default:
         return restart_hosted();
     }
@@ -130,6 +175,6 @@ void early_begin(void)
                            ARG(early_return), 0};
     if (REAL(SYS_sigaltstack, ARG(&stack)) != 0 ||
         REAL(SYS_rt_sigaction, SIGSYS, ARG(action), 0, sizeof(uint64_t)) != 0) {
-        loader_fail();
+        loader_fail(START_BUG);
     }
 }

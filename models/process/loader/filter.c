@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The seccomp(2) filter. It allows the calls of the stub (loader.c), the PASSED rows of
- * syscalls.def and anonymous mmap(2). Every other call raises SIGSYS, from any code. A program
+ * The seccomp(2) filter. It allows the calls of the stub (loader.c) and the PASSED rows of
+ * syscalls.def. Every other call raises SIGSYS, from any code. A program
  * cannot remove the filter. */
 #include "../syscall_table.h"
 #include "loader.h"
@@ -9,9 +9,7 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 
 #define CODE_MAX (2 * SYSCALL_COUNT + 16)
 
@@ -28,16 +26,8 @@ static const uint16_t passed[] = {
 #include "../preload/syscalls.def"
 };
 
-static bool is_limited(int resource)
-{
-    struct rlimit limit = {0, 0};
-    return REAL(SYS_getrlimit, resource, ARG(&limit)) == 0 && limit.rlim_cur != RLIM_INFINITY;
-}
-
-/* Under a memory limit of the host, allocations trap too, so that the library sees them fail. */
 static uint16_t build(struct sock_filter *code)
 {
-    const bool has_memory_limit = is_limited(RLIMIT_AS) || is_limited(RLIMIT_DATA);
     const uint64_t after_stub = STUB_ADDRESS + 2;
     struct sock_filter *at = code;
     *at++ = LOAD(instruction_pointer, 0);
@@ -50,15 +40,7 @@ static uint16_t build(struct sock_filter *code)
     *at++ = RETURN(SECCOMP_RET_TRAP);
     *at++ = LOAD(nr, 0);
     for (size_t i = 0; i < sizeof(passed) / sizeof(passed[0]); i++) {
-        if (passed[i] != SYS_mremap || !has_memory_limit) {
-            *at++ = UNLESS(BPF_JEQ, passed[i], 1);
-            *at++ = RETURN(SECCOMP_RET_ALLOW);
-        }
-    }
-    if (!has_memory_limit) {
-        *at++ = UNLESS(BPF_JEQ, SYS_mmap, 3);
-        *at++ = LOAD(args[3], 0);
-        *at++ = UNLESS(BPF_JSET, MAP_ANONYMOUS, 1);
+        *at++ = UNLESS(BPF_JEQ, passed[i], 1);
         *at++ = RETURN(SECCOMP_RET_ALLOW);
     }
     *at++ = RETURN(SECCOMP_RET_TRAP);

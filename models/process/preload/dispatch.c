@@ -4,11 +4,26 @@
 #include "fd.h"
 #include "kernel.h"
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define HISTORY_FACTOR 0x9e3779b97f4a7c15
+
 uint64_t syscall_entries;
 
 void syscall_uncounted(void)
 {
     private_self()->is_uncounted = true;
+}
+
+long syscall_wrote(const struct iovec *parts, long result)
+{
+    for (long rest = result; rest > 0; parts++) {
+        const size_t size = parts->iov_len < (size_t)rest ? parts->iov_len : (size_t)rest;
+        shm->history = (shm->history ^ XXH3_64bits(parts->iov_base, size)) * HISTORY_FACTOR;
+        rest -= (long)size;
+    }
+    return result;
 }
 
 /* The data that a call read or wrote, or its path. `size` is 0 if it has neither. */
@@ -100,9 +115,8 @@ long syscall_run(long number, const struct syscall_args *args)
     const long result = run_handler(number, args->arg);
     syscall_trace(number, args->arg, result);
     if (!own->is_uncounted) {
-        const bool is_address = (number == SYS_mmap || number == SYS_mremap) && result > 0;
-        const uint64_t word = (uint64_t)number << 48 ^ (is_address ? 0 : (uint64_t)result);
-        shm->history = (shm->history ^ word) * 0x9e3779b97f4a7c15;
+        const uint64_t word = (uint64_t)number << 48 ^ (uint64_t)result;
+        shm->history = (shm->history ^ word) * HISTORY_FACTOR;
         shm->call = (uint32_t)number; /* other threads have run if the call blocked */
         /* Another thread must not take the signal that has interrupted this call. */
         scheduler_account(result != -EINTR && result != RESTART_CALL && !is_program_time);
@@ -113,15 +127,23 @@ long syscall_run(long number, const struct syscall_args *args)
     return result;
 }
 
+/* Sets `has_result` if a signal must be delivered. */
+static long run_interposed(long number, const struct syscall_args *args)
+{
+    private_self()->context = NULL; /* this call has overwritten it */
+    const long result = syscall_run(number, args);
+    private_self()->result = result;
+    private_self()->has_result = signal_finish_call(result);
+    return result;
+}
+
 long syscall_dispatch(long number, const struct syscall_args *args)
 {
     if (shm == NULL || syscall_handlers[number] == NULL) {
         return real_syscall(number, args);
     }
-    const long result = syscall_run(number, args);
-    if (signal_finish_call(result)) { /* a signal handler needs the registers from a trap */
-        private_self()->result = result;
-        private_self()->has_result = true;
+    const long result = trap_call(number, args, run_interposed);
+    if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
         return trap_syscall(number, args);
     }
     shm->running = (uint32_t)self + 1;

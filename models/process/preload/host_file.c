@@ -123,8 +123,7 @@ static uint64_t number_of(uint64_t device, uint64_t inode)
     }
 }
 
-/* The dynamic linker recognizes the libraries that it loaded at startup by their real numbers. */
-static bool is_called_by_linker(void)
+bool host_is_linker_call(void)
 {
     const Elf64_Ehdr *header = POINTER(const Elf64_Ehdr, _r_debug.r_ldbase);
     const ucontext_t *context = private_self()->context;
@@ -143,7 +142,9 @@ static bool is_called_by_linker(void)
 
 static void normalize(struct stat *status)
 {
-    if (!is_called_by_linker()) {
+    if (host_is_linker_call()) {
+        resident_number_file(status);
+    } else {
         status->st_ino = number_of(status->st_dev, status->st_ino);
         status->st_dev = HOST_DEVICE;
     }
@@ -268,15 +269,16 @@ long host_list(long descriptor, char *data, size_t size)
 {
     const long entries = LISTING_BYTES / ENTRY_MIN;
     const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
-    const long memory = host_checked(REAL(SYS_mmap, 0, bytes, PROT_READ | PROT_WRITE,
-                                          MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0));
+    const long memory =
+        memory_map(SPACE_OWN, (const long[]){0, bytes, PROT_READ | PROT_WRITE,
+                                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0});
     if (memory < 0) {
         return memory;
     }
     struct listing listing = {.data = POINTER(char, memory),
                               .order = POINTER(uint32_t, memory + LISTING_BYTES)};
     const long result = list_sorted(descriptor, &listing, data, size);
-    REAL(SYS_munmap, memory, bytes);
+    sys_munmap((const long[]){memory, bytes});
     syscall_uncounted();
     return result;
 }

@@ -76,6 +76,13 @@ static bool has_offsets(const struct fd_ops *ops)
     return ops->seek != NULL && (ops->seek != fd_seek_nowhere || ops->stat != NULL);
 }
 
+/* These devices accept a write without reading its buffer. */
+static bool discards(const struct shm_description *description)
+{
+    return description->kind == FD_EMPTY || description->kind == FD_ZERO ||
+           description->kind == FD_RANDOM;
+}
+
 /* An empty vector, unlike an empty buffer, does not reach the description. */
 static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
 {
@@ -99,7 +106,9 @@ static long transfer_any(struct fd_io io, bool is_write, bool is_vector)
     if (error != 0 || (is_vector && io.size == 0)) {
         return error;
     }
-    return compute_transfer(is_write ? ops->write(description, &io) : ops->read(description, &io));
+    const long result = is_write ? ops->write(description, &io) : ops->read(description, &io);
+    return compute_transfer(is_write && !discards(description) ? syscall_wrote(io.parts, result)
+                                                               : result);
 }
 
 static long transfer(struct fd_io io, bool is_write)

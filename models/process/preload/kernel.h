@@ -5,20 +5,13 @@
 #ifndef SQUALL_PRELOAD_KERNEL_H
 #define SQUALL_PRELOAD_KERNEL_H
 
-#include "../shm_handoff.h"
+#include "../loader/resident.h"
 #include "../shm_signal.h"
 #include "preload.h"
 
 #include <elf.h>
 #include <ucontext.h>
 
-/* Everything that the library maps has a fixed address outside the range that the kernel assigns
- * first, so the program's addresses do not depend on its size. The Makefile links the library at
- * 0x7e8000000000. */
-#define STACKS_ADDRESS 0x7e8020000000L
-#define SHM_ADDRESS    0x7e8100000000L
-
-#define PAGE_BYTES   4096
 #define STACK_BYTES  (1L << 18)
 #define STACK_STRIDE (2 * STACK_BYTES) /* the gap is a guard */
 
@@ -56,6 +49,10 @@ static inline stack_t trap_stack(uint32_t slot)
 }
 /* Makes a system call outside the stub, so that the filter traps it. */
 long trap_syscall(long number, const struct syscall_args *args);
+/* Calls a function on the calling thread's stack for traps. It leaves nothing on the program's
+ * stack and in the scratch registers, because the program may write such leftovers to files. */
+long trap_call(long number, const struct syscall_args *args,
+               long (*function)(long, const struct syscall_args *));
 /* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
 long trap_guarded(syscall_handler *handler, const long *arg);
 #define TRAP_FAULT (-513)
@@ -148,6 +145,13 @@ int64_t compute_end_call(void);
 /* Waits until the simulated CPU has spent the thread's costs, unless they are still small. */
 void compute_pay(void);
 
+/* ------------------------------------------------------------------------------------ memory.c */
+
+/* As mmap(2), with a real descriptor. */
+long memory_map(enum space_part part, const long *arg);
+/* Handles a call that only changes anonymous memory or unmaps. False: it is another call. */
+bool memory_handle(long number, const long *arg, long *result);
+
 /* ------------------------------------------------------------------------------------- meter.c */
 
 /* Stops timing the program's code, because it makes a system call. False: the call counts as the
@@ -198,6 +202,8 @@ bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
 
 /* Prepares the main thread of a new program. */
 void task_begin(void);
+/* Lets /proc/PID/cmdline show a title that the process has written over its arguments. */
+void task_publish_title(void);
 /* Frees the slot of a thread whose process goes on, with the signals that were sent to it alone. */
 void task_free_thread(uint32_t slot);
 /* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
@@ -232,9 +238,12 @@ static inline struct timespec time_split(int64_t ns)
     return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
 }
 
-/* Replaces the host's random bytes, identity and vDSO in the auxiliary vector and in libc. */
-void auxv_rewrite(Elf64_auxv_t *vector);
-/* The vector that it has rewritten. */
+/* True if glibc's dynamic linker has made the current call. */
+bool host_is_linker_call(void);
+
+/* Puts squall's vDSO into the auxiliary vector. */
+void vdso_install(Elf64_auxv_t *vector);
+/* The program's auxiliary vector. */
 extern const Elf64_auxv_t *auxv_vector;
 
 #endif

@@ -11,13 +11,13 @@
 #ifndef SQUALL_PRELOAD_PRELOAD_H
 #define SQUALL_PRELOAD_PRELOAD_H
 
+#include "../loader/call.h"
 #include "../shm_socket.h"
 #include "../syscall_table.h"
 
 #include <errno.h>
 #include <signal.h>
 #include <stddef.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <time.h>
 
@@ -39,17 +39,8 @@ static inline struct shm_thread *thread_self(void)
 
 /* -------------------------------------------------------------------------------- system calls */
 
-struct syscall_args {
-    long arg[6];
-};
-/* Makes a system call that the seccomp filter lets through. No other code can. */
-long real_syscall(long number, const struct syscall_args *args);
-#define REAL(number, ...) real_syscall(number, &(struct syscall_args){__VA_OPT__({__VA_ARGS__})})
-#define ARG(pointer)      ((long)(uintptr_t)(pointer))
-
 /* Handles a system call, given its arguments. Returns the result or -errno. */
 typedef long syscall_handler(const long *arg);
-#define POINTER(type, arg) ((type *)(uintptr_t)(arg))
 /* Indexed by system call number; NULL: the kernel handles the call. */
 extern syscall_handler *const syscall_handlers[SYSCALL_COUNT];
 /* Makes a system call for an interposed libc function, without a trap. */
@@ -59,6 +50,9 @@ long syscall_cancellable(long number, const struct syscall_args *args);
 /* Keeps the current call out of the digest and the call count. Handlers call it for files of the
  * host, whose number and results depend on the host. */
 void syscall_uncounted(void);
+/* Adds the first `result` bytes that a call has written or sent to the digest. Returns `result`,
+ * which may be an error. */
+long syscall_wrote(const struct iovec *parts, long result);
 
 #define SIMULATED(name, handler, note)         syscall_handler handler;
 #define REFUSED_BY(name, handler, error, note) syscall_handler handler;

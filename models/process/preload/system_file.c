@@ -199,6 +199,7 @@ static long redirect(struct path *path, const struct entry *entry)
         expand(entry, strlen("/proc/#/"), system_real_directory(process, path->buffer));
         path->text = path->buffer;
     }
+    task_publish_title();
     return SYSTEM_NOT_MINE;
 }
 

@@ -166,7 +166,6 @@ long sys_shmat(const long *arg)
     if (result >= 0) {
         segment->attached_s = date_s();
         segment->last_user = own_process()->pid;
-        syscall_uncounted(); /* the result is an address */
     }
     return result == -EEXIST ? -EINVAL : result;
 }
@@ -187,7 +186,7 @@ long sys_shmdt(const long *arg)
     for (uint32_t i = 0; i < SHM_SEGMENTS; i++) {
         struct shm_segment *segment = &shm->files.segment[i];
         if (segment->file != 0 && segment->inode == search.inode) {
-            const long result = REAL(SYS_munmap, arg[0], (long)segment->size);
+            const long result = sys_munmap((const long[]){arg[0], (long)segment->size});
             segment->detached_s = date_s();
             segment->last_user = own_process()->pid;
             collect();

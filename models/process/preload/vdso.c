@@ -1,26 +1,19 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The kernel hands a new program random bytes, its identity and a vDSO in the auxiliary vector
- * (getauxval(3)). The vDSO reads the host's clocks without a system call. This file replaces all
- * three, and the values that the dynamic linker has already derived from them. */
+ * The kernel's vDSO reads the host's clocks without a system call, so the loader hides it. This one
+ * replaces it for runtimes that parse the vDSO themselves, such as Go's and a hosted libc. */
 #include "kernel.h"
 
-#include <dlfcn.h>
-#include <link.h>
-#include <sys/mman.h>
-
-#define RANDOM_BYTES  16
 #define VERSION_INDEX 2
 #define VERSION_HASH  0x3ae75f6 /* the ELF hash of "LINUX_2.6" */
 
-/* ---------------------------------------------------------------------------------- a new vDSO */
-
-static long vdso_clock_gettime(long clock, long result)
+/* Go calls these functions with a stack that is aligned to only 8 bytes. */
+__attribute__((force_align_arg_pointer)) static long vdso_clock_gettime(long clock, long result)
 {
     return syscall_dispatch(SYS_clock_gettime, &(struct syscall_args){{clock, result}});
 }
 
-static long vdso_gettimeofday(long result, long zone)
+__attribute__((force_align_arg_pointer)) static long vdso_gettimeofday(long result, long zone)
 {
     return syscall_dispatch(SYS_gettimeofday, &(struct syscall_args){{result, zone}});
 }
@@ -32,7 +25,7 @@ enum vdso_symbol {
     SYMBOL_COUNT,
 };
 
-/* A shared object for runtimes that parse the vDSO themselves, such as Go's and a hosted libc. */
+/* A minimal shared object. */
 struct vdso {
     Elf64_Ehdr header;
     Elf64_Phdr load;
@@ -93,75 +86,10 @@ static Elf64_Sym symbol_of(size_t name, long (*function)(long, long))
                        .st_value = (uintptr_t)function - (uintptr_t)&vdso};
 }
 
-static uint64_t build_vdso(void)
+void vdso_install(Elf64_auxv_t *vector)
 {
     vdso.symbols[SYMBOL_CLOCK] = symbol_of(offsetof(struct vdso_names, clock), vdso_clock_gettime);
     vdso.symbols[SYMBOL_DAY] = symbol_of(offsetof(struct vdso_names, day), vdso_gettimeofday);
-    return (uintptr_t)&vdso;
-}
-
-/* ---------------------------------------------------------------------------------------- libc */
-
-static uint64_t size_of_image(const Elf64_Ehdr *header)
-{
-    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, (uintptr_t)header + header->e_phoff);
-    for (uint32_t i = 0; i < header->e_phnum; i++) {
-        if (segments[i].p_type == PT_LOAD) {
-            return segments[i].p_memsz;
-        }
-    }
-    return 0;
-}
-
-/* libc calls the real vDSO internally, for example to name temporary files. It makes system calls
- * instead if the dynamic linker's pointers to those functions are NULL. */
-static void forget_vdso(uint64_t base)
-{
-    const uint64_t size = size_of_image(POINTER(const Elf64_Ehdr, base));
-    uint64_t *table = dlsym(RTLD_DEFAULT, "_rtld_global_ro");
-    void *found = NULL;
-    Dl_info place;
-    if (table == NULL || dladdr1(table, &place, &found, RTLD_DL_SYMENT) == 0 || found == NULL) {
-        return;
-    }
-    const uint64_t table_size = ((const Elf64_Sym *)found)->st_size;
-    const long start = ARG(table) & -PAGE_BYTES;
-    const long length = ARG(table) + (long)table_size - start;
-    if (REAL(SYS_mprotect, start, length, PROT_READ | PROT_WRITE) != 0) {
-        return;
-    }
-    for (uint64_t i = 0; i < table_size / sizeof(*table); i++) {
-        table[i] = table[i] > base && table[i] - base < size ? 0 : table[i];
-    }
-    REAL(SYS_mprotect, start, length, PROT_READ);
-}
-
-/* The stack canary and the pointer guard come from AT_RANDOM, and copies of them end up in padding
- * that programs write to files. No code has used them yet. */
-static void replace_random(uint64_t *bytes)
-{
-    uint64_t words[2];
-    uint64_t *thread = __builtin_thread_pointer();
-    random_fill(words, sizeof(words));
-    memcpy(bytes, words, RANDOM_BYTES);
-    thread[5] = words[0] & ~UINT64_C(0xff);
-    thread[6] = words[1];
-}
-
-const Elf64_auxv_t *auxv_vector;
-
-void auxv_rewrite(Elf64_auxv_t *vector)
-{
-    auxv_vector = vector;
-    for (; vector->a_type != AT_NULL; vector++) {
-        uint64_t *value = &vector->a_un.a_val;
-        if (vector->a_type == AT_RANDOM) {
-            replace_random(POINTER(uint64_t, *value));
-        } else if (vector->a_type == AT_SYSINFO_EHDR && *value != 0) {
-            forget_vdso(*value);
-            *value = build_vdso();
-        } else if (vector->a_type >= AT_UID && vector->a_type <= AT_EGID) {
-            *value = SHM_USER;
-        }
-    }
+    SHM_ASSERT(vector->a_type == AT_SYSINFO_EHDR);
+    vector->a_un.a_val = (uintptr_t)&vdso;
 }

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The used addresses of a process (shm_layout.h). The loader and the library make every mapping
+ * through these functions, and always tell the kernel the address.
+ *
+ * Each function takes the arguments of its system call, and returns the result or -errno. */
+#ifndef SQUALL_LOADER_SPACE_H
+#define SQUALL_LOADER_SPACE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define SPACE_RANGES 65536 /* more than Linux's default limit on mappings */
+
+struct space_range {
+    uint64_t start;
+    uint64_t end;
+};
+
+struct space {
+    uint64_t heap_end;    /* the break of brk(2) */
+    uint64_t limit_bytes; /* RLIMIT_AS, against which only the program's part counts */
+    bool host_is_short;   /* the host has refused a call for lack of memory */
+    uint32_t count;
+    struct space_range range[SPACE_RANGES]; /* sorted, with gaps between them */
+};
+
+/* Where a mapping without an address goes. */
+enum space_part {
+    SPACE_PROGRAM,
+    SPACE_OWN,
+};
+
+/* The memory of `space` must be zeroed. */
+void space_init(struct space *space);
+long space_map(struct space *space, enum space_part part, const long *arg);
+long space_unmap(struct space *space, const long *arg);
+long space_remap(struct space *space, const long *arg);
+long space_break(struct space *space, const long *arg);
+
+/* True if glibc's dynamic linker maps ld.so.cache with these arguments. The size of that file
+ * depends on all installed libraries, so it belongs in squall's part. */
+bool space_is_linker_cache(const long *arg);
+
+#endif
