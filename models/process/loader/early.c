@@ -11,6 +11,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/uio.h>
 #include <ucontext.h>
 
@@ -89,6 +90,13 @@ static long number_file(long error, long status)
     return error;
 }
 
+/* libc derives the default size of a thread's stack from it. */
+static long get_stack_limit(struct rlimit *limit)
+{
+    *limit = (struct rlimit){RESIDENT->handoff.stack_limit, RLIM_INFINITY};
+    return 0;
+}
+
 /* A missing library is a host error if squall has started the program. */
 static long write_error(const struct iovec *parts, long count)
 {
@@ -142,7 +150,9 @@ static long handle(long number, const struct syscall_args *args)
     case SYS_readlinkat:
         return read_link(POINTER(const char, arg[1]), POINTER(char, arg[2]), arg[3]);
     case SYS_prlimit64:
-        return arg[0] == 0 && arg[2] == 0 ? real_syscall(number, args) : restart_hosted();
+        return arg[0] == 0 && arg[1] == RLIMIT_STACK && arg[2] == 0
+                   ? get_stack_limit(POINTER(struct rlimit, arg[3]))
+                   : restart_hosted();
     case SYS_getrandom:
         memset(POINTER(void, arg[0]), 'r', (size_t)arg[1]);
         return arg[1];

@@ -6,12 +6,14 @@
 
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 /* Some programs derive randomness from stack addresses. Rounding the size of the arguments gives
  * them the same addresses wherever squall and the program are installed. */
 #define STRIDE_BYTES       16384
 #define SPARE_BYTES        (128 << 10) /* below the stack pointer, as in Linux */
-#define SIGNAL_STACK_BYTES 12288       /* a signal frame with the registers of any CPU */
+#define SPARE_BYTES_MAX    (1L << 30)
+#define SIGNAL_STACK_BYTES 12288 /* a signal frame with the registers of any CPU */
 #define PLATFORM           "x86_64"
 #define TICKS_PER_S        100
 
@@ -22,6 +24,18 @@ static uint64_t kernel_value(uint64_t type)
         entry++;
     }
     return entry->a_type == type ? entry->a_un.a_val : 0;
+}
+
+/* If the host's limit would stop the stack from growing to the program's limit, all of it is mapped
+ * from the start. */
+static long spare_bytes(void)
+{
+    const uint64_t wanted = RESIDENT->handoff.stack_limit;
+    struct rlimit real = {0, 0};
+    REAL(SYS_getrlimit, RLIMIT_STACK, ARG(&real));
+    return real.rlim_cur >= wanted    ? SPARE_BYTES
+           : wanted < SPARE_BYTES_MAX ? (long)wanted & -PAGE_BYTES
+                                      : SPARE_BYTES_MAX;
 }
 
 /* What follows the lists of arguments and variables. */
@@ -78,9 +92,10 @@ const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_bas
     const size_t size =
         (1 + pointers) * sizeof(long) + sizeof(struct tail) + strings_size + name_size;
     const long start = STACK_END - (long)(size / STRIDE_BYTES + 1) * STRIDE_BYTES;
+    const long spare = spare_bytes();
     loader_map(
         SPACE_PROGRAM,
-        (const long[]){start - SPARE_BYTES, STACK_END - start + SPARE_BYTES,
+        (const long[]){start - spare, STACK_END - start + spare,
                        PROT_READ | PROT_WRITE | (program->has_executable_stack ? PROT_EXEC : 0),
                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_GROWSDOWN | MAP_FIXED_NOREPLACE, -1, 0});
     long *stack = POINTER(long, start);
