@@ -26,8 +26,8 @@
 
 static const char doc[] =
     "Check that a scenario is deterministic: replay one seed in different host environments.\v"
-    "For a scenario with programs, it also varies the working directory, the file system, the user "
-    "and the size of squall's preloaded library. It names the variations that this machine does "
+    "For a scenario with programs, it also varies the working directory, the file systems, the "
+    "user, the seccomp filter and the size of squall's preloaded library. It names the variations that this machine does "
     "not allow.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown.";
@@ -61,6 +61,7 @@ struct variant {
 
 static const struct variant variants[] = {
     {.name = "baseline"},
+    {.name = "the same host again", .change = doctor_change_nothing},
     {"address randomization on, other heap addresses",
      {"SQUALL_KEEP_ASLR=1"},
      {"--heap-slot=9"},
@@ -77,6 +78,8 @@ static const struct variant variants[] = {
      NULL},
     {"another working directory", .change = doctor_change_directory},
     {"the scenario's directory on tmpfs", .change = doctor_change_file_system},
+    {"programs and libraries on overlayfs", .change = doctor_change_to_overlay},
+    {"a container's seccomp filter", .change = doctor_change_filter},
     {"another user", .change = doctor_change_user},
     {"a larger squall-node.so", .change = doctor_change_library},
 };
@@ -390,6 +393,11 @@ static int examine(const struct arguments *arguments, const char *folder, uint32
             status = EXIT_NONDETERMINISM;
             if (catalog_allows_programs()) {
                 show_call(arguments, &variants[i], folder);
+            }
+            if (variants[i].change == doctor_change_nothing) {
+                printf("  The run differs without any change of the host, so the variations were "
+                       "skipped.\n");
+                return status;
             }
         }
     }

@@ -5,6 +5,7 @@
 #include "sim/cli/doctor_host.h"
 
 #include "sim/campaign/open.h"
+#include "sim/cli/container_filter.h"
 
 #include <elf.h>
 #include <errno.h>
@@ -58,9 +59,21 @@ static bool copy_file(const char *from, const char *to, mode_t mode)
     return sent == 0;
 }
 
+const char *doctor_change_nothing(struct doctor_host *host)
+{
+    (void)host;
+    return NULL;
+}
+
 const char *doctor_change_directory(struct doctor_host *host)
 {
     return chdir(host->directory) == 0 ? NULL : with_errno("cannot enter a temporary directory");
+}
+
+const char *doctor_change_filter(struct doctor_host *host)
+{
+    (void)host;
+    return container_filter_install() ? NULL : with_errno("cannot install a seccomp filter");
 }
 
 const char *doctor_change_user(struct doctor_host *host)
@@ -148,6 +161,24 @@ const char *doctor_change_file_system(struct doctor_host *host)
     return mount(copy, original, NULL, MS_BIND, NULL) == 0 && fchdir(start) == 0
                ? NULL
                : with_errno("cannot mount the copy");
+}
+
+/* An overlay without a writable layer needs two layers, so an empty tmpfs is the first. */
+const char *doctor_change_to_overlay(struct doctor_host *host)
+{
+    char empty[PATH_MAX];
+    struct statfs status;
+    if (statfs("/usr", &status) == 0 && status.f_type == OVERLAYFS_SUPER_MAGIC) {
+        return "/usr is on overlayfs already";
+    }
+    const int start = open(".", O_PATH | O_CLOEXEC);
+    if (!join(empty, host->directory, "empty") || mkdir(empty, S_IRWXU) != 0 ||
+        !enter_mount_namespace() || mount("tmpfs", empty, "tmpfs", 0, "mode=755") != 0 ||
+        chdir(empty) != 0 || mount("overlay", "/usr", "overlay", 0, "lowerdir=.:/usr") != 0 ||
+        fchdir(start) != 0) {
+        return with_errno("cannot mount a private overlayfs");
+    }
+    return NULL;
 }
 
 /* ------------------------------------------------------------------------------------- library */

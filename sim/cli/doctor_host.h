@@ -16,9 +16,15 @@ struct doctor_host {
 /* Runs in a child, before it executes squall. Returns NULL, or why the change is not possible. */
 typedef const char *doctor_change(struct doctor_host *host);
 
+/* The control: a run that differs here differs for no reason of the host. */
+doctor_change doctor_change_nothing;
 doctor_change doctor_change_directory;
 /* Mounts a copy of the scenario's directory on tmpfs over the original. */
 doctor_change doctor_change_file_system;
+/* Mounts /usr, which has the programs and libraries, through overlayfs, as in a container. */
+doctor_change doctor_change_to_overlay;
+/* Refuses the system calls that a container's default seccomp profile refuses. */
+doctor_change doctor_change_filter;
 doctor_change doctor_change_user;
 /* Uses a copy of squall whose squall-node.so is larger, in the file and in memory. */
 doctor_change doctor_change_library;

@@ -239,14 +239,13 @@ static uint8_t type_of(long descriptor, const struct dirent64 *entry)
     return is_looked_up ? (uint8_t)IFTODT(status.st_mode) : entry->d_type;
 }
 
-/* The position of the real descriptor is the number of entries that were returned. */
+/* The position of the real descriptor is the number of entries that were returned.
+ * On overlayfs, an entry's inode number can differ from that of its file, so it is not used. */
 static long list_sorted(long descriptor, struct listing *listing, char *data, size_t size)
 {
-    struct stat status;
     int64_t next = REAL(SYS_lseek, descriptor, 0, SEEK_CUR);
     const long error = read_listing(descriptor, listing);
     size_t used = 0;
-    REAL(SYS_fstat, descriptor, ARG(&status));
     if (next < listing->count) {
         sort_listing(listing);
     }
@@ -255,7 +254,7 @@ static long list_sorted(long descriptor, struct listing *listing, char *data, si
         if (used + entry->d_reclen > size) {
             break;
         }
-        entry->d_ino = number_of(status.st_dev, entry->d_ino);
+        entry->d_ino = SHM_HOST_INODES + (uint64_t)next;
         entry->d_off = next + 1;
         entry->d_type = type_of(descriptor, entry);
         memcpy(data + used, entry, entry->d_reclen);

@@ -1,0 +1,161 @@
+#!/bin/sh
+# Programs give the same run on every host, and a host that lacks something gets a message that names it.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+compile()
+{
+    ${CC:-cc} -D_GNU_SOURCE -O1 "$@" || exit 2
+}
+
+compile -iquote "$root" -o bin/like-docker "$root/tests/process/like_docker.c" "$root/sim/cli/container_filter.c"
+compile -c "$root/tests/process/memory.c"
+compile -o dynamic memory.o
+compile -o static -static memory.o 2>/dev/null
+cat >node.yaml <<'END'
+squall: 2
+name: node
+time: {warmup: 0s, limit: 1s}
+system: {model: process, nodes: 1, options: {command: [./dynamic], protocol: none, expectedExit: {status: [0]}}}
+load: {app: {rate: 1/s}}
+checks: [{always: process.runs}]
+seeds: 1
+END
+
+# replay WORDS [WRAPPER...]: runs the comma-separated words as the node's command.
+replay()
+{
+    words=$1
+    shift
+    "$@" squall replay node.yaml --allow-processes --out none --seed 1 --program-log --set "system.options.command=[$words]"
+}
+
+digest()
+{
+    replay "$@" | sed -n 's/^ *digest \([0-9a-f]*\),.*/\1/p' | grep .
+}
+
+# Wrappers that change the host.
+limited()
+(
+    # shellcheck disable=SC3045 # dash and bash have it
+    ulimit "$1" "$2"
+    shift 2
+    "$@"
+)
+
+on_overlay()
+{
+    unshare --mount sh -c 'mount -t tmpfs tmpfs empty && mount -t overlay -o lowerdir=empty:/usr overlay /usr && exec "$@"' sh "$@"
+}
+
+# The scratch directory is on tmpfs, at the same path.
+on_tmpfs()
+{
+    # shellcheck disable=SC2016
+    unshare --mount sh -c 'mount -t tmpfs tmpfs empty && cp -a bin dynamic static node.yaml empty/ &&
+        mount --bind empty "$PWD" && cd "$PWD" && exec "$@"' sh "$@"
+}
+
+mkdir empty
+hosts='like-docker'
+for host in on_overlay on_tmpfs; do
+    if $host true 2>/dev/null; then hosts="$hosts $host"; else skip "$host" 'this user cannot mount it'; fi
+done
+
+# ------------------------------------------------------------------------------------------------------ as on Linux
+for test in calls shuffle title; do
+    expect 0 '^passed' -- ./dynamic $test
+done
+for program in dynamic static; do
+    for test in calls shuffle limits title; do
+        expect 0 'n1 +passed' -- replay "./$program, $test" like-docker
+    done
+done
+expect 0 'n1 +passed' -- replay './dynamic, calls' limited -s 2048
+expect 0 'n1 +passed' -- replay './dynamic, limits' limited -v 1000000000
+expect 0 'n1 +passed' -- replay "sh, -c, 'ulimit -v 20000; exec \$0 title', ./dynamic"
+
+# --------------------------------------------------------------------------------------------------- the same run
+# An unlimited stack makes the kernel use another layout.
+for words in './dynamic, addresses' './static, addresses' './dynamic, leftovers' \
+    "sh, -c, 'ulimit -s unlimited; exec \$0 addresses', ./dynamic"; do
+    expect 0 'n1 +passed' -- replay "$words"
+    first=$(digest "$words")
+    for host in $hosts; do
+        holds "$words: the same digest with $host" [ "$(digest "$words" "$host")" = "$first" ]
+    done
+    setarch -LR true 2>/dev/null &&
+        holds "$words: the same digest with the legacy layout" [ "$(digest "$words" setarch -LR)" = "$first" ]
+done
+for recipe in redis-sentinel postgres; do
+    set -- squall replay "$root/scenarios/servers/$recipe.yaml" --allow-processes --out none --seed 1
+    first=$("$@" 2>"$log" | sed -n 's/^ *digest \([0-9a-f]*\),.*/\1/p')
+    if grep -q 'not installed' "$log"; then
+        echo "not run: $recipe on other hosts: its server is not installed"
+        continue
+    fi
+    for host in ${hosts% on_tmpfs}; do
+        expect 0 -- "$host" "$@" --expect-hash "$first"
+    done
+done
+
+# Sanitizers accept only some address ranges.
+for sanitizer in address thread; do
+    compile -fsanitize=$sanitizer -o $sanitizer "$root/tests/process/memory.c"
+    expect 0 'n1 +passed' -- replay "env, ASAN_OPTIONS=detect_leaks=0, $work/$sanitizer, file, /bin/sh" like-docker
+done
+
+# ------------------------------------------------------------------------------------------- the digest covers data
+for how in sendmsg pipe file log; do
+    echo a >byte
+    first=$(digest "./dynamic, $how, ./byte")
+    holds "$how: equal data gives an equal digest" [ "$(digest "./dynamic, $how, ./byte")" = "${first:-none}" ]
+    echo b >byte
+    holds "$how: other data of equal length gives another digest" [ "$(digest "./dynamic, $how, ./byte")" != "$first" ]
+done
+
+# ------------------------------------------------------------------------------------- the CPU's random numbers
+# squall replaces std::random_device, unless the program has a library on the node's disk.
+compile -shared -o libstdc++.so.6 -xc /dev/null
+warnings()
+{
+    squall run node.yaml --allow-processes -q --out "$1" --set "system.options.command=[sh, -c, '$2', ./dynamic]" >/dev/null
+    rows "$1/results.sqlite" "SELECT count(*) FROM note WHERE subject = 'std::random_device'"
+}
+holds 'no warning if it is replaced' [ "$(warnings replaced "LD_PRELOAD=$work/libstdc++.so.6 exec \$0 title")" = 0 ]
+holds 'a warning if it is not' \
+    [ "$(warnings kept "cp $work/libstdc++.so.6 .; LD_PRELOAD=./libstdc++.so.6 exec \$0 title")" = 1 ]
+if grep -qw rdrand /proc/cpuinfo; then
+    printf '%s\n' '#include <stdio.h>' 'int main(void) { unsigned x; __builtin_ia32_rdrand32_step(&x); printf("%08x\n", x); }' |
+        compile -mrdrnd -o random -xc -
+    expect 4 'the same host again +DIFFERS' '!another user' -- \
+        squall doctor node.yaml --allow-processes --set 'system.options.command=[./random]'
+fi
+
+# --------------------------------------------------------------------------------------------------- failed starts
+# Each message has the name of its own cause, and none of the others.
+causes='seccomp filter|PR_SET_TSC|close_range|libgone\.so|/lib/gone|noexec|ulimit -d'
+# fails_with CAUSE WORDS [WRAPPER...]
+fails_with()
+{
+    cause=$1
+    shift
+    others=$(echo "$causes" | tr '|' '\n' | grep -vxF "$cause" | paste -sd '|')
+    expect 5 "$cause" "!$others" -- replay "$@"
+}
+fails_with 'seccomp filter' ./dynamic env REFUSE=317 like-docker
+fails_with PR_SET_TSC ./dynamic env REFUSE=157,26 like-docker
+fails_with close_range ./dynamic env REFUSE=436 like-docker
+compile -shared -o libgone.so -xc /dev/null
+compile -o needy memory.o -L. -Wl,--no-as-needed -lgone
+fails_with 'libgone\.so' ./needy
+compile -o foreign memory.o -Wl,--dynamic-linker=/lib/gone/ld-linux-x86-64.so.2
+fails_with /lib/gone ./foreign
+fails_with 'ulimit -d' "sh, -c, 'ulimit -d 1000; exec \$0', ./dynamic"
+if on_tmpfs true 2>/dev/null; then
+    compile -o needy memory.o -L. -Wl,--no-as-needed,-rpath,"$work/empty" -lgone
+    fails_with noexec ./needy unshare --mount sh -c 'mount -t tmpfs -o noexec tmpfs empty && cp libgone.so empty/ && exec "$@"' sh
+fi
+
+finish
