@@ -27,7 +27,8 @@
 static const char doc[] =
     "Check that a scenario is deterministic: replay one seed in different host environments.\v"
     "For a scenario with programs, it also varies the working directory, the file systems, the "
-    "user, the seccomp filter and the size of squall's preloaded library. It names the variations that this machine does "
+    "user, the seccomp filter and the size of squall's preloaded library. It names the variations "
+    "that this machine does "
     "not allow.\n\n"
     "Exit status: 0 if all replays are identical, 4 if one differs. The first event that differs "
     "is shown.";
@@ -196,8 +197,9 @@ static void renew_directory(const struct arguments *arguments)
 static int record_variant(const struct arguments *arguments, const struct variant *variant,
                           const char *path, const char *output)
 {
-    const char *words[128] = {"squall",       "replay", scenario_for(arguments, variant), "--out",
-                              "/nonexistent", "--seed", arguments->seed};
+    const char *words[128] = {"squall",       "replay",       scenario_for(arguments, variant),
+                              "--out",        "/nonexistent", "--seed",
+                              arguments->seed};
     uint32_t count = 7;
     words[count++] = "--record";
     words[count++] = path;
@@ -244,8 +246,8 @@ static void show_call(const struct arguments *arguments, const struct variant *v
     char lines[2][512];
     FILE *files[2];
     for (uint32_t i = 0; i < 2; i++) {
-        const char *words[128] = {"squall", "replay",        scenario_for(arguments, sides[i]),
-                                  "--out",  "/nonexistent",  "--log=all",
+        const char *words[128] = {"squall", "replay",       scenario_for(arguments, sides[i]),
+                                  "--out",  "/nonexistent", "--log=all",
                                   "--seed", arguments->seed};
         uint32_t count = add_settings(arguments, words, 8);
         for (uint32_t k = 0; sides[i]->flags[k] != NULL; k++) {

@@ -27,6 +27,7 @@ expect 0 "first call was for .$work/app/uptime" "!outside the node's directory" 
 # ---------------------------------------------------------------------------------------------- doctor
 chmod 755 .
 expect 0 'another working directory +same' 'a larger squall-node.so +same' \
+    'seccomp filter +same' 'on overlayfs +(same|not varied: [a-z/])' \
     'directory on tmpfs +(same|not varied: [a-z])' 'another user +(same|not varied: [a-z])' '^deterministic' -- \
     squall doctor app/host.yaml --allow-processes
 is_on_tmpfs=$(grep -c 'on tmpfs  *same' "$log")
@@ -41,7 +42,7 @@ chmod 600 app/secret
 if [ "$is_other_user" -eq 1 ]; then
     expect 4 'another user +DIFFERS' 'another working directory +same' -- squall doctor app/secret.yaml --allow-processes
     chmod 700 app
-    expect 0 'another user +not varied: user 65534 cannot read the scenario' 'but [12] variations? (was|were) not possible' -- \
+    expect 0 'another user +not varied: user 65534 cannot read the scenario' 'but [123] variations? (was|were) not possible' -- \
         squall doctor app/secret.yaml --allow-processes
 fi
 # The copy on tmpfs leaves out FIFOs.

@@ -101,9 +101,10 @@ for recipe in redis-sentinel postgres; do
 done
 
 # Sanitizers accept only some address ranges.
+echo 'int __lsan_is_turned_off(void) { return 1; }' >no_leaks.c
 for sanitizer in address thread; do
-    compile -fsanitize=$sanitizer -o $sanitizer "$root/tests/process/memory.c"
-    expect 0 'n1 +passed' -- replay "env, ASAN_OPTIONS=detect_leaks=0, $work/$sanitizer, file, /bin/sh" like-docker
+    compile -fsanitize=$sanitizer -o $sanitizer no_leaks.c "$root/tests/process/memory.c"
+    expect 0 'n1 +passed' -- replay "./$sanitizer, file, /bin/sh" like-docker
 done
 
 # ------------------------------------------------------------------------------------------- the digest covers data

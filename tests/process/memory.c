@@ -144,12 +144,14 @@ static void shuffle(void)
             block[i].start = map(action == 0 ? block[pages].start : NULL, pages * PAGE, 0);
             block[i].pages = pages;
         } else if (action == 0) {
-            block[i].start = mremap(block[i].start, block[i].pages * PAGE, pages * PAGE, MREMAP_MAYMOVE);
+            block[i].start =
+                mremap(block[i].start, block[i].pages * PAGE, pages * PAGE, MREMAP_MAYMOVE);
             block[i].pages = pages;
         } else {
             const size_t removed = pages < block[i].pages ? pages : block[i].pages;
             block[i].pages -= removed;
-            CHECK(munmap(block[i].start + (action == 1 ? 0 : block[i].pages * PAGE), removed * PAGE) == 0);
+            CHECK(munmap(block[i].start + (action == 1 ? 0 : block[i].pages * PAGE),
+                         removed * PAGE) == 0);
             block[i].start += action == 1 ? removed * PAGE : 0;
         }
         CHECK(block[i].start != MAP_FAILED);
@@ -212,7 +214,8 @@ static void output(const char *how, const char *path)
 {
     char byte = 0;
     int ends[2];
-    CHECK(read(open(path, O_RDONLY), &byte, 1) == 1 && socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
+    CHECK(read(open(path, O_RDONLY), &byte, 1) == 1 &&
+          socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
     struct iovec parts[] = {{ends, 1}, {&byte, 1}};
     const struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
     CHECK(strcmp(how, "sendmsg") != 0 || sendmsg(ends[0], &message, 0) == 2);

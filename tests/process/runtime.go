@@ -53,7 +53,26 @@ func entropy() string {
 	return fmt.Sprintf("%x", bytes)
 }
 
+// Go aligns its stack to only 8 bytes. These two functions call the vDSO with both alignments.
+//
+//go:noinline
+func timeOfDayEven() error {
+	var now syscall.Timeval
+	return syscall.Gettimeofday(&now)
+}
+
+//go:noinline
+func timeOfDayOdd() error {
+	var padded struct {
+		padding int64
+		now     syscall.Timeval
+	}
+	return syscall.Gettimeofday(&padded.now)
+}
+
 func clock() string {
+	must(timeOfDayEven())
+	must(timeOfDayOdd())
 	begin := time.Now()
 	time.Sleep(100 * time.Millisecond)
 	slept := time.Since(begin)
