@@ -199,7 +199,10 @@ static long check_map(const long *arg)
     const bool is_anonymous = (arg[3] & MAP_ANONYMOUS) != 0;
     const bool commits = (arg[3] & MAP_NORESERVE) == 0 &&
                          (type == MAP_PRIVATE ? (arg[2] & PROT_WRITE) != 0 : is_anonymous);
-    if (arg[1] == 0 || type == 0 || type > MAP_SHARED_VALIDATE) {
+    if (arg[1] == 0 || type == 0) { /* the kernel first checks the descriptor, and then fails */
+        return REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
+    }
+    if (type > MAP_SHARED_VALIDATE) {
         return -EINVAL;
     }
     if ((arg[3] & MAP_HUGETLB) != 0) {

@@ -137,7 +137,12 @@ static void use_mapping(unsigned char *data, const long *arg)
     }
     printf("\n@ %ld msync = %d", seed, msync(data, (size_t)arg[1], MS_ASYNC));
     cover(SYS_msync, arg);
-    munmap(data, (size_t)arg[1]);
+    const size_t size = (size_t)arg[1] * 2;
+    unsigned char *grown = mremap(data, (size_t)arg[1], size, MREMAP_MAYMOVE);
+    printf(" mremap = %d", grown != MAP_FAILED);
+    cover(SYS_mremap, arg);
+    printf(" munmap = %d", munmap(grown, size));
+    cover(SYS_munmap, arg);
 }
 
 static void show_result(const struct call *call, const long *arg, long result)
