@@ -72,6 +72,11 @@ holds 'uninstall leaves no file' test -z "$(find "$work/prefix" ! -type d)"
 if command -v dh >/dev/null && command -v lintian >/dev/null; then
     holds 'make deb' make SQUALL="$1" deb
     holds 'lintian finds no error' lintian --allow-root --profile debian --fail-on error build/deb/*.deb
+    holds 'the package is for this architecture' test "$(dpkg-deb -f build/deb/*.deb Architecture)" = "$(dpkg --print-architecture)"
+    holds 'its dependencies are installed' dpkg-checkbuilddeps -d "$(dpkg-deb -f build/deb/*.deb Depends)" build/deb/squall/debian/control
+    if "$1" list models | grep -q '^raft '; then
+        holds 'it refuses a newer series of libraft' sh -c 'dpkg-deb -f build/deb/*.deb Depends | grep -q "libraft[^ ]* (<< "'
+    fi
     holds 'the links of the packaged manual work' tests/docs.py --links build/deb/squall/debian/squall
 else
     echo 'not run: debhelper or lintian is not installed, so no Debian package is built'
@@ -83,7 +88,7 @@ has_root()
 }
 
 if [ "$mode" = whole ] && has_root; then
-    holds 'an empty root' debootstrap --variant=minbase bookworm "$work/root"
+    holds 'an empty root' debootstrap --variant=minbase "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$work/root"
     holds 'what squall only recommends and suggests' in_root 'apt-get update &&
         apt-get install -y --no-install-recommends gcc libc6-dev pkg-config man-db gnuplot-nox'
     list_root >"$work/before"
