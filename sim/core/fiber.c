@@ -297,7 +297,12 @@ __asm__(".text\n"
         "    ldp d14, d15, [sp, #144]\n"
         "    ldp x19, x20, [sp], #160\n"
         "    mov x9, x30\n"
+        "    mov x30, xzr\n" /* backtraces end at fiber_main */
+#ifdef __ARM_FEATURE_BTI_DEFAULT
+        "    ret x9\n" /* a return address is no valid target for br */
+#else
         "    br x9\n"
+#endif
         ".size fiber_stack_switch,.-fiber_stack_switch\n");
 
 #define FRAME_WORDS 20
