@@ -6,7 +6,8 @@ set -eu
 cd "$(dirname "$0")/.."
 sysroot=$(cd "$1/sysroot" && pwd)
 export CC="aarch64-linux-gnu-gcc --sysroot=$sysroot"
-emulator="qemu-aarch64 -L $sysroot"
+# The default CPU model has extensions that are slow to emulate.
+emulator="qemu-aarch64 -cpu neoverse-n1 -L $sysroot"
 PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig make --no-print-directory -j"$(nproc)" \
     BUILD="$1" CC="$CC" EMULATOR="$emulator" CFLAGS=-g0 WERROR=1 all "$1/release/unit"
 

@@ -119,6 +119,7 @@ extra_second()
 {
     counted 'shards on GNU parallel, Slurm and Kubernetes' tests/machines.sh $squall
     counted 'installed, packed and removed' tests/package.sh $squall
+    counted 'builds that omit models, and arm64 sources' tests/omitted.sh build/release
     step 'parser under mutation' build/debug/fuzz 600 1 scenarios
     counted 'real servers fail and pass as expected' tests/servers.sh $squall
     counted 'as many collapse by chance as theory says' python3 tests/theory/collapse.py $squall light

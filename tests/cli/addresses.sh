@@ -22,6 +22,8 @@ for what in heap stack static; do
     expect 0 -- squall replay $what --seed 1
     expect 0 -- squall replay $what --seed 4
 done
+# Under valgrind or the dynamic linker, /proc/self/exe is not squall, so squall must not execute it again.
+expect 0 '^squall [0-9]' -- ld.so "$squall_path" --version
 expect 4 -- squall doctor pointers.yaml --set system.options.what=static
 expect 0 -- sh -c 'ulimit -v 4000000 && squall run pointers.yaml --out limited'
 

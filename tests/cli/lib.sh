@@ -9,6 +9,7 @@ mine=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
 work=$(mktemp -d)
 trap 'umount "$work/small" 2>/dev/null; rm -rf "$work"' EXIT
 log=$work/log
+topic=$(basename "$0" .sh)
 passed=0
 failed=0
 skipped=0
@@ -27,8 +28,18 @@ good()
     passed=$((passed + 1))
 }
 
+# False on arm64, where squall is built without the model `process`.
+has_programs()
+{
+    squall list models | grep -q '^process '
+}
+
 bad()
 {
+    if grep -q "the model 'process' is not available" "$log" && ! has_programs; then
+        skip "$topic: one case" 'the build omits the model process'
+        return
+    fi
     failed=$((failed + 1))
     echo "FAIL $*"
     sed 's/^/     /' "$log" | tail -n 30
@@ -136,6 +147,18 @@ finish()
     echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
     [ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]
 }
+
+# These topics test nothing but programs. Some of their sources compile only for x86-64.
+case $topic in
+programs* | ci_guide | client | differential | etcd | go | host_leaks | one_network | operate | placeholders | protocols | ready | \
+    requires | setup | sockets | system_files | tested_software)
+    if ! has_programs; then
+        skip "$topic" 'the build omits the model process'
+        finish
+        exit
+    fi
+    ;;
+esac
 
 # ---------------------------------------------------------------------------------------------- files for all that follows
 scenario tiny.yaml <<'END'

@@ -1,0 +1,52 @@
+#!/bin/sh
+# Tests builds that omit models, as the one for arm64 does, in far less time than `make check-arm64`. It relinks the objects of a
+# build without the optional models, and compiles the CPU-specific sources for arm64. The last line is `N passed, N failed`.
+#   omitted.sh BUILD_DIRECTORY
+set -u
+cd "$(dirname "$0")/.." || exit 2
+built=$1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+squall=$work/release/squall
+passed=0
+failed=0
+unset GITHUB_ACTIONS MAKEFLAGS MAKELEVEL MFLAGS
+
+# expect STATUS PATTERN COMMAND...: the command exits with STATUS and prints a line that matches PATTERN.
+expect()
+{
+    wanted=$1
+    pattern=$2
+    shift 2
+    "$@" >"$work/log" 2>&1
+    if [ $? -eq "$wanted" ] && grep -Eq -e "$pattern" "$work/log"; then
+        passed=$((passed + 1))
+    else
+        failed=$((failed + 1))
+        echo "FAIL $*: expected exit status $wanted and '$pattern'"
+        tail -n 30 "$work/log" | sed 's/^/     /'
+    fi
+}
+
+build()
+{
+    make -s BUILD="$work" WITH_PROCESS=no WITH_RAFT=no "$@"
+}
+
+# Only models.o lists the models. The other objects are copied after the stamp is made, so make does not compile them again.
+build "$work/release/models.flags"
+(cd "$built" && find . -name '*.o' ! -path './tests/*' ! -path './planted*' ! -name models.o -exec cp --parents -t "$work/release" {} +)
+expect 0 'process: .*(WITH_PROCESS|x86-64)' build "$squall"
+expect 2 "'process' .*(WITH_PROCESS|x86-64)" "$squall" run tests/process/echo.yaml --allow-processes --out "$work/out"
+expect 2 "'raft.*WITH_RAFT" "$squall" run scenarios/start/hello-raft.yaml --out "$work/out"
+expect 0 'exit 0' "$squall" run scenarios/storage/sync-off.yaml --seed 1..4 --out "$work/out"
+
+objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__builtin_ia32|intrin\.h|uc_mcontext' \
+    sim analysis reports models tests/unit | grep -v '^models/process/' | xargs grep -L '^#include "models/process/' |
+    sed "s|\(.*\)\.c|$work/plain/\1.o|")
+# shellcheck disable=SC2086 # a list of paths without spaces
+expect 0 'sim/core/fiber\.c' make BUILD="$work" MODE=plain WERROR=1 OBJCOPY=true CC='clang --target=aarch64-linux-gnu' \
+    CFLAGS='-g0 -isystem /usr/aarch64-linux-gnu/include' $objects
+
+echo "$passed passed, $failed failed"
+[ "$failed" -eq 0 ]
