@@ -10,6 +10,7 @@ out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 passed=0
 failed=0
+skipped=0
 for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; do
     [ ! -L "$scenario" ] || continue # the former name of another file
     ! grep -q '^labels:.*tier: soak' "$scenario" || continue
@@ -21,7 +22,14 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
         case $program in
         ./*) program=$(sed -n '1s/.*env //p' "$(dirname "$scenario")/$program") ;;
         esac
-        command -v "$program" >/dev/null || { echo "$scenario: skipped: $program is not installed"; continue; }
+        missing=''
+        command -v "$program" >/dev/null || missing="$program is not installed"
+        "$squall" list models | grep -q '^process ' || missing='this build has no model process'
+        if [ -n "$missing" ]; then
+            echo "$scenario: skipped: $missing"
+            skipped=$((skipped + 1))
+            continue
+        fi
     fi
     case $scenario in
     scenarios/metastable/roblox-s*) seeds='' ;; # each seed elects somebody else
@@ -49,6 +57,7 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
         >"$out/log" 2>&1; then
         if grep -q ': skipped: ' "$out/log"; then
             cat "$out/log"
+            skipped=$((skipped + 1))
         else
             passed=$((passed + 1))
         fi
@@ -58,5 +67,5 @@ for scenario in scenarios/*/*.yaml tests/process/*.yaml tests/released/*.yaml; d
         cat "$out/log"
     fi
 done
-echo "$passed passed, $failed failed"
+echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
