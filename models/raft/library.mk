@@ -63,4 +63,4 @@ RAFT_VERSION := $(RAFT_FOUND)$(if $(RAFT_PREFIX), with asserts)
 LIB_RAFT := $(if $(RAFT_PREFIX),,$(if $(HAVE_RAFT),-lraft)) $(if $(HAVE_DQLITE),-ldqlite)
 DEFINES_RAFT := $(if $(HAVE_RAFT),-DHAVE_RAFT -DRAFT_VERSION='"$(RAFT_VERSION)"') \
   $(if $(HAVE_DQLITE),-DHAVE_DQLITE -DDQLITE_VERSION='"$(DQLITE_FOUND)"') \
-  $(if $(RAFT_PREFIX),-DRAFT_LOG_HEADER='"$(RAFT_PREFIX)/src/log.h"')
+  $(if $(RAFT_PREFIX),-I$(RAFT_PREFIX)/include -DRAFT_LOG_HEADER='"$(RAFT_PREFIX)/src/log.h"')

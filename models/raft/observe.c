@@ -75,11 +75,11 @@ static size_t entry_count(const struct raft_log *log)
     return log->front <= log->back ? log->back - log->front : log->size - log->front + log->back;
 }
 
-bool observe_can_read_log(struct raft *raft)
+bool observe_can_read_log(const struct raft *raft, raft_index last_index)
 {
     const struct raft_log *log = library_log(raft);
     return log->front <= log->size && log->back <= log->size &&
-           log->offset + entry_count(log) == raft_last_index(raft);
+           log->offset + entry_count(log) == last_index;
 }
 
 const struct raft_entry *observe_entry(const struct raft *raft, raft_index index)

@@ -7,6 +7,10 @@
 #include "sim/run.h"
 #include "tests/unit/planned.h"
 
+#ifdef HAVE_RAFT
+#include "models/raft/library.h"
+#endif
+
 #include <stdio.h>
 
 /* ------------------------------------------------------------------------------- what is refused
@@ -260,7 +264,8 @@ TEST(meanings, a_store_comes_back_when_tcp_lets_it)
          healed_ms,
          4,
          {{0, 2000}, {2000, 12000}}},
-        /* A follower is killed while a snapshot is on its way; its leader is told only by TCP. */
+        /* A follower is killed while a snapshot is on its way; its leader is told only by TCP.
+         * libraft 0.22 notices the silence by itself. */
         {"time: {warmup: 1s, limit: 60s}\n"
          "system: {model: raft, nodes: 3, options: {snapshotThreshold: 200, snapshotTrailing: "
          "20}}\n"
@@ -274,7 +279,7 @@ TEST(meanings, a_store_comes_back_when_tcp_lets_it)
           "network: {default: {latency: 20ms, transport: tcp}}\n"},
          back_ms,
          8,
-         {{5000, 40000}, {0, 2000}}},
+         {{LIBRARY_HAS_STEPS ? 0 : 5000, LIBRARY_HAS_STEPS ? 2000 : 40000}, {0, 2000}}},
     };
     check_measured(rows, ARRAY_COUNT(rows));
 }

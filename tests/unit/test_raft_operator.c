@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Operator signals to a real libraft cluster: each has its named effect, and service continues. */
+#include "models/raft/library.h"
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/run.h"
@@ -246,9 +247,11 @@ static uint64_t least_applied(struct seen seen)
     return least;
 }
 
-/* Killed while its snapshot was on the way, which nobody tells the leader. */
+/* Killed while its snapshot was on the way, which nobody tells the leader. libraft 0.22 also
+ * abandons the snapshot when the follower does not respond. */
 TEST(raft_operator, a_lost_snapshot_is_sent_again_after_its_timeout)
 {
     CHECK(least_applied(run(AGAIN(", installSnapshotTimeout: 2s"))) > 500);
-    CHECK(least_applied(run(AGAIN(""))) < 300);
+    const uint64_t applied = least_applied(run(AGAIN("")));
+    CHECK(LIBRARY_HAS_STEPS ? applied > 500 : applied < 300);
 }

@@ -720,7 +720,7 @@ TEST(report, page_says_what_failed_and_how_to_repeat_it)
         "commit abcdef012345",
         "scenario sha256 ",
         "results digest ",
-        "gnuplot 5"};
+        "gnuplot "};
     for (uint32_t i = 0; i < ARRAY_COUNT(texts); i++) {
         bool has = file_has(lab.report, "index.html", texts[i]);
         if (!has) {

@@ -7,6 +7,10 @@
 #include "sim/fault/fault.h"
 #include "tests/unit/planned.h"
 
+#ifdef HAVE_RAFT
+#include "models/raft/library.h"
+#endif
+
 #include <stdio.h>
 
 #define SIZE 1000
@@ -107,12 +111,14 @@ static uint32_t answered_after(const char *system)
 }
 
 /* SQLite's unix VFS goes on with the rest. libraft takes the disk for full (uv_writer.c: "short
- * write", RAFT_NOSPACE), and writes nothing more until it is started again. */
+ * write", RAFT_NOSPACE), and writes nothing more until it is started again. From 0.22 on,
+ * it repeats the write after 5 s. */
 TEST(short_write, sqlite_goes_on_and_libraft_does_not)
 {
     CHECK_EQUAL(answered_after("sqlite-single, nodes: 1"), 100);
     CHECK_EQUAL(answered_after("quorum, nodes: 3"), 100);
 #ifdef HAVE_RAFT
-    CHECK_EQUAL(answered_after("raft, nodes: 3"), 0);
+    const uint32_t answered = answered_after("raft, nodes: 3");
+    CHECK(LIBRARY_HAS_STEPS ? answered > 90 : answered == 0);
 #endif
 }
