@@ -39,6 +39,7 @@ struct effect {
     uint64_t changed;
     enum fault_reach reach;
     struct power_total power;
+    int64_t failed_runs; /* runs in which a check failed after it had changed something */
 };
 
 /* The items that a fault counts. */
@@ -415,7 +416,8 @@ static void claim_effect(struct judging *judging, uint32_t cell, const struct ef
         .status = EXIT_HELD,
         .line = effect->fault->place.line,
     };
-    if (effect->power.unsynced > 0 && effect->power.discarded == 0) {
+    /* A power loss also discards memory, so it can cause a failure without any loss on disk. */
+    if (effect->power.unsynced > 0 && effect->power.discarded == 0 && effect->failed_runs == 0) {
         judging_take_effect(judging, claim.topic, claim.name);
         claim.observed = arena_printf(
             arena,
@@ -470,6 +472,7 @@ static void take_effect(struct judging *judging, uint32_t cell, const struct res
         .changed = (uint64_t)values[5].integer,
         .reach = (enum fault_reach)values[6].integer,
         .power = {values[8].integer, values[9].integer, values[10].integer},
+        .failed_runs = values[11].integer,
     };
     claim_effect(judging, cell, &effect);
     add_effect(judging, &effect, values[7].integer);
@@ -546,7 +549,9 @@ void judge_faults(struct judging *judging)
                 "SELECT r.cell_id, e.ord, count(*), sum(e.changed>0), sum(e.passed), "
                 "sum(e.changed), max(e.reach), sum(e.began), "
                 "sum(iif(d.value IS NULL, 0, e.began)), CAST(total(u.value) AS INTEGER), "
-                "CAST(total(d.value) AS INTEGER) FROM fault_effect e CROSS JOIN run r "
+                "CAST(total(d.value) AS INTEGER), sum(r.verdict='fail' AND e.changed>0 AND EXISTS "
+                "(SELECT 1 FROM fault f JOIN violation v USING(run_id) WHERE f.run_id=e.run_id AND "
+                "f.name=e.name AND v.sim_ns>=f.start_ns)) FROM fault_effect e CROSS JOIN run r "
                 "USING(run_id) LEFT JOIN metric u ON u.run_id=e.run_id AND "
                 "u.name='" POWER_METRIC_UNSYNCED "'||e.ord LEFT JOIN metric d ON "
                 "d.run_id=e.run_id AND d.name='" POWER_METRIC_DISCARDED "'||e.ord "

@@ -81,6 +81,11 @@ seed=$(rows out/all/results.sqlite "SELECT min(seed) $kept")
 expect 0 ' data at 1 of 1 power loss, and lost data at 0 power losses$' \
     'outage \.+ by chance, all unsynced data survived 1 power loss, so fsync was not tested; run more seeds' \
     -- squall run unsynced.yaml --seed "$seed" --out out/kept
+# A power loss is not called ineffective if writes are lost after it, even though the disk has kept its data.
+sed 's/^faults: \[\(.*\)\]$/faults: [\1, {name: wipe, kind: NodeChaos, action: wipe, at: 950ms, duration: 10ms}]/' unsynced.yaml >lost.yaml
+expect 1 'lost data at 0 power losses' -- squall run lost.yaml --seed "$seed" --out out/lost --format json=lost.json
+holds 'no fault is left undecided' python3 -c 'import json, sys
+sys.exit(any(claim["open"] for claim in json.load(open("lost.json"))["outcomes"][0]["claims"] if claim["kind"] == "fault"))'
 
 # An injection counts once, however many disks it affects.
 sed 's/nodes: 1/nodes: 3/; s/model: sqlite-single/model: raft-sqlite/; s/, options: .*/}/; s/limit: 1s/limit: 4s/
