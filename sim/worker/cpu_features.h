@@ -12,6 +12,8 @@
 
 /* A set, with one bit for each feature. */
 uint64_t cpu_features_of_host(void);
+/* The name of a bit of a set; NULL: no feature has this or a higher bit. */
+const char *cpu_features_name(uint32_t bit);
 /* Appends how the host differs from a stored set: "this CPU lacks aes, avx2 and adds sha_ni". */
 void cpu_features_describe(uint64_t stored, struct text *text);
 

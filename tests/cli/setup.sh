@@ -103,12 +103,13 @@ expect 0 "warning: the result of 'setup' is not cached" "digest $cold" -- \
 expect 0 'there is no home directory' "digest $cold" -- \
     env -u XDG_CACHE_HOME HOME="$work/no-home" squall run image.yaml --allow-processes --restart -j1
 holds 'a missing home directory is not created' [ ! -e "$work/no-home" ]
+# Programs read the CPU's features with an instruction, so another /proc/cpuinfo is not another CPU.
 sed 's/^flags.*/flags : sse2 popcnt/' /proc/cpuinfo >cpuinfo
 if unshare -rm mount --bind cpuinfo /proc/cpuinfo 2>/dev/null; then
     expect 0 -- unshare -rm sh -c 'mount --bind cpuinfo /proc/cpuinfo && squall run image.yaml --allow-processes -j1 --seed 1 -o cpu'
-    holds 'a CPU with other features gets its own image' images 2
+    holds 'the same CPU gets the same image' images 1
 else
-    echo 'not run: a cache shared with another CPU (no user namespaces)'
+    echo 'not run: another /proc/cpuinfo (no user namespaces)'
 fi
 
 # A host file that only setup reads invalidates the image and the stored runs.
