@@ -32,6 +32,20 @@ void models_print_system_calls(FILE *out);
  * NULL if they are valid, else the reason. The text is valid until the next call. */
 const char *models_check_program_options(const struct sq_value *values);
 
+/* The directories in which model `process` looks for a program after those of `programPath`. */
+#define MODELS_SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+/* A program or file that the options of model `process` name. */
+struct models_program {
+    const char *name;
+    const char *path;       /* "": it is not installed; valid only during the callback */
+    const char *to_install; /* its value in `requires`; NULL: another option names it */
+    bool is_selected;       /* the options give its path or its directory */
+};
+void models_list_programs(const struct sq_value *values,
+                          void (*on_program)(void *context, const struct models_program *program),
+                          void *context);
+
 struct meter_totals;
 /* Starts measuring a running node of model `process`, and turns its CPU costs off. From now on,
  * only models_meter_release notifies the program of requests. False: the node runs a client, which

@@ -28,6 +28,13 @@ const char *models_check_program_options(const struct sq_value *values)
     return NULL;
 }
 
+void models_list_programs(const struct sq_value *values,
+                          void (*on_program)(void *context, const struct models_program *program),
+                          void *context)
+{
+    (void)values, (void)on_program, (void)context;
+}
+
 void models_print_system_calls(FILE *out)
 {
     (void)out;

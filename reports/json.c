@@ -321,6 +321,46 @@ static void add_reach(struct text *out, const struct outcome_reach *reach)
     text_add(out, "}");
 }
 
+static void add_files(struct text *out, const char *name, const struct software_list *list,
+                      bool are_programs)
+{
+    text_printf(out, ",\n\"%s\":[", name);
+    for (uint32_t i = 0; i < list->count; i++) {
+        const struct software_item *item = &list->items[i];
+        begin(out, NULL);
+        text_add(out, "\n{");
+        add_string(out, "name", item->name);
+        add_string(out, "path", item->path);
+        add_string(out, "package", item->package);
+        add_string(out, "version", item->version);
+        if (are_programs) {
+            add_bool(out, "main", item->is_main);
+            add_string(out, "other", item->other);
+        }
+        text_add(out, ",\"cells\":[");
+        for (uint32_t k = 0; k < item->cell_count; k++) {
+            add_integer(out, NULL, item->cells[k]);
+        }
+        text_add(out, "]}");
+    }
+    text_add(out, "]");
+}
+
+static void add_software(struct text *out, const struct outcome_software *software)
+{
+    add_files(out, "programs", &software->programs, true);
+    add_files(out, "libraries", &software->libraries, false);
+    text_add(out, ",\n\"host\":[");
+    for (uint32_t i = 0; i < software->host.count; i++) {
+        begin(out, NULL);
+        text_add(out, "{");
+        add_string(out, "name", software->host.items[i].name);
+        add_string(out, "version", software->host.items[i].version);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
 static void add_answer(struct text *out, const struct outcome_answer *answer)
 {
     begin(out, "answer");
@@ -385,6 +425,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_string(out, "seeds", outcome->seeds);
     add_string(out, "digest", outcome->digest);
     add_status(out, outcome->status);
+    add_bool(out, "skipped", format_is_skipped(outcome));
     add_integer(out, "asked", (int64_t)outcome->asked);
     add_integer(out, "missing", (int64_t)outcome->missing);
     add_integer(out, "spared", (int64_t)outcome->spared);
@@ -394,6 +435,7 @@ static void add_outcome(struct text *out, const struct outcome *outcome)
     add_answer(out, &outcome->answer);
     add_findings(out, outcome->findings);
     add_reach(out, outcome->reach);
+    add_software(out, &outcome->software);
     text_add(out, ",\n\"cells\":[");
     for (uint32_t i = 0; i < outcome->cell_count; i++) {
         add_cell(out, &outcome->cells[i]);

@@ -100,7 +100,8 @@ void judging_claim(struct judging *judging, struct outcome_claim claim);
 void judging_take_effect(struct judging *judging, const char *topic, const char *name);
 /* A copy that lasts as long as the outcome. */
 const char *judging_text(struct judging *judging, const char *text);
-/* The command that repeats a run of a cell; `seed` as the results file has it. */
+/* The command that repeats a run of a cell and checks its digest; `seed` as the results file has
+ * it. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed);
 
 /* What a failing run's seed chose, as in outcome_failure.struck. */
@@ -111,6 +112,8 @@ void judge_findings(struct judging *judging);
 /* reach.c: what the runs reached. It needs the findings. The warning needs the final status. */
 void judge_reach(struct judging *judging);
 void judge_weak_pass(struct judging *judging);
+/* software.c: the programs, libraries and hosts of the runs. */
+void judge_software(struct judging *judging);
 /* checks.c: invariants and probes. */
 void judge_checks(struct judging *judging);
 /* The counts of a check in a cell; NULL: no run has it. */

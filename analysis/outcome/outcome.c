@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DIGEST_SIZE 17
+
 const char *outcome_kind_name(enum outcome_kind kind)
 {
     static const char *const names[] = {
@@ -48,12 +50,28 @@ const char *judging_text(struct judging *judging, const char *text)
     return arena_strdup(&judging->outcome->arena, text);
 }
 
+static bool take_digest(void *context, const struct results_row *row)
+{
+    (void)snprintf(context, DIGEST_SIZE, "%s", row->values[0].text);
+    return false;
+}
+
+/* A run that has crashed or exceeded its CPU limit has no digest to expect. */
 const char *judging_replay(struct judging *judging, uint32_t cell, const char *seed)
 {
-    const char *command = judging->asked->cells[cell].replay;
-    return seed == NULL || command == NULL
-               ? ""
-               : arena_printf(&judging->outcome->arena, "%s --seed %s", command, seed);
+    static const char sql[] = "SELECT trace_hash FROM run WHERE cell_id=CAST(?1 AS INTEGER) AND "
+                              "seed=?2 AND verdict<>'error' AND trace_hash<>printf('%016x', 0)";
+    const struct asked_cell *asked = &judging->asked->cells[cell];
+    struct arena *arena = &judging->outcome->arena;
+    char digest[DIGEST_SIZE] = "";
+    if (seed == NULL || asked->replay == NULL) {
+        return "";
+    }
+    const char *const parameters[] = {arena_printf(arena, "%lld", (long long)asked->id), seed};
+    judging->is_fine = judging->is_fine && results_query(judging->results, sql, parameters, 2,
+                                                         take_digest, digest, judging->err);
+    return arena_printf(arena, "%s --seed %s%s%s", asked->replay, seed,
+                        digest[0] != '\0' ? " --expect-hash " : "", digest);
 }
 
 void judging_claim(struct judging *judging, struct outcome_claim claim)
@@ -735,6 +753,7 @@ bool outcome_judge(struct results *results, const struct asked *asked, struct ou
     judge_explored(&judging);
     judge_findings(&judging);
     judge_reach(&judging);
+    judge_software(&judging);
     claim_seeds(&judging);
     claim_determinism(&judging);
     claim_current(&judging);

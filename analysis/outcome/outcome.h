@@ -15,6 +15,7 @@
 
 #include "analysis/outcome/asked.h"
 #include "analysis/outcome/outcome_table.h"
+#include "analysis/outcome/software.h"
 #include "analysis/outcome/status.h"
 #include "analysis/results/results.h"
 #include "analysis/statistics.h"
@@ -243,6 +244,7 @@ struct outcome {
     uint32_t failure_count;
     const struct outcome_findings *findings; /* findings.h; NULL: no run was evaluated */
     const struct outcome_reach *reach;       /* reach.h; NULL: no code was run */
+    struct outcome_software software;
     int64_t failing; /* all that did not pass */
     uint64_t asked;  /* requested seeds, over all cells */
     uint64_t missing;

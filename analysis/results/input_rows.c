@@ -16,6 +16,16 @@
 static const char *const kinds[] = {"file", "listing", "python-modules"};
 static_assert(ARRAY_COUNT(kinds) == SQ_INPUT_COUNT, "one word for each kind");
 
+enum sq_input input_rows_kind(const char *word)
+{
+    for (uint32_t i = 0; i < SQ_INPUT_COUNT; i++) {
+        if (strcmp(word, kinds[i]) == 0) {
+            return (enum sq_input)i;
+        }
+    }
+    return SQ_INPUT_FILE;
+}
+
 static bool add_set(struct results *results, int64_t set_id, const struct run_result *result,
                     struct err *err)
 {
@@ -71,14 +81,10 @@ static bool test_row(struct results *results, void *context, sqlite3_stmt *row, 
 {
     struct testing *testing = context;
     const int64_t set_id = sqlite3_column_int64(row, 0);
-    struct result_input input = {.path = (const char *)sqlite3_column_text(row, 2),
+    struct result_input input = {.kind = input_rows_kind((const char *)sqlite3_column_text(row, 1)),
+                                 .path = (const char *)sqlite3_column_text(row, 2),
                                  .state = (uint64_t)sqlite3_column_int64(row, 3)};
     (void)results, (void)err;
-    for (uint32_t i = 0; i < SQ_INPUT_COUNT; i++) {
-        if (strcmp((const char *)sqlite3_column_text(row, 1), kinds[i]) == 0) {
-            input.kind = (enum sq_input)i;
-        }
-    }
     if (set_id != testing->last_stale &&
         testing->test->has_changed(testing->test->context, &input)) {
         text_printf(&testing->stale, ",%" PRId64, set_id);
@@ -93,7 +99,6 @@ bool input_rows_test(struct results *results, int64_t run_id, const struct input
     struct testing testing = {.test = test, .last_stale = -1};
     text_init(&testing.stale);
     const bool is_fine =
-        !store_has_table(results, "input") ||
         store_walk(results,
                    "SELECT set_id, kind, path, state FROM input JOIN run_input USING(set_id) "
                    "WHERE run_id=?1",

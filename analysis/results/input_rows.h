@@ -16,6 +16,8 @@ struct input_test {
     void *context;
 };
 
+/* The meaning of a word in the column `kind`. */
+enum sq_input input_rows_kind(const char *word);
 bool input_rows_add(struct results *results, int64_t run_id, const struct run_result *result,
                     struct err *err);
 /* Has an input of the run changed? */

@@ -10,6 +10,7 @@
 #include "analysis/results/merge.h"
 
 #include "analysis/results/input_rows.h"
+#include "analysis/results/software_rows.h"
 #include "analysis/results/store.h"
 #include "analysis/results/summing.h"
 #include "analysis/results/sums.h"
@@ -274,12 +275,11 @@ static bool copy(struct results *results, struct merge *merge, struct err *err)
     int64_t there = 0;
     if (!store_begin(results, err) || !store_execute(results, plan_sql, "write", err) ||
         !input_rows_merge(results, &merge->of_other_cpus, err) ||
-        !find_strange(results, merge, err) ||
-        !store_execute(results, ids_sql, "write", err) ||
+        !find_strange(results, merge, err) || !store_execute(results, ids_sql, "write", err) ||
         !store_integer(results, "SELECT total(is_new) FROM temp.id", &added, err) ||
         !store_integer(results, "SELECT total(NOT is_new) FROM temp.id", &there, err) ||
         !copy_runs(results, err) || !store_execute(results, shards_sql, "write", err) ||
-        !store_execute(results, names_sql, "write", err) ||
+        !software_rows_merge(results, err) || !store_execute(results, names_sql, "write", err) ||
         !summing_add(results, &taken, &vague, err)) {
         return false;
     }

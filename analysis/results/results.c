@@ -110,10 +110,11 @@ static bool modernise(struct results *results, struct err *err)
 static bool has_all_tables(struct results *results)
 {
     static const char *const later[] = {
-        "cell_replay",  "window_good",     "gauge",         "estimate", "fleet_service",
-        "episode",      "fleet_estimator", "cell_identity", "claim",    "call_count",
-        "fault_effect", "doubt",           "unanswered",    "region",   "story",
-        "note",         "input",           "run_input",
+        "cell_replay",  "window_good",     "gauge",         "estimate",      "fleet_service",
+        "episode",      "fleet_estimator", "cell_identity", "claim",         "call_count",
+        "fault_effect", "doubt",           "unanswered",    "region",        "story",
+        "note",         "input",           "run_input",     "input_package", "cell_program",
+        "shard_host",
     };
     for (uint32_t i = 0; i < ARRAY_COUNT(later); i++) {
         if (!store_has_table(results, later[i])) {

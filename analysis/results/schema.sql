@@ -302,3 +302,18 @@ CREATE TABLE IF NOT EXISTS input(
   PRIMARY KEY(set_id,kind,path)) STRICT, WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS run_input(
   run_id INTEGER PRIMARY KEY REFERENCES run ON DELETE CASCADE, set_id INTEGER NOT NULL) STRICT;
+-- the inputs that are programs or libraries, or belong to a package. package, version: '' if unknown. Never hashed
+CREATE TABLE IF NOT EXISTS input_package(
+  path TEXT NOT NULL, state INTEGER NOT NULL, kind TEXT NOT NULL,  -- 'program', 'library', 'file'
+  real_path TEXT NOT NULL, package TEXT NOT NULL, version TEXT NOT NULL,
+  PRIMARY KEY(path,state)) STRICT, WITHOUT ROWID;
+-- how the newest campaign resolved the names in the scenario (named=1) and in its scripts (named=0).
+-- other: another program of that name in the user's PATH, or ''. Never hashed
+CREATE TABLE IF NOT EXISTS cell_program(
+  cell_id INTEGER NOT NULL REFERENCES cell ON DELETE CASCADE, ord INTEGER NOT NULL, name TEXT NOT NULL,
+  named INTEGER NOT NULL CHECK(named IN(0,1)), real_path TEXT NOT NULL, package TEXT NOT NULL, version TEXT NOT NULL,
+  other TEXT NOT NULL, PRIMARY KEY(cell_id,ord)) STRICT, WITHOUT ROWID;
+-- the kernel and squall's libraries on the machine of a shard. Never hashed
+CREATE TABLE IF NOT EXISTS shard_host(
+  shard_id INTEGER NOT NULL REFERENCES shard, name TEXT NOT NULL, version TEXT NOT NULL,
+  PRIMARY KEY(shard_id,name)) STRICT, WITHOUT ROWID;

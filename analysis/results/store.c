@@ -212,6 +212,11 @@ bool store_stand_in(struct results *results, struct err *err)
                    "recovered, recovery_ns, latency"},
         {"fault_effect", "run_id, ord, name, began, passed, changed, reach"},
         {"call_count", "cell_id, is_load, caller, callee, runs, measured_us, sent, ok"},
+        {"input", "set_id, kind, path, state"},
+        {"run_input", "run_id, set_id"},
+        {"input_package", "path, state, kind, real_path, package, version"},
+        {"cell_program", "cell_id, ord, name, named, real_path, package, version, other"},
+        {"shard_host", "shard_id, name, version"},
     };
     bool is_fine = true;
     for (uint32_t i = 0; i < ARRAY_COUNT(younger) && is_fine; i++) {

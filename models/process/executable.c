@@ -67,7 +67,8 @@ static void add_front(struct executable *program, const char *word)
     program->word_count++;
 }
 
-const char *executable_find(const char *name, struct executable *program)
+const char *executable_find(const struct sq_value *options, const char *name,
+                            struct executable *program)
 {
     static char reason[PATH_SIZE + 256];
     char wanted[PATH_SIZE];
@@ -76,7 +77,7 @@ const char *executable_find(const char *name, struct executable *program)
     while (program->word_count < WORDS_MAX - 1) {
         char line[PATH_SIZE] = "";
         char *argument = line;
-        if (!requires_find_program(wanted, program->path)) {
+        if (!requires_find_program(options, wanted, program->path)) {
             snprintf(reason, sizeof(reason),
                      "command: the program '%s' was not found, or is not executable", wanted);
             return reason;
@@ -103,11 +104,13 @@ const char *executable_find(const char *name, struct executable *program)
     return "command: too many levels of script interpreters";
 }
 
-const char *executable_refuse(const char *option, const struct sq_value *command)
+const char *executable_refuse(const struct sq_value *options, const char *option,
+                              const struct sq_value *command)
 {
     static struct executable program;
     static char reason[PATH_SIZE + 320];
-    const char *wrong = command->number > 0 ? executable_find(command->text, &program) : NULL;
+    const char *wrong =
+        command->number > 0 ? executable_find(options, command->text, &program) : NULL;
     if (wrong == NULL) {
         return NULL;
     }
@@ -117,12 +120,12 @@ const char *executable_refuse(const char *option, const struct sq_value *command
 
 /* -------------------------------------------------------------------------------------- hashes */
 
-uint64_t executable_hash(const struct sq_value *command)
+uint64_t executable_hash(const struct sq_value *options, const struct sq_value *command)
 {
     static struct executable program;
     const char *word = command->text;
     uint64_t hash = 0;
-    if (command->number == 0 || executable_find(word, &program) != NULL) {
+    if (command->number == 0 || executable_find(options, word, &program) != NULL) {
         return hash;
     }
     hash = elf_deps_hash(program.path, hash);

@@ -97,7 +97,7 @@ static bool refuse_commands(const struct sq_value *map, char *reason)
 
 const char *operate_refuse(const struct sq_value *values)
 {
-    const char *wrong = executable_refuse("upgrade", &values[OPTION_UPGRADE]);
+    const char *wrong = executable_refuse(values, "upgrade", &values[OPTION_UPGRADE]);
     return wrong != NULL ? wrong : models_check_program_options(values);
 }
 

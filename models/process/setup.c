@@ -18,14 +18,14 @@
 
 const char *setup_refuse(const struct sq_value *options)
 {
-    return executable_refuse("setup", &options[OPTION_SETUP]);
+    return executable_refuse(options, "setup", &options[OPTION_SETUP]);
 }
 
 uint64_t setup_hash(const struct sq_value *options, uint64_t hash)
 {
     const struct sq_value *command = &options[OPTION_SETUP];
-    hash = command->number > 0 ? (hash * 3) + executable_hash(command) : hash;
-    return requires_hash(&options[OPTION_REQUIRES], hash);
+    hash = command->number > 0 ? (hash * 3) + executable_hash(options, command) : hash;
+    return requires_hash(options, hash);
 }
 
 static void on_exit_of_command(struct process *process, void *context, int status)

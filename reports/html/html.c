@@ -157,6 +157,11 @@ static void add_foot(struct page *page, const struct html_options *options)
     html_escape(text, data->compiler);
     text_add(text, " \xc2\xb7 models ");
     html_escape(text, data->models);
+    for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->software.host.count; i++) {
+        const struct software_item *item = &page->outcome->software.host.items[i];
+        text_add(text, i == 0 ? "<br>" : " \xc2\xb7 ");
+        html_escape(text, arena_printf(page->arena, "%s %s", item->name, item->version));
+    }
     text_add(text, "<br>scenario sha256 ");
     html_escape(text, data->sha256);
     text_printf(text, "<br>results digest %s \xc2\xb7 ", data->digest);
@@ -179,6 +184,7 @@ static const struct {
     {.name = "prominent tables", .write = section_prominent_tables},
     {.name = "failures", .write = section_failures},
     {.name = "system", .write = section_system},
+    {.name = "programs", .write = section_software},
     {.name = "crashes", .write = section_crashes},
     {.name = "checks", .write = section_checks},
     {.name = "cells", .write = section_cells},

@@ -58,6 +58,7 @@ bool section_cells(struct page *page, struct err *err);
 bool section_plots(struct page *page, struct err *err);
 bool section_differences(struct page *page, struct err *err);
 bool section_faults(struct page *page, struct err *err);
+bool section_software(struct page *page, struct err *err);
 bool section_reach(struct page *page, struct err *err);
 bool section_timelines(struct page *page, struct err *err);
 

@@ -162,6 +162,21 @@ static const char *question_text(const struct page *page)
                : arena_printf(arena, "Does %s pass its checks%s?", system, under);
 }
 
+/* "postgres 15.18-0+deb12u1 and python3 3.11.2-6" */
+static const char *programs_text(struct page *page)
+{
+    struct items items = {.count = 0};
+    for (uint32_t i = 0; page->outcome != NULL && i < page->outcome->software.programs.count; i++) {
+        const struct software_item *item = &page->outcome->software.programs.items[i];
+        if (item->is_main) {
+            items_add(&items, item->version[0] == '\0'
+                                  ? item->path
+                                  : arena_printf(page->arena, "%s %s", item->name, item->version));
+        }
+    }
+    return items_text(page->arena, &items);
+}
+
 static void add_fact(struct page *page, const char *title, const char *text)
 {
     if (*text != '\0') {
@@ -182,6 +197,7 @@ bool section_question(struct page *page, struct err *err)
     text_add(&page->text, "<p class=\"tested\">");
     if (page->has_runs) {
         add_fact(page, "System", system_text(page));
+        add_fact(page, "Programs", programs_text(page));
         add_fact(page, "Injected faults", faults_text(page));
         add_fact(page, "Checks", checks_text(page));
     }

@@ -19,6 +19,7 @@
 #include "reports/text/reach.h"
 #include "reports/text/recovery.h"
 #include "reports/text/same.h"
+#include "reports/text/software.h"
 #include "reports/text/tables.h"
 #include "reports/text/unmet.h"
 #include "reports/text/wrap.h"
@@ -673,6 +674,7 @@ static bool print_sections(const struct page *page, struct results *results, str
     print_faults(page);
     text_unmet(outcome, is_quiet, out);
     print_baseline(page);
+    text_software(outcome, is_quiet, out);
     text_reach(outcome, is_quiet, out);
     text_findings(asked, outcome, is_quiet, out);
     if (!is_quiet) {

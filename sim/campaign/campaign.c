@@ -14,6 +14,7 @@
 #include "sim/campaign/progress.h"
 #include "sim/campaign/question.h"
 #include "sim/campaign/reuse_check.h"
+#include "sim/campaign/software.h"
 #include "sim/campaign/stopping.h"
 #include "sim/worker/inputs.h"
 #include "sim/worker/interrupt.h"
@@ -472,6 +473,7 @@ static bool begin(struct campaign *campaign, struct err *err)
                                   .started_at = iso_now(now)};
     return register_plan(campaign, err) &&
            results_begin_shard(campaign->results, &shard, &campaign->shard_id, err) &&
+           software_record_host(campaign->results, campaign->shard_id, err) &&
            results_set_plan(campaign->results, campaign->shard_id, campaign->outcome->scenario_id,
                             campaign->outcome->build_id, err) &&
            results_commit_soon(campaign->results, err);
@@ -542,8 +544,11 @@ bool campaign_run(struct results *results, struct plan *plan,
         .is_cancelled = is_cancelled,
         .context = &campaign,
     };
-    bool is_fine =
-        register_cells(&campaign, &pool, err) && pool_run(&pool, err) && !campaign.is_failed;
+    struct timespec began;
+    clock_gettime(CLOCK_REALTIME, &began);
+    bool is_fine = register_cells(&campaign, &pool, err) && pool_run(&pool, err) &&
+                   !campaign.is_failed &&
+                   software_record_programs(results, plan, outcome->cell_ids, &began, err);
     progress_end(&campaign.progress);
     stopping_release(&campaign.stopping);
     struct err later = {0};

@@ -25,7 +25,7 @@ struct search {
     const char *const *sets; /* what makes the stored scenario this cell */
     uint32_t set_count;
     struct stored_digest *stored;
-    int64_t run_id; /* of the run that was found */
+    const char *digest;
 };
 
 /* Does the normalised scenario `yaml` have the runs of this very cell? */
@@ -50,18 +50,32 @@ static bool describes(const char *yaml, const struct search *search)
     return is_same;
 }
 
+/* digest, scenario, is it ours, run, verdict, reason. A run with a digest is preferred. */
 static bool on_run(void *context, const struct results_row *row)
 {
     struct search *search = context;
+    struct stored_digest *stored = search->stored;
     const struct results_value *values = row->values;
-    if (strtoull(values[0].text, NULL, 16) == RUNNER_NO_DIGEST ||
-        (search->cell != NULL && !describes(values[1].text, search))) {
+    const bool has_crashed = strcmp(values[4].text, "error") == 0;
+    const bool has_digest = !has_crashed && strtoull(values[0].text, NULL, 16) != RUNNER_NO_DIGEST;
+    if ((!has_digest && stored->run_id != 0) ||
+        (search->digest != NULL && strcmp(search->digest, values[0].text) != 0)) {
         return true;
     }
-    snprintf(search->stored->hex, sizeof(search->stored->hex), "%s", values[0].text);
-    search->stored->is_ours = values[2].integer != 0;
-    search->run_id = values[3].integer;
-    return false;
+    const bool is_same = search->cell == NULL || describes(values[1].text, search);
+    if (!is_same && search->digest == NULL) {
+        return true;
+    }
+    *stored = (struct stored_digest){
+        .run_id = values[3].integer,
+        .has_failed = has_crashed || strcmp(values[4].text, "fail") == 0,
+        .has_other_scenario = !is_same,
+        .is_ours = is_same && has_digest && values[2].integer != 0,
+    };
+    snprintf(stored->hex, sizeof(stored->hex), "%s", has_digest ? values[0].text : "");
+    snprintf(stored->verdict, sizeof(stored->verdict), "%s", values[4].text);
+    snprintf(stored->reason, sizeof(stored->reason), "%s", values[5].text);
+    return !has_digest;
 }
 
 /* Runs, arms or episodes of cells that `which` picks by ?1; ?2: seed, ?3: version of the build, ?4:
@@ -77,10 +91,10 @@ static void write_sql(const struct stored_question *question, const char *which,
                                                  : "?5=''";
     text_printf(
         sql,
-        "SELECT x.trace_hash, s.yaml, b.version=?3 AND %s AS ours, r.run_id FROM run r %s "
-        "JOIN cell c "
+        "SELECT x.trace_hash, s.yaml, b.version=?3 AND %s AS ours, r.run_id, r.verdict, r.reason "
+        "FROM run r %s JOIN cell c "
         "ON c.cell_id=r.cell_id JOIN scenario s USING(scenario_id) JOIN build b "
-        "USING(build_id) WHERE r.seed=?2 AND r.verdict<>'error' AND %s AND %s "
+        "USING(build_id) WHERE r.seed=?2 AND %s AND %s "
         "ORDER BY ours DESC, r.run_id",
         has_identities ? "EXISTS (SELECT 1 FROM cell_identity i WHERE i.cell_id=c.cell_id "
                          "AND i.code||' '||i.engine=?4)"
@@ -119,7 +133,8 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     const bool is_known = question->cell_id != 0;
     char id[24];
     snprintf(id, sizeof(id), "%" PRId64, question->cell_id);
-    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored, 0};
+    struct search search = {is_known ? NULL : cell, cell->sets, cell->set_count, stored,
+                            question->digest};
     const char *const part = question->episode != NULL ? question->episode
                              : question->arm != NULL   ? question->arm
                                                        : "";
@@ -139,11 +154,11 @@ bool stored_digest_find(struct results *results, const struct stored_question *q
     }
     bool is_stale = false;
     is_fine = is_fine &&
-              (!stored->is_ours || inputs_have_changed(results, search.run_id, &is_stale, err));
+              (!stored->is_ours || inputs_have_changed(results, stored->run_id, &is_stale, err));
     stored->is_ours = stored->is_ours && !is_stale;
-    if (is_fine && stored->hex[0] != '\0') {
+    if (is_fine && stored->run_id != 0) {
         text_clear(&settings);
-        is_fine = inputs_compare_cpu_features(results, search.run_id, &settings, err);
+        is_fine = inputs_compare_cpu_features(results, stored->run_id, &settings, err);
         (void)snprintf(stored->other_cpu, sizeof(stored->other_cpu), "%s", text_of(&settings));
     }
     text_release(&settings);

@@ -15,10 +15,17 @@ struct stored_question {
     uint64_t seed;
     const char *arm;     /* "control"; NULL: the run as the scenario has it */
     const char *episode; /* "leader-lost:5-4#2"; NULL: none */
+    /* Finds the run with this digest, even if its scenario was another; NULL: any digest. */
+    const char *digest;
 };
 
 struct stored_digest {
-    char hex[17]; /* "": the file has none */
+    int64_t run_id; /* 0: the file has no such run */
+    char hex[17];   /* "": there is no run, or it has crashed or exceeded its CPU limit */
+    char verdict[16];
+    char reason[256];
+    bool has_failed;
+    bool has_other_scenario; /* only with stored_question.digest */
     /* stored by this build of squall from the same code under test, so it must match */
     bool is_ours;
     /* How this CPU differs from that of the stored run, which is then not ours; "": it does not. */

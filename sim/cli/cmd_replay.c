@@ -7,6 +7,7 @@
 #include "sim/cli/cli.h"
 #include "sim/cli/failure.h"
 #include "sim/cli/replay_arguments.h"
+#include "sim/cli/replay_comparison.h"
 
 #include "analysis/metastability.h"
 #include "analysis/outcome/asked.h"
@@ -16,7 +17,6 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/campaign/campaign.h"
-#include "sim/campaign/stored_digest.h"
 #include "sim/debug/breakpoint.h"
 #include "sim/debug/disk_history.h"
 #include "sim/debug/log_lines.h"
@@ -34,74 +34,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* The digest that results.sqlite remembers for this run, "" when it has none. */
-static struct stored_digest find_stored(const struct replay_arguments *arguments,
-                                        struct opened *opened)
-{
-    struct stored_digest stored = {0};
-    struct text path;
-    text_init(&path);
-    const bool has_run = find_results_of(&opened->plan, arguments->out, &path);
-    const char *file = arena_strdup(&opened->plan.arena, text_of(&path));
-    text_release(&path);
-    if (!has_run) {
-        return stored;
-    }
-    char episode[EPISODE_LABEL_SIZE];
-    episodes_label(&arguments->episode, arguments->episode_number, episode);
-    const struct stored_question question = {
-        .cell = &opened->plan.cells[arguments->cell],
-        .cell_id = arguments->cell_id,
-        .sets = arguments->sets,
-        .set_count = arguments->set_count,
-        .seed = arguments->seed,
-        .arm = arguments->arm != ARM_TRIGGER ? arm_name(arguments->arm) : NULL,
-        .episode = arguments->has_episode ? episode : NULL,
-    };
-    struct err err = {0};
-    struct results *results = results_open(file, RESULTS_READ, &err);
-    if (results == NULL || !stored_digest_find(results, &question, &stored, &err)) {
-        fprintf(stderr, "squall: nothing to compare with: %s\n", err.text);
-    }
-    results_close(results, &err);
-    return stored;
-}
-
-static int judge_digest(const char *hex, const char *other, const char *whose)
-{
-    if (strcmp(hex, other) == 0) {
-        printf("  digest matches the %s digest, so this replay is identical to the original run\n",
-               whose);
-        return EXIT_HELD;
-    }
-    printf("  NONDETERMINISM: the %s digest is %s\n", whose, other);
-    return EXIT_NONDETERMINISM;
-}
-
-/* What other code has stored says nothing about determinism. */
-static int judge_stored(const char *hex, const struct stored_digest *stored, const char *command,
-                        uint64_t seed)
-{
-    if (stored->hex[0] == '\0') {
-        return EXIT_HELD;
-    }
-    if (stored->other_cpu[0] != '\0' && strcmp(hex, stored->hex) != 0) {
-        printf("  CPU features differ from those of the stored run, which has the digest %s: %s\n"
-               "  to repeat that run, replay it on a machine with the same CPU features\n",
-               stored->hex, stored->other_cpu);
-        return EXIT_HELD;
-    }
-    if (!stored->is_ours && strcmp(hex, stored->hex) != 0) {
-        printf("  the stored run used different code and has the digest %s\n", stored->hex);
-        if (command != NULL) { /* earlier versions stored some sweeps with wrong defaults */
-            printf("  to run it from the scenario file: %s --seed 0x%llx\n", command,
-                   (unsigned long long)seed);
-        }
-        return EXIT_HELD;
-    }
-    return judge_digest(hex, stored->hex, "stored");
-}
 
 /* What became of the episode. */
 static void tell_episode(const struct run_spec *spec, const struct episode *episode,
@@ -128,7 +60,7 @@ static void tell_episode(const struct run_spec *spec, const struct episode *epis
 }
 
 static int tell(const struct replay_arguments *arguments, struct opened *opened,
-                const struct run_result *result, bool is_whole)
+                const struct run_result *result, bool is_whole, uint64_t whole_digest)
 {
     char hex[17];
     char until[32];
@@ -149,19 +81,27 @@ static int tell(const struct replay_arguments *arguments, struct opened *opened,
     }
     putchar('\n');
     print_violations(&result->violations);
-    if (!is_whole) {
-        return arguments->expected != NULL ? judge_digest(hex, arguments->expected, "expected")
-                                           : EXIT_HELD;
-    }
-    int status = result->verdict == VERDICT_PASS      ? EXIT_HELD
-                 : result->verdict == VERDICT_UNKNOWN ? EXIT_UNKNOWN
-                                                      : EXIT_CHECK_FAILED;
-    if (arguments->expected != NULL) {
-        status = exit_worse(status, judge_digest(hex, arguments->expected, "expected"));
-    }
-    const struct stored_digest stored =
-        arguments->order == 0 ? find_stored(arguments, opened) : (struct stored_digest){0};
-    return exit_worse(status, judge_stored(hex, &stored, arguments->command, arguments->seed));
+    const int status = !is_whole || result->verdict == VERDICT_PASS ? EXIT_HELD
+                       : result->verdict == VERDICT_UNKNOWN         ? EXIT_UNKNOWN
+                                                                    : EXIT_CHECK_FAILED;
+    return replay_compare(arguments, &opened->plan,
+                          &(struct replayed){verdict, result->reason, result->digest, status,
+                                             is_whole, whole_digest, result});
+}
+
+struct crash_context {
+    const struct replay_arguments *arguments;
+    struct plan *plan;
+};
+
+static void compare_crash(void *user, const char *reason)
+{
+    const struct crash_context *context = user;
+    (void)replay_compare(context->arguments, context->plan,
+                         &(struct replayed){.verdict = verdict_name(VERDICT_ERROR),
+                                            .reason = reason,
+                                            .status = EXIT_CHECK_FAILED,
+                                            .is_whole = true});
 }
 
 static void run_whole(const struct failure_trace *run, struct run_result *result)
@@ -169,6 +109,17 @@ static void run_whole(const struct failure_trace *run, struct run_result *result
     runner_begin_spec(run->runner, run->cell, run->spec, run->seed);
     world_run(run->runner->world, INT64_MAX, UINT64_MAX);
     runner_finish(run->runner, 0, result);
+}
+
+/* The printed replay command expects the digest of the whole run, and users add --until to it. */
+static uint64_t find_whole_digest(const struct failure_trace *run)
+{
+    struct run_result result;
+    result_init(&result);
+    run_whole(run, &result);
+    const uint64_t digest = result.digest;
+    result_release(&result);
+    return digest;
 }
 
 /* The violation that is meant: of this check, or the first; false: there is none, and
@@ -610,6 +561,8 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
     print_mix(&derived, seed, arguments->is_traced ? stderr : stdout);
     look_ahead(&run, arguments, is_whole);
     is_whole = is_whole && !arguments->is_stopping;
+    const uint64_t whole_digest =
+        !is_whole && arguments->expected != NULL ? find_whole_digest(&run) : RUNNER_NO_DIGEST;
     struct err err = {0};
     if (!open_readers(&readers, arguments, runner.world, &err)) {
         crash_unwatch();
@@ -635,7 +588,7 @@ static int replay(struct replay_arguments *arguments, struct opened *opened)
         judge_arms(&runner, &arms, cell, &result);
     }
     crash_unwatch();
-    int status = tell(arguments, opened, &result, is_whole);
+    int status = tell(arguments, opened, &result, is_whole, whole_digest);
     fputs(text_of(&story), stdout);
     fputs(text_of(&swarm), stdout);
     text_release(&story);
@@ -682,7 +635,7 @@ static int replay_estimate(const struct replay_arguments *arguments, struct open
     for (uint32_t i = 0; i < result.estimates.count; i++) {
         replay_print_estimate(cell, vec_at(&result.estimates, i));
     }
-    int status = tell(arguments, opened, &result, true);
+    int status = tell(arguments, opened, &result, true, RUNNER_NO_DIGEST);
     struct err err = {0};
     if (arguments->record != NULL && !record_estimate(arguments->record, &result, &err)) {
         status = fail(&err);
@@ -734,11 +687,20 @@ static int open_scenario(struct replay_arguments *arguments, struct opened *open
     return status;
 }
 
-static int replay_seed(int argc, char **argv)
+static int replay_seed(int argc, char **argv, bool is_bisecting)
 {
     struct replay_arguments arguments;
     struct opened opened;
     replay_parse(argc, argv, &arguments);
+    if (is_bisecting && arguments.expected != NULL) {
+        fputs("squall: --bisect ignores --expect-hash, because other code has other digests\n",
+              stderr);
+        arguments.expected = NULL;
+    }
+    if (arguments.json != NULL && strcmp(arguments.json, "-") == 0) {
+        arguments.json_stream = stdout;
+        stdout = stderr; /* for traces and for what plugins print, too */
+    }
     int status = are_only_results(arguments.scenario) ? open_results(&arguments, &opened)
                                                       : open_scenario(&arguments, &opened);
     if (status != EXIT_HELD) {
@@ -747,7 +709,10 @@ static int replay_seed(int argc, char **argv)
     const bool is_estimate =
         arguments.path != NULL ||
         (!arguments.has_episode && asked_is_estimate(&opened.plan.cells[arguments.cell].spec));
+    struct crash_context context = {&arguments, &opened.plan};
+    crash_on_death(arguments.json != NULL ? compare_crash : NULL, &context);
     status = is_estimate ? replay_estimate(&arguments, &opened) : replay(&arguments, &opened);
+    crash_on_death(NULL, NULL);
     if ((status == EXIT_HELD || status == EXIT_CHECK_FAILED) && !is_estimate &&
         !arguments.has_seed && arguments.set_count == 0 && !are_only_results(arguments.scenario)) {
         failure_suggest(&opened.plan, arguments.out, arguments.seed, arguments.cell);
@@ -756,7 +721,13 @@ static int replay_seed(int argc, char **argv)
     return status;
 }
 
+static int replay_revision(int argc, char **argv)
+{
+    return replay_seed(argc, argv, true);
+}
+
 int cmd_replay(int argc, char **argv)
 {
-    return bisect_is_asked(argv) ? bisect_run(argc, argv, replay_seed) : replay_seed(argc, argv);
+    return bisect_is_asked(argv) ? bisect_run(argc, argv, replay_revision)
+                                 : replay_seed(argc, argv, false);
 }

@@ -16,6 +16,7 @@
 #include "sim/campaign/rounds.h"
 #include "sim/search/corpus.h"
 #include "sim/spec/versions.h"
+#include "sim/worker/programs.h"
 #include "sim/worker/failure_trace.h"
 
 #include <argp.h>
@@ -491,7 +492,8 @@ static const char *place_results(struct entry *entry, const struct arguments *ar
 /* The versions of the code that a group runs, as "NAME VERSION, NAME VERSION". */
 static void versions_of(const struct spec_group *group, struct text *versions)
 {
-    text_add(versions, group->model->version);
+    programs_add_versions(group, versions);
+    text_add(versions, versions->length == 0 ? group->model->version : "");
 }
 
 /* The distinct versions in all configurations. The text belongs to the plan. */

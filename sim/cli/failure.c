@@ -4,6 +4,7 @@
  * changed or been deleted. */
 #include "sim/cli/failure.h"
 
+#include "analysis/metastability.h"
 #include "analysis/outcome/asked.h"
 #include "analysis/results/results.h"
 #include "models/models.h"
@@ -12,13 +13,14 @@
 #include "sim/base/units.h"
 #include "sim/campaign/folder.h"
 #include "sim/worker/catalog.h"
+#include "sim/worker/crash.h"
 #include "sim/worker/machine.h"
 #include "sim/worker/runner.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { KEY_SET = 0x3000, KEY_OUT, KEY_CHECK };
+enum { KEY_SET = 0x3000, KEY_OUT, KEY_CHECK, KEY_HASH };
 
 static const struct argp_option options[] = {
     {"seed", 's', "SEED", 0, "seed of the run (default: the shortest failed run in the results)",
@@ -27,6 +29,7 @@ static const struct argp_option options[] = {
     {"set", KEY_SET, "PATH=VALUE", 0, "override a scenario key", 0},
     {"cell", 'c', "LABEL", 0, "configuration of a sweep, by its cell label", 0},
     {"out", KEY_OUT, "DIR", 0, "results directory (default: out/NAME)", 0},
+    {"expect-hash", KEY_HASH, "DIGEST", 0, "exit with status 4 unless the run has this digest", 0},
     {0},
 };
 
@@ -46,6 +49,9 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         return 0;
     case KEY_OUT:
         asked->out = argument;
+        return 0;
+    case KEY_HASH:
+        asked->expected = parse_digest(state, argument);
         return 0;
     case 'c':
         asked->label = argument;
@@ -401,6 +407,35 @@ static void tell_choice(const struct failure *failure)
             is_sweep ? failure->cell->label : "");
 }
 
+/* Users turn a printed replay command into another command, and keep its --expect-hash. */
+static int check_digest(struct failure *failure, const char *expected)
+{
+    struct run_spec spec = failure->cell->spec;
+    struct runner runner;
+    struct run_result result;
+    if (spec.metastability.is_asked) {
+        metastability_derive(&failure->cell->spec, ARM_TRIGGER, &failure->opened.plan.arena, &spec);
+    }
+    runner_init(&runner, NULL, 0);
+    runner.world->cpu_clock_ns = NULL;
+    result_init(&result);
+    crash_watch(&runner, spec.cpu_limit_ns);
+    runner_begin_spec(&runner, failure->cell, &spec, failure->seed);
+    world_run(runner.world, INT64_MAX, UINT64_MAX);
+    runner_finish(&runner, 0, &result);
+    crash_unwatch();
+    const bool is_same = result.digest == strtoull(expected, NULL, 16);
+    if (!is_same) {
+        fprintf(stderr,
+                "squall: the run has the digest %016llx instead of %s, so it is not the original "
+                "run. To use it anyway, omit --expect-hash\n",
+                (unsigned long long)result.digest, expected);
+    }
+    result_release(&result);
+    runner_release(&runner);
+    return is_same ? EXIT_HELD : EXIT_NONDETERMINISM;
+}
+
 int failure_open(struct failure *failure, const struct failure_options *asked)
 {
     const struct plan_options plan_options = {.sets = asked->sets, .set_count = asked->set_count};
@@ -427,6 +462,9 @@ int failure_open(struct failure *failure, const struct failure_options *asked)
         failure->seed = choice.seed;
         status = status == EXIT_HELD ? take_cell(failure, asked, choice.label) : status;
         status = status == EXIT_HELD ? check_output(asked) : status;
+        if (status == EXIT_HELD && asked->expected != NULL) {
+            status = check_digest(failure, asked->expected);
+        }
         if (status != EXIT_HELD) {
             close_plan(&failure->opened);
         } else if (!asked->has_seed) {

@@ -23,6 +23,7 @@ struct failure_options {
     bool takes_estimates; /* accept fleet estimates, which run no code */
     bool keeps_settings;  /* keep the scenario's settings, even if its results used --set */
     const char *out;      /* where the results of a scenario are; NULL: out/NAME */
+    const char *expected; /* the digest of --expect-hash; NULL: any */
     const char *check;    /* NULL: the first that the run violates */
     const char *output;   /* file to write to; NULL: standard output */
     enum outfile_kind output_kind;

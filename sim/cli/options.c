@@ -59,6 +59,14 @@ uint64_t parse_count(struct argp_state *state, const char *text, uint64_t maximu
     return value;
 }
 
+const char *parse_digest(struct argp_state *state, const char *text)
+{
+    if (strspn(text, "0123456789abcdef") != 16 || text[16] != '\0') {
+        argp_error(state, "--expect-hash takes 16 hexadecimal digits, not '%s'", text);
+    }
+    return text;
+}
+
 uint32_t parse_jobs(struct argp_state *state, const char *text)
 {
     return (uint32_t)parse_count(state, text, JOBS_MAX);

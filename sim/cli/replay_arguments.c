@@ -4,6 +4,7 @@
 #include "sim/cli/replay_arguments.h"
 
 #include "sim/base/base.h"
+#include "sim/base/outfile.h"
 #include "sim/base/units.h"
 #include "sim/cli/cli.h"
 #include "sim/debug/disk_history.h"
@@ -40,7 +41,8 @@ enum {
     KEY_NO_SYSCALLS,
     KEY_PROGRAM_LOG,
     KEY_GIT,
-    KEY_ORDER
+    KEY_ORDER,
+    KEY_FORMAT
 };
 
 static const struct argp_option options[] = {
@@ -89,7 +91,13 @@ static const struct argp_option options[] = {
      0},
     {"from", KEY_FROM, "TIME", 0, "with --trace or --git: omit earlier events", 0},
     {"expect-hash", KEY_HASH, "DIGEST", 0,
-     "exit with status 4 unless the run has this digest (16 hexadecimal digits)", 0},
+     "exit with status 4 unless the run has this digest (16 hexadecimal digits). Omit it to test "
+     "changed code",
+     0},
+    {"format", KEY_FORMAT, "json[=FILE]", 0,
+     "also write the verdict and the comparison with the stored run as JSON. Without FILE, JSON "
+     "goes to stdout and the text to stderr",
+     0},
     {"out", 'o', "DIR", 0, "the directory of results.sqlite (default out/NAME)", 0},
     {"bisect", KEY_BISECT, NULL, 0,
      "use the exit statuses of `git bisect run`: 0 pass, 1 fail, 125 otherwise", 0},
@@ -158,6 +166,20 @@ static void parse_episode(struct argp_state *state, const char *text)
     arguments->has_episode = true;
 }
 
+static void parse_json(struct argp_state *state, const char *text)
+{
+    struct replay_arguments *arguments = state->input;
+    struct err err = {0};
+    if (strcmp(text, "json") != 0 && !text_glob("json=?*", text)) {
+        argp_error(state, "--format takes 'json' or 'json=FILE', not '%s'", text);
+    }
+    arguments->json = strcmp(text, "json") == 0 ? "-" : text + strlen("json=");
+    if (strcmp(arguments->json, "-") != 0 &&
+        !outfile_check(arguments->json, OUTFILE_OUTPUT, &err)) {
+        argp_error(state, "%s", err.text);
+    }
+}
+
 /* A trajectory is one of clocks alone: it has none of the parts of a run. */
 static void check_together(struct argp_state *state, const struct replay_arguments *arguments)
 {
@@ -167,6 +189,9 @@ static void check_together(struct argp_state *state, const struct replay_argumen
     if (arguments->hides_syscalls && arguments->is_traced) {
         argp_error(state,
                    "--trace prints every event; omit it with --program-log or --no-syscalls");
+    }
+    if (arguments->json != NULL && (arguments->is_debugged || arguments->path != NULL)) {
+        argp_error(state, "--format cannot be combined with --gdb or a trajectory");
     }
     const char *other = arguments->has_episode      ? "--episode"
                         : arguments->has_arm        ? "--arm"
@@ -217,6 +242,9 @@ static error_t parse_end(int key, char *argument, struct argp_state *state)
     case KEY_PROGRAM_LOG:
         arguments->logged = argument != NULL ? argument : "*";
         arguments->hides_syscalls = true;
+        return 0;
+    case KEY_FORMAT:
+        parse_json(state, argument);
         return 0;
     case KEY_HALT:
         arguments->halt = parse_number(state, argument);
@@ -271,10 +299,7 @@ static error_t parse(int key, char *argument, struct argp_state *state)
         arguments->from_ns = parse_time(state, argument);
         return 0;
     case KEY_HASH:
-        if (strspn(argument, "0123456789abcdef") != 16 || argument[16] != '\0') {
-            argp_error(state, "--expect-hash takes 16 hexadecimal digits, not '%s'", argument);
-        }
-        arguments->expected = argument;
+        arguments->expected = parse_digest(state, argument);
         return 0;
     case 'o':
         arguments->out = argument;

@@ -7,6 +7,8 @@
 #include "analysis/result.h"
 #include "sim/worker/episodes.h"
 
+#include <stdio.h>
+
 struct replay_arguments {
     const char *scenario; /* or results: a folder or a file */
     const char *label;    /* of the cell; NULL: the first one */
@@ -36,6 +38,8 @@ struct replay_arguments {
     bool is_traced;
     int64_t from_ns;
     const char *expected;
+    const char *json;    /* the file of --format json; "-": standard output; NULL: none */
+    FILE *json_stream;   /* standard output, if JSON goes there; else NULL */
     const char *out;     /* where the results are; NULL: out/NAME */
     const char *command; /* with results: replays the cell from its scenario file; NULL: unknown */
     const char *record;

@@ -132,15 +132,26 @@ const struct yaml_node *build_options(const struct yaml_node *tree, const struct
     return yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
 }
 
+static bool is_program(const struct build *build, const struct sq_model *model)
+{
+    return model != NULL && build->catalog->is_program != NULL && build->catalog->is_program(model);
+}
+
 static void read_options(struct build *build, struct view view, struct spec_group *group)
 {
     const struct sq_model *model = group->model;
+    const struct yaml_node *program_path =
+        is_program(build, model) ? view_node(view_at(build->root, "system"), "programPath") : NULL;
     struct sq_value *values = arena_alloc_array(build->arena, model->option_count, sizeof(*values));
     for (uint32_t index = 0; index < model->option_count; index++) {
         const struct yaml_node *node =
             yaml_find(view_node(view, "options"), model->options[index].name);
         if (node == NULL) {
             continue; /* missing: reported when the options were completed */
+        }
+        if (program_path != NULL && strcmp(model->options[index].name, "programPath") == 0 &&
+            node->kind != YAML_SCALAR && node->count == 0) {
+            node = program_path;
         }
         struct schema_key key = option_key(&model->options[index]);
         if (!option_read(&model->options[index], node, build->folder, build->arena,
@@ -271,7 +282,7 @@ static void build_group(struct build *build, struct view view, const char *name,
         check_size(build, view, group);
         check_calls(build, view, group->model);
         read_options(build, view, group);
-        if (build->catalog->is_program != NULL && build->catalog->is_program(group->model)) {
+        if (is_program(build, group->model)) {
             apply_program_costs(build, view, group);
         }
     }
@@ -522,6 +533,19 @@ static void build_several(struct build *build, struct view system)
     }
 }
 
+static void check_program_path(struct build *build, struct view system)
+{
+    bool is_used = !view_has(system, "programPath");
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct sq_model *model = build->spec->groups[i].model;
+        is_used = is_used || model == NULL || is_program(build, model);
+    }
+    if (!is_used && !build->diag->ignores_demands) {
+        build_complain(build, system, "programPath",
+                       "'programPath' needs a group with 'model: process'");
+    }
+}
+
 void build_groups(struct build *build, struct view system)
 {
     if (view_has(system, "groups")) {
@@ -531,6 +555,7 @@ void build_groups(struct build *build, struct view system)
     }
     ASSERT(build->spec->node_count <= NODE_SET_MAX);
     name_nodes(build);
+    check_program_path(build, system);
     for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
         option_check(build, build_entry_view(build, i),
                      &build->spec->groups[build->entries[i].first]);

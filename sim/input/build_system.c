@@ -346,6 +346,14 @@ static const struct schema_key system_keys[] = {
      .description = "Functions that a plugin may call although squall does not simulate them. The "
                     "listed functions run on the real machine, outside the simulation",
      .example = "[socket]"},
+    {.name = "programPath",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Directories that are searched first for the programs of all groups with "
+                    "'model: process'. They select the build of a server and of its tools, also "
+                    "in shell scripts and in 'setup'. A directory begins with '/', or with './' "
+                    "if it is relative to the scenario file",
+     .example = "/opt/postgresql-18/bin"},
     {.name = "host",
      .form = SCHEMA_OBJECT,
      .object = &host_object,

@@ -13,6 +13,7 @@
 #include "sim/spec/judging.h"
 #include "sim/spec/model.h"
 #include "sim/worker/checker_guard.h"
+#include "sim/worker/programs.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -162,6 +163,9 @@ bool catalog_check_nodes(const struct run_spec *spec, struct diag *diag)
         diag_error(diag, place, 1,
                    "this scenario runs programs on this machine ('model: process'), in separate "
                    "directories and without network access. Pass --allow-processes to permit this");
+        return false;
+    }
+    if (!runs_nothing && !programs_check(spec, diag)) {
         return false;
     }
     for (uint32_t i = 0; i < spec->group_count; i++) {

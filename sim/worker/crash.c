@@ -30,6 +30,8 @@ static char handler_stack[STACK_BYTES];
 static const struct runner *watched;
 static struct outfile *kept;
 static uint64_t last_event;
+static void (*death_function)(void *user, const char *reason);
+static void *death_user;
 
 /* Which function under test was running: of a loop without end that is all there is to know. */
 static void print_function(void)
@@ -71,6 +73,10 @@ static _Noreturn void tell(const char *what, int status)
         outfile_discard(kept);
     } else if (kept != NULL) {
         outfile_commit(kept, NULL);
+    }
+    if (death_function != NULL && status == EXIT_CHECK_FAILED) {
+        death_function(death_user, what + strlen("error, "));
+        fflush(stdout);
     }
     _exit(status);
 }
@@ -132,6 +138,12 @@ void crash_watch(const struct runner *runner, int64_t cpu_limit_ns)
 void crash_keep(struct outfile *file)
 {
     kept = file;
+}
+
+void crash_on_death(void (*on_death)(void *user, const char *reason), void *user)
+{
+    death_function = on_death;
+    death_user = user;
 }
 
 void crash_unwatch(void)

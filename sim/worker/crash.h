@@ -16,6 +16,9 @@
 void crash_watch(const struct runner *runner, int64_t cpu_limit_ns);
 /* Until crash_unwatch, a crash or hang commits `file`. Ctrl-C discards it. */
 void crash_keep(struct outfile *file);
+/* Calls the function before a crash, exit or hang of the code under test ends the process. `reason`
+ * is as in the results, such as "crash:SIGSEGV". NULL: no call. */
+void crash_on_death(void (*on_death)(void *user, const char *reason), void *user);
 void crash_unwatch(void);
 
 #endif

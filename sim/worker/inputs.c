@@ -118,6 +118,11 @@ uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                                                              : state_of_file(hashes, path, &status);
 }
 
+bool inputs_is_missing(uint64_t state)
+{
+    return state == STATE_MISSING;
+}
+
 /* ------------------------------------------------------------------------------------- new runs */
 
 void inputs_init(struct inputs *inputs)

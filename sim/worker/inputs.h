@@ -24,6 +24,7 @@ struct inputs {
  * changed after `since`, which may be NULL, gets a state that never matches. */
 uint64_t inputs_state(struct map *hashes, enum sq_input kind, const char *path,
                       const struct timespec *since);
+bool inputs_is_missing(uint64_t state);
 
 /* It lives as long as its worker. */
 void inputs_init(struct inputs *inputs);

@@ -16,7 +16,7 @@ plugin -o older.so "$root/tests/plugins/version-3/older.c"
 for how in segfault:crash:SIGSEGV overflow:crash:SIGSEGV double-free:crash:SIGABRT exit:exit:7; do
     reason=${how#*:}
     how=${how%%:*}
-    expect 1 "✗ never +$reason \\.+ failed in 1" "^ *$reason: .*n1 .*: (request|deeper) in broken.so" 'seed 0x0000000000000002$' \
+    expect 1 "✗ never +$reason \\.+ failed in 1" "^ *$reason: .*n1 .*: (request|deeper) in broken.so" 'seed 0x0000000000000002 --expect-hash [0-9a-f]{16}$' \
         '[0-9]+ connection-refused' '^FAIL \(exit 1\)' -- squall run broken.yaml --set system.options.how=$how --out "b-$how"
     line=$(sed -n 's/^ *\(squall replay .*\)/\1/p' "$log" | head -n 1)
     expect 1 "seed 0x0000000000000002: fail, $reason" "FAIL   $reason at .*, n1: " 'digest matches the stored digest' -- sh -c "$line"

@@ -179,7 +179,7 @@ expect 0 "logic.py' has changed; rerunning 1 stored run" -- node "$imports" --ou
 holds 'inputs enter no digest' [ "$(digest_of "$log")" = "$(digest_of first.txt)" ]
 expect 0 '!NONDETERMINISM' -- node "$imports" --out later --baseline reuse
 echo 'is_fine = False' >logic.py
-expect 1 '!NONDETERMINISM' 'the stored run used different code' -- squall replay node.yaml --allow-processes --seed 1 --out reuse \
+expect 1 '!NONDETERMINISM' 'changed file: ' -- squall replay node.yaml --allow-processes --seed 1 --out reuse \
     --set "system.options.command=[python3, -S, ./node.py, \"$imports\"]"
 expect 1 'AssertionError' -- node "$imports" --out reuse
 

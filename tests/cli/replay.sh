@@ -13,7 +13,7 @@ squall replay tiny.yaml --seed 2 --out nowhere >"$log" 2>&1
 digest=$(sed -n 's/^  digest \([0-9a-f]*\),.*/\1/p' "$log")
 expect 0 'tiny seed 0x0000000000000002: pass' 'digest matches the stored digest' -- squall replay tiny.yaml --seed 2
 expect 0 'digest matches the expected digest' '!stored' -- squall replay tiny --seed 0x2 --out nowhere --expect-hash "$digest"
-expect 4 'NONDETERMINISM: the expected digest is 0123456789abcdef' -- \
+expect 4 'the expected digest is 0123456789abcdef' '!NONDETERMINISM' -- \
     squall replay tiny.yaml --seed 2 --expect-hash 0123456789abcdef
 expect 2 'takes 16 hexadecimal digits' -- squall replay tiny.yaml --expect-hash 12
 # What is written goes before what ran; version 1 begins with seed 1, whatever the scenario's are; results of format 1 open.

@@ -29,6 +29,17 @@ PATH=$PATH:$work/links
 expect 1 "PATH is :$work/links:$work/tools" -- squall run needs.yaml --allow-processes
 sed 's|/usr/lib:|/usr/lib/no-such-file:|' needs.yaml >file.yaml
 expect 2 '/usr/lib/no-such-file is not installed. Install base-files' -- squall run file.yaml --allow-processes
+cat >groups.yaml <<'END'
+squall: 2
+name: groups
+system:
+  groups:
+    - {name: a, model: process, nodes: 1, options: {command: [absent-1], protocol: none, requires: {absent-1: one, absent-2: two}}}
+    - {name: b, model: process, nodes: 1, options: {command: [sh], protocol: none, requires: {absent-1: one, /absent-3: three}}}
+checks: [{always: {invariant: process.runs}}]
+END
+expect 2 'Install one' 'Install two' 'Install three' -- squall run groups.yaml --allow-processes
+holds 'each missing requirement is reported once' [ "$(squall run groups.yaml --allow-processes 2>&1 | grep -c 'Install ')" -eq 3 ]
 
 # Stored runs are not reused once PATH leads to another build of a required program.
 mkdir good bad

@@ -82,7 +82,7 @@ expect 0 'digest matches the stored digest' -- squall replay known.yaml --seed 3
 expect 3 '30 runs were not done' -- squall run known.yaml --time-budget 1ms
 expect 0 '30 of the runs were reused' -- ./rebuilt run known.yaml
 sql 'UPDATE run SET trace_hash="00000000deadbeef"' >/dev/null
-expect 0 'used different code and has the digest 00000000deadbeef' -- squall replay known.yaml --seed 3
+expect 0 'has the digest 00000000deadbeef' '!NONDETERMINISM' -- squall replay known.yaml --seed 3
 expect 4 'NONDETERMINISM' -- ./rebuilt replay known.yaml --seed 3
 expect 0 "the results of 'known' are from another build" 'had the digest 00000000deadbeef' '!were reused' -- squall run known.yaml
 expect 0 '30 of the runs were reused' '!another build' -- squall run known.yaml
@@ -120,7 +120,7 @@ build value
 expect 0 '!were reused' -- squall run built.yaml
 expect 0 '30 of the runs were reused' -- squall run built.yaml
 build 'value / 2'
-expect 1 'the stored run used different code' -- squall replay built.yaml
+expect 1 'the code under test has changed' -- squall replay built.yaml
 expect 1 '!were reused' '✗ always +linearizable' -- squall run built.yaml
 expect 1 'digest matches the stored digest' -- squall replay built.yaml
 build value

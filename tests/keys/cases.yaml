@@ -708,6 +708,7 @@ contexts:
   - {keys: model.process.command, values: [[./node, more]]}
   - {keys: model.process.arguments, values: [{n1: more}]}
   - {keys: model.process.environment, values: [{EXTRA: more}]}
+  - {keys: "system.programPath model.process.programPath", values: [[/usr/bin]]}
   - {keys: model.process.requires, values: [{sh: dash}]}
   - {keys: model.process.files, values: [{log: more}]}
   - {keys: model.process.setup, values: [[sh, -c, "exit 1"]]}
@@ -752,6 +753,8 @@ exceptions:
     reason: They apply only with --baseline, which is no key.
   - keys: "model.process.requires"
     reason: It only refuses a scenario whose programs are missing, as tests/cli/requires.sh tests.
+  - keys: "system.programPath model.process.programPath"
+    reason: They need other builds of a program, which tests/cli/tested_software.sh has.
   - keys: "time.cpuLimit system*.allowCalls"
     reason: They are safeguards for host CPU time and for calls of plugins. These runs trigger neither.
   - keys: "client.{lateAnswers,dropped}"

@@ -443,7 +443,9 @@ TEST(outcome, two_digests_of_one_seed_are_the_worst)
     const struct outcome_claim *claim =
         find_claim(&judged.outcome, OUTCOME_DETERMINISM, "one seed, one digest");
     REQUIRE(claim != NULL);
-    CHECK_TEXT(claim->replay, "squall replay judged.yaml --seed 0x0000000000000004");
+    CHECK_TEXT(
+        claim->replay,
+        "squall replay judged.yaml --seed 0x0000000000000004 --expect-hash 0000000000000004");
     outcome_release(&judged.outcome);
     close_judged(&judged);
 }
@@ -460,7 +462,9 @@ TEST(outcome, the_shortest_run_explains_a_failure)
     CHECK_TEXT(claim->topic, "always");
     CHECK_TEXT(claim->observed, "failed in 3 of 4 runs");
     CHECK_TEXT(claim->message, "key 7 is gone");
-    CHECK_TEXT(claim->replay, "squall replay judged.yaml --seed 0x0000000000000003");
+    CHECK_TEXT(
+        claim->replay,
+        "squall replay judged.yaml --seed 0x0000000000000003 --expect-hash 0000000000000003");
     CHECK_EQUAL(claim->line, 6);
     CHECK_EQUAL(outcome->failing, 3);
     REQUIRE(outcome->failure_count == 3);

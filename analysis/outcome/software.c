@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Lists only files that are inputs of a run. A required program that no run has used was not
+ * tested. */
+#include "analysis/outcome/software.h"
+
+#include "analysis/outcome/judging.h"
+#include "sim/base/hash.h"
+
+#include <string.h>
+
+/* The packages of shells and basic utilities, in Debian, Fedora and conda-forge. */
+static const char basic_packages[] =
+    " bash busybox coreutils dash debianutils diffutils findutils gawk glibc glibc-common grep "
+    "hostname libc-bin mawk perl-base sed util-linux ";
+
+struct loading {
+    struct vec items; /* struct software_item */
+    struct map index; /* hash of an item -> its index */
+    struct map named; /* indexes of the items that the scenario names */
+};
+
+static const char *last_component(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL && slash[1] != '\0' ? slash + 1 : path;
+}
+
+static void add_cell(struct judging *judging, struct software_item *item, uint32_t cell)
+{
+    uint32_t *cells =
+        arena_alloc_array(&judging->outcome->arena, item->cell_count + 1, sizeof(*cells));
+    uint32_t at = 0;
+    for (; at < item->cell_count && item->cells[at] < cell; at++) {
+        cells[at] = item->cells[at];
+    }
+    if (at < item->cell_count && item->cells[at] == cell) {
+        return;
+    }
+    cells[at] = cell;
+    for (; at < item->cell_count; at++) {
+        cells[at + 1] = item->cells[at];
+    }
+    item->cells = cells;
+    item->cell_count++;
+}
+
+/* cell, name, real_path, package, version, other, named */
+static void take_item(struct judging *judging, uint32_t cell, const struct results_row *row)
+{
+    struct loading *loading = judging->context;
+    const struct results_value *values = row->values;
+    const char *place = values[2].text[0] != '\0' ? values[2].text : values[1].text;
+    const uint64_t key = hash_mix(hash_text(place), hash_text(values[4].text));
+    if (map_find(&loading->index, key) == NULL) {
+        map_put(&loading->index, key, loading->items.count);
+        vec_append(&loading->items,
+                   &(struct software_item){
+                       .name = judging_text(judging, last_component(values[1].text)),
+                       .path = judging_text(judging, values[2].text),
+                       .package = judging_text(judging, values[3].text),
+                       .version = judging_text(judging, values[4].text),
+                       .warning = "",
+                       .other = "",
+                   });
+    }
+    const uint32_t index = (uint32_t)*map_find(&loading->index, key);
+    struct software_item *item = vec_at(&loading->items, index);
+    if (values[5].text[0] != '\0') {
+        item->other = judging_text(judging, values[5].text);
+    }
+    if (values[6].integer != 0) {
+        map_put(&loading->named, index, 0);
+    }
+    add_cell(judging, item, cell);
+}
+
+static bool is_basic(struct judging *judging, const struct software_item *item)
+{
+    return strstr(basic_packages, arena_printf(&judging->outcome->arena, " %s ", item->package)) !=
+           NULL;
+}
+
+static bool shows_package(const struct software_item *items, uint32_t index)
+{
+    for (uint32_t i = 0; i < index && items[index].package[0] != '\0'; i++) {
+        if (items[i].is_main && strcmp(items[i].package, items[index].package) == 0 &&
+            strcmp(items[i].version, items[index].version) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void choose_main(struct judging *judging, struct loading *loading)
+{
+    struct arena *arena = &judging->outcome->arena;
+    struct software_item *items = loading->items.items;
+    bool has_main = false;
+    for (uint32_t i = 0; i < loading->items.count; i++) {
+        struct software_item *item = &items[i];
+        item->is_main = !is_basic(judging, item) &&
+                        (map_find(&loading->named, i) != NULL || !shows_package(items, i));
+        has_main = has_main || item->is_main;
+        if (item->is_main && item->other[0] != '\0') {
+            item->warning =
+                arena_printf(arena,
+                             "squall tested %s, but PATH also has %s. To test that one, pass --set "
+                             "system.programPath=%.*s",
+                             item->path, item->other,
+                             (int)(last_component(item->other) - item->other - 1), item->other);
+        }
+    }
+    if (!has_main && loading->items.count > 0) {
+        items[0].is_main = true;
+    }
+}
+
+static struct software_list load(struct judging *judging, const char *sql, bool are_programs)
+{
+    struct loading loading;
+    vec_init(&loading.items, sizeof(struct software_item), UINT32_MAX);
+    map_init(&loading.index);
+    map_init(&loading.named);
+    judging->context = &loading;
+    judging_ask(judging, sql, take_item);
+    judging->context = NULL;
+    if (are_programs) {
+        choose_main(judging, &loading);
+    }
+    struct software_list list = {.count = loading.items.count};
+    if (list.count > 0) {
+        list.items = arena_memdup(&judging->outcome->arena, loading.items.items,
+                                  list.count * sizeof(struct software_item));
+    }
+    map_release(&loading.named);
+    map_release(&loading.index);
+    vec_release(&loading.items);
+    return list;
+}
+
+#define USED_FILES                                                                                 \
+    "WITH used AS (SELECT DISTINCT r.cell_id, p.* FROM (SELECT DISTINCT cell_id, set_id FROM "     \
+    "run_input CROSS JOIN run USING(run_id)) r JOIN input USING(set_id) JOIN input_package p "     \
+    "USING(path, state)) "
+
+void judge_software(struct judging *judging)
+{
+    struct outcome_software *software = &judging->outcome->software;
+    software->programs =
+        load(judging,
+             USED_FILES "SELECT u.cell_id, ifnull(c.name, u.path), u.real_path, u.package, "
+                        "u.version, ifnull(c.other, ''), ifnull(c.named, 0) FROM used u LEFT JOIN "
+                        "cell_program c USING(cell_id, real_path) WHERE u.kind='program' OR "
+                        "c.named ORDER BY 7 DESC, c.ord IS NULL, c.ord, u.path, u.version",
+             true);
+    software->libraries = load(judging,
+                               USED_FILES "SELECT cell_id, path, real_path, package, version, '', "
+                                          "0 FROM used WHERE kind='library' ORDER BY 4, 2, 5",
+                               false);
+    software->host =
+        load(judging,
+             "SELECT DISTINCT r.cell_id, h.name, '', '', h.version, '', 0 FROM (SELECT DISTINCT "
+             "cell_id, shard_id FROM run JOIN run_cost USING(run_id)) r JOIN shard_host h "
+             "USING(shard_id) ORDER BY h.name<>'kernel', h.name, h.version",
+             false);
+}

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A package is listed only if one of its files that the run has read has changed. Only programs
+ * depend on the CPU's features and on the kernel. */
+#include "sim/campaign/differences.h"
+
+#include "analysis/results/input_rows.h"
+#include "sim/campaign/identity.h"
+#include "sim/campaign/software.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/cpu_features.h"
+#include "sim/worker/inputs.h"
+#include "sim/worker/machine.h"
+#include "sim/worker/packages.h"
+#include "sim/worker/programs.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* A changed input, or a program that the scenario names, as it was stored. */
+struct stored_file {
+    const char *name;
+    struct package_file then;
+    const char *change; /* of an input: "changed", "missing" or "present"; NULL: a named program */
+};
+
+struct search {
+    const struct run_spec *spec;
+    struct arena *arena;
+    struct vec *differences;
+    struct vec files;    /* struct stored_file */
+    struct vec programs; /* struct named_program */
+    struct map hashes;   /* for inputs_state */
+};
+
+const char *differences_kind_name(enum difference_kind kind)
+{
+    static const char *const names[] = {"scenario", "squall", "model", "program", "code",
+                                        "package",  "file",   "cpu",   "kernel"};
+    static_assert(ARRAY_COUNT(names) == DIFFERENCE_KIND_COUNT, "a name for each kind");
+    return names[kind];
+}
+
+/* Adds it, unless the two sides are equal or it is listed already. */
+static void add(struct search *search, struct difference difference)
+{
+    for (uint32_t i = 0; i < search->differences->count; i++) {
+        const struct difference *known = vec_at(search->differences, i);
+        if (known->kind == difference.kind && strcmp(known->name, difference.name) == 0) {
+            return;
+        }
+    }
+    if (strcmp(difference.stored, difference.current) != 0) {
+        difference.name = arena_strdup(search->arena, difference.name);
+        difference.stored = arena_strdup(search->arena, difference.stored);
+        difference.package = difference.package != NULL ? difference.package : "";
+        vec_append(search->differences, &difference);
+    }
+}
+
+/* version of squall, model, its version */
+static bool compare_build(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const struct results_value *values = row->values;
+    add(search,
+        (struct difference){DIFFERENCE_SQUALL, "squall", values[0].text, build_version(), ""});
+    for (uint32_t i = 0; i < search->spec->group_count; i++) {
+        const struct sq_model *model = search->spec->groups[i].model;
+        if (strcmp(model->name, values[1].text) == 0) {
+            add(search, (struct difference){DIFFERENCE_MODEL, model->name, values[2].text,
+                                            model->version, ""});
+        }
+    }
+    return true;
+}
+
+/* version of the kernel */
+static bool compare_kernel(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const char *current = software_host_version("kernel", search->arena);
+    if (current != NULL && catalog_runs_programs(search->spec)) {
+        add(search,
+            (struct difference){DIFFERENCE_KERNEL, "kernel", row->values[0].text, current, ""});
+    }
+    return true;
+}
+
+static void compare_cpu(struct search *search, uint64_t stored)
+{
+    const uint64_t host = cpu_features_of_host();
+    for (uint32_t bit = 0; cpu_features_name(bit) != NULL; bit++) {
+        add(search, (struct difference){DIFFERENCE_CPU, cpu_features_name(bit),
+                                        (stored >> bit & 1) != 0 ? "present" : "missing",
+                                        (host >> bit & 1) != 0 ? "present" : "missing", ""});
+    }
+}
+
+/* `values`: name, real_path, package, version */
+static void add_file(struct search *search, const struct results_value *values, const char *path,
+                     const char *change)
+{
+    struct arena *arena = search->arena;
+    vec_append(&search->files,
+               &(struct stored_file){
+                   arena_strdup(arena, values[0].text),
+                   {arena_strdup(arena, path), arena_strdup(arena, values[1].text),
+                    arena_strdup(arena, values[2].text), arena_strdup(arena, values[3].text)},
+                   change});
+}
+
+/* path, real_path, package, version, kind, state */
+static bool compare_input(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const struct results_value *values = row->values;
+    const uint64_t stored = (uint64_t)values[5].integer;
+    if (strcmp(values[0].text, INPUT_CPU_FEATURES) == 0) {
+        compare_cpu(search, stored);
+        return true;
+    }
+    const uint64_t current =
+        inputs_state(&search->hashes, input_rows_kind(values[4].text), values[0].text, NULL);
+    if (current != stored) {
+        add_file(search, values, values[0].text,
+                 inputs_is_missing(current)  ? "missing"
+                 : inputs_is_missing(stored) ? "present"
+                                             : "changed");
+    }
+    return true;
+}
+
+/* name, real_path, package, version. Groups can have different programs of the same name, so an
+ * unchanged one is preferred. */
+static bool take_program(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const char *path = NULL;
+    for (uint32_t i = 0; i < search->programs.count; i++) {
+        const struct named_program *program = vec_at(&search->programs, i);
+        if (strcmp(program->name, row->values[0].text) == 0 &&
+            (path == NULL || strcmp(program->path, row->values[1].text) == 0)) {
+            path = program->path;
+        }
+    }
+    if (path != NULL) {
+        add_file(search, row->values, path, NULL);
+    }
+    return true;
+}
+
+static const char *describe_program(const struct package_file *file, struct arena *arena)
+{
+    return file->package[0] == '\0'
+               ? file->real_path
+               : arena_printf(arena, "%s (%s %s)", file->real_path, file->package, file->version);
+}
+
+static void compare_file(struct search *search, const struct stored_file *file,
+                         const struct package_file *now)
+{
+    const struct package_file *then = &file->then;
+    if (file->change == NULL) {
+        if (strcmp(then->real_path, now->real_path) != 0) {
+            add(search, (struct difference){DIFFERENCE_PROGRAM, file->name,
+                                            describe_program(then, search->arena),
+                                            describe_program(now, search->arena), ""});
+        }
+        return;
+    }
+    const bool is_upgraded =
+        then->package[0] != '\0' && now->package[0] != '\0' &&
+        (strcmp(then->package, now->package) != 0 || strcmp(then->version, now->version) != 0);
+    if (is_upgraded) {
+        add(search, (struct difference){
+                        DIFFERENCE_PACKAGE, then->package, then->version,
+                        strcmp(then->package, now->package) == 0
+                            ? now->version
+                            : arena_printf(search->arena, "%s %s", now->package, now->version),
+                        ""});
+    }
+    add(search, (struct difference){DIFFERENCE_FILE, file->name,
+                                    strcmp(file->change, "present") == 0 ? "missing" : "present",
+                                    file->change, then->package});
+}
+
+static void compare_files(struct search *search)
+{
+    const struct stored_file *files = search->files.items;
+    struct package_file *now = arena_alloc_array(search->arena, search->files.count, sizeof(*now));
+    for (uint32_t i = 0; i < search->files.count; i++) {
+        now[i].path = files[i].then.path;
+    }
+    packages_find(now, search->files.count, search->arena);
+    for (uint32_t i = 0; i < search->files.count; i++) {
+        compare_file(search, &files[i], &now[i]);
+    }
+}
+
+/* hash of the code. It covers squall's part of a node too, so any file or version explains it. */
+static bool compare_code(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    const bool has_programs = catalog_runs_programs(search->spec);
+    char hex[IDENTITY_HASH_SIZE];
+    for (uint32_t i = 0; i < search->differences->count; i++) {
+        const enum difference_kind kind =
+            ((const struct difference *)vec_at(search->differences, i))->kind;
+        if (kind == DIFFERENCE_MODEL || kind == DIFFERENCE_PROGRAM || kind == DIFFERENCE_FILE ||
+            (kind == DIFFERENCE_SQUALL && has_programs)) {
+            return false;
+        }
+    }
+    identity_code(search->spec, hex);
+    add(search, (struct difference){DIFFERENCE_CODE, "code under test", row->values[0].text,
+                                    arena_strdup(search->arena, hex), ""});
+    return false;
+}
+
+/* Files without a package come first: they are the user's own. */
+static int compare_differences(const void *left, const void *right)
+{
+    const struct difference *one = left;
+    const struct difference *other = right;
+    return one->kind != other->kind ? (int)one->kind - (int)other->kind
+                                    : (one->package[0] != '\0') - (other->package[0] != '\0');
+}
+
+bool differences_find(struct results *results, int64_t run_id, const struct run_spec *spec,
+                      struct arena *arena, struct vec *differences, struct err *err)
+{
+#define OF_RUN " WHERE run_id=CAST(?1 AS INTEGER)"
+    static const struct {
+        const char *sql;
+        bool (*on_row)(void *context, const struct results_row *row);
+    } queries[] = {
+        {"SELECT b.version, m.key, m.value FROM run JOIN cell USING(cell_id) JOIN build b "
+         "USING(build_id) LEFT JOIN json_each(b.models) m" OF_RUN,
+         compare_build},
+        {"SELECT version FROM run_cost JOIN shard_host USING(shard_id)" OF_RUN " AND name='kernel'",
+         compare_kernel},
+        {"SELECT name, real_path, package, version FROM run JOIN cell_program USING(cell_id)" OF_RUN
+         " AND named ORDER BY ord",
+         take_program},
+        {"SELECT i.path, p.real_path, p.package, p.version, i.kind, i.state FROM run_input JOIN "
+         "input i USING(set_id) LEFT JOIN input_package p USING(path, state)" OF_RUN
+         " ORDER BY i.path",
+         compare_input},
+    };
+    static const char code_sql[] = "SELECT code FROM run JOIN cell_identity USING(cell_id)" OF_RUN;
+#undef OF_RUN
+    const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
+    struct search search = {.spec = spec, .arena = arena, .differences = differences};
+    int64_t has_identities = 0;
+    vec_init(&search.files, sizeof(struct stored_file), UINT32_MAX);
+    vec_init(&search.programs, sizeof(struct named_program), UINT32_MAX);
+    map_init(&search.hashes);
+    programs_list(spec, &search.programs, arena);
+    bool is_fine = results_query_integer(
+        results, "SELECT count(*) FROM sqlite_schema WHERE name='cell_identity'", 0,
+        &has_identities, err);
+    for (uint32_t i = 0; i < ARRAY_COUNT(queries) && is_fine; i++) {
+        is_fine =
+            results_query(results, queries[i].sql, parameters, 1, queries[i].on_row, &search, err);
+    }
+    compare_files(&search);
+    is_fine = is_fine && (has_identities == 0 || results_query(results, code_sql, parameters, 1,
+                                                               compare_code, &search, err));
+    vec_sort(differences, compare_differences);
+    map_release(&search.hashes);
+    vec_release(&search.programs);
+    vec_release(&search.files);
+    return is_fine;
+}

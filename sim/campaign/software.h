@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Records the software that a campaign has tested, and the host that ran it
+ * (analysis/results/software_rows.h). */
+#ifndef SQUALL_CAMPAIGN_SOFTWARE_H
+#define SQUALL_CAMPAIGN_SOFTWARE_H
+
+#include "analysis/results/results.h"
+#include "sim/input/plan.h"
+
+#include <time.h>
+
+/* The version of "kernel", "glibc" or "sqlite" on this host. NULL: `name` is none of these. */
+const char *software_host_version(const char *name, struct arena *arena);
+bool software_record_host(struct results *results, int64_t shard_id, struct err *err);
+/* Looks up the packages of all inputs of the cells. Call it once, after the runs. `cell_ids` has a
+ * 0 for each cell that is not stored. Files that changed after `began` are left out. */
+bool software_record_programs(struct results *results, const struct plan *plan,
+                              const int64_t *cell_ids, const struct timespec *began,
+                              struct err *err);
+
+#endif

@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A different digest is called nondeterminism only if the stored run had the same code and inputs.
+ * A digest from --expect-hash alone cannot show that. */
+#include "sim/cli/replay_comparison.h"
+
+#include "sim/base/outfile.h"
+#include "sim/campaign/differences.h"
+#include "sim/cli/cli.h"
+#include "sim/worker/arms.h"
+#include "sim/worker/runner.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SHOWN_MAX 8 /* differences of each kind; JSON has all */
+
+enum answer { ANSWER_NONE, ANSWER_NO, ANSWER_YES };
+
+struct comparison {
+    const struct replay_arguments *arguments;
+    const struct replayed *replayed;
+    char hex[17];                  /* of the replay; "": it has none */
+    struct stored_digest newest;   /* preferably of the same code; it decides the exit status */
+    struct stored_digest original; /* the run with the expected digest, or else `newest` */
+    struct vec differences;        /* struct difference: from `original` */
+    bool meets_expected;
+};
+
+static bool differs(const struct comparison *comparison, const struct stored_digest *stored)
+{
+    return stored->hex[0] != '\0' && comparison->hex[0] != '\0' &&
+           strcmp(comparison->hex, stored->hex) != 0;
+}
+
+static enum answer is_identical(const struct comparison *comparison)
+{
+    if (comparison->hex[0] == '\0' ||
+        (comparison->arguments->expected == NULL && comparison->original.hex[0] == '\0')) {
+        return ANSWER_NONE;
+    }
+    return comparison->meets_expected && !differs(comparison, &comparison->original) ? ANSWER_YES
+                                                                                     : ANSWER_NO;
+}
+
+/* The verdict of a stored run does not apply to one of its arms or episodes. */
+static enum answer has_recurred(const struct comparison *comparison)
+{
+    const struct stored_digest *stored = &comparison->original;
+    const struct replayed *replayed = comparison->replayed;
+    if (!stored->has_failed || comparison->arguments->has_arm ||
+        comparison->arguments->has_episode) {
+        return ANSWER_NONE;
+    }
+    const bool is_same_run = stored->hex[0] != '\0' && strcmp(comparison->hex, stored->hex) == 0;
+    return is_same_run || strcmp(replayed->reason, stored->reason) == 0 ||
+                   (replayed->result != NULL &&
+                    result_find_violation(replayed->result, stored->reason) != NULL)
+               ? ANSWER_YES
+               : ANSWER_NO;
+}
+
+static bool is_nondeterministic(const struct comparison *comparison)
+{
+    return differs(comparison, &comparison->newest) && comparison->newest.is_ours;
+}
+
+static bool read_results(struct comparison *comparison, struct plan *plan, struct results *results,
+                         struct err *err)
+{
+    const struct replay_arguments *arguments = comparison->arguments;
+    char episode[EPISODE_LABEL_SIZE];
+    episodes_label(&arguments->episode, arguments->episode_number, episode);
+    struct stored_question question = {
+        .cell = &plan->cells[arguments->cell],
+        .cell_id = arguments->cell_id,
+        .sets = arguments->sets,
+        .set_count = arguments->set_count,
+        .seed = arguments->seed,
+        .arm = arguments->arm != ARM_TRIGGER ? arm_name(arguments->arm) : NULL,
+        .episode = arguments->has_episode ? episode : NULL,
+    };
+    struct stored_digest *original = &comparison->original;
+    if (!stored_digest_find(results, &question, &comparison->newest, err)) {
+        return false;
+    }
+    if (!comparison->meets_expected && strcmp(arguments->expected, comparison->newest.hex) != 0) {
+        question.digest = arguments->expected;
+        if (!stored_digest_find(results, &question, original, err)) {
+            return false;
+        }
+    }
+    *original = original->run_id != 0 ? *original : comparison->newest;
+    if (original->has_other_scenario) {
+        vec_append(&comparison->differences,
+                   &(struct difference){DIFFERENCE_SCENARIO, plan->name, "present", "changed", ""});
+    }
+    return (!differs(comparison, original) && has_recurred(comparison) != ANSWER_NO) ||
+           differences_find(results, original->run_id, &question.cell->spec, &plan->arena,
+                            &comparison->differences, err);
+}
+
+static void find_stored(struct comparison *comparison, struct plan *plan)
+{
+    struct text path;
+    struct err err = {0};
+    text_init(&path);
+    if (find_results_of(plan, comparison->arguments->out, &path)) {
+        struct results *results = results_open(text_of(&path), RESULTS_READ, &err);
+        if (results == NULL || !read_results(comparison, plan, results, &err)) {
+            (void)fprintf(stderr, "squall: nothing to compare with: %s\n", err.text);
+        }
+        results_close(results, NULL); /* nothing was written */
+    }
+    text_release(&path);
+}
+
+/* ---------------------------------------------------------------------------------------- text */
+
+static void print_difference(const struct difference *difference)
+{
+    switch (difference->kind) {
+    case DIFFERENCE_SCENARIO:
+        puts("    the scenario or its settings have changed");
+        return;
+    case DIFFERENCE_CODE:
+        puts("    the code under test has changed");
+        return;
+    case DIFFERENCE_FILE:
+        printf("    %s file: %s%s%s%s\n",
+               strcmp(difference->current, "present") == 0 ? "new" : difference->current,
+               difference->name, difference->package[0] != '\0' ? " (" : "", difference->package,
+               difference->package[0] != '\0' ? ")" : "");
+        return;
+    case DIFFERENCE_MODEL:
+    case DIFFERENCE_PROGRAM:
+    case DIFFERENCE_PACKAGE:
+        printf("    %s %s: was %s, is now %s\n", differences_kind_name(difference->kind),
+               difference->name, difference->stored, difference->current);
+        return;
+    case DIFFERENCE_SQUALL:
+    case DIFFERENCE_KERNEL:
+        printf("    %s: was %s, is now %s\n", difference->name, difference->stored,
+               difference->current);
+        return;
+    case DIFFERENCE_CPU: /* one line describes all features */
+    case DIFFERENCE_KIND_COUNT:
+        return;
+    }
+}
+
+static void print_differences(const struct comparison *comparison)
+{
+    const struct difference *items = comparison->differences.items;
+    const uint32_t count = comparison->differences.count;
+    if (count > 0) {
+        puts("  differences from the stored run:");
+    }
+    for (uint32_t first = 0, end = 0; first < count; first = end) {
+        for (; end < count && items[end].kind == items[first].kind; end++) {
+            if (end - first < SHOWN_MAX) {
+                print_difference(&items[end]);
+            }
+        }
+        if (items[first].kind == DIFFERENCE_CPU) {
+            printf("    CPU features differ from those of the stored run: %s\n",
+                   comparison->original.other_cpu);
+        } else if (end - first > SHOWN_MAX) {
+            printf("    and %u more of the kind '%s'; --format json lists all\n",
+                   end - first - SHOWN_MAX, differences_kind_name(items[first].kind));
+        }
+    }
+}
+
+static void print_match(const char *whose)
+{
+    printf("  digest matches the %s digest, so this replay is identical to the original run\n",
+           whose);
+}
+
+static void print_expected(const struct comparison *comparison)
+{
+    const char *expected = comparison->arguments->expected;
+    if (comparison->meets_expected) {
+        print_match("expected");
+        return;
+    }
+    printf("  DIFFERENT RUN: the expected digest is %s, so this replay is not the original run\n",
+           expected);
+    if (strcmp(comparison->original.hex, expected) == 0) {
+        return;
+    }
+    if (strcmp(comparison->replayed->verdict, "pass") == 0) {
+        puts("  If the original run failed, ITS FAILURE DID NOT RECUR.");
+    }
+    if (comparison->replayed->is_whole) {
+        puts("  To list what differs, pass --out with the directory of the original run's "
+             "results.sqlite.");
+    }
+}
+
+static void print_stored(const struct comparison *comparison)
+{
+    const struct replay_arguments *arguments = comparison->arguments;
+    const struct stored_digest *original = &comparison->original;
+    if (is_nondeterministic(comparison)) {
+        printf("  NONDETERMINISM: the stored digest is %s\n", comparison->newest.hex);
+    } else if (differs(comparison, original) &&
+               (arguments->expected == NULL || strcmp(arguments->expected, original->hex) != 0)) {
+        printf("  DIFFERENT RUN: the stored run has the digest %s\n", original->hex);
+    } else if (is_identical(comparison) == ANSWER_YES && original->hex[0] != '\0') {
+        print_match("stored");
+    }
+    print_differences(comparison);
+    /* Earlier versions stored some sweeps with wrong defaults. */
+    if (differs(comparison, original) && !original->is_ours && arguments->command != NULL) {
+        printf("  to run it from the scenario file: %s --seed 0x%" PRIx64 "\n", arguments->command,
+               arguments->seed);
+    }
+}
+
+static void print_comparison(const struct comparison *comparison)
+{
+    const struct replayed *replayed = comparison->replayed;
+    if (comparison->arguments->expected != NULL && comparison->hex[0] != '\0') {
+        print_expected(comparison);
+    }
+    print_stored(comparison);
+    if (has_recurred(comparison) == ANSWER_NO) {
+        printf("  THE STORED FAILURE DID NOT RECUR: the stored run failed with %s, and this replay "
+               "%s%s\n",
+               comparison->original.reason,
+               replayed->status == EXIT_HELD      ? "passed"
+               : replayed->status == EXIT_UNKNOWN ? "is undecided"
+                                                  : "failed with ",
+               replayed->status == EXIT_CHECK_FAILED ? replayed->reason : "");
+    }
+    if (!comparison->meets_expected && !is_nondeterministic(comparison)) {
+        puts("  To test changed code or settings with this seed, omit --expect-hash.");
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- JSON */
+
+/* An empty or absent text becomes null if `is_optional`. */
+static void add_member(struct text *out, const char *name, const char *value, bool is_optional)
+{
+    text_printf(out, "%s\"%s\":", out->data[out->length - 1] == '{' ? "" : ",", name);
+    if (is_optional && (value == NULL || value[0] == '\0')) {
+        text_add(out, "null");
+    } else {
+        text_add_json(out, value);
+    }
+}
+
+static void add_comparison(struct text *out, const struct comparison *comparison)
+{
+    static const char *const answers[] = {"null", "false", "true"};
+    const struct stored_digest *stored = &comparison->original;
+    text_printf(out, ",\"identical\":%s,\"failure_recurred\":%s,\"nondeterministic\":%s",
+                answers[is_identical(comparison)], answers[has_recurred(comparison)],
+                is_nondeterministic(comparison) ? "true" : "false");
+    text_add(out, stored->run_id != 0 ? ",\n\"stored\":{" : ",\n\"stored\":null");
+    if (stored->run_id != 0) {
+        add_member(out, "verdict", stored->verdict, false);
+        add_member(out, "reason", stored->reason, false);
+        add_member(out, "digest", stored->hex, true);
+        text_add(out, "}");
+    }
+    text_add(out, ",\n\"differences\":[");
+    for (uint32_t i = 0; i < comparison->differences.count; i++) {
+        const struct difference *difference = vec_at(&comparison->differences, i);
+        text_add(out, i > 0 ? ",\n{" : "\n{");
+        add_member(out, "kind", differences_kind_name(difference->kind), false);
+        add_member(out, "name", difference->name, false);
+        add_member(out, "stored", difference->stored, false);
+        add_member(out, "current", difference->current, false);
+        add_member(out, "package", difference->package, false);
+        text_add(out, "}");
+    }
+    text_add(out, "]");
+}
+
+static int write_json(const struct comparison *comparison, const struct plan *plan, int status)
+{
+    const struct replay_arguments *arguments = comparison->arguments;
+    struct err err = {0};
+    struct text out;
+    text_init(&out);
+    text_printf(&out, "{\"format\":1,\"status\":%d,\"seed\":\"0x%016" PRIx64 "\"", status,
+                arguments->seed);
+    add_member(&out, "scenario", plan->name, false);
+    add_member(&out, "verdict", comparison->replayed->verdict, false);
+    add_member(&out, "reason", comparison->replayed->reason, false);
+    add_member(&out, "digest", comparison->hex, true);
+    add_member(&out, "expected_digest", arguments->expected, true);
+    add_comparison(&out, comparison);
+    text_add(&out, "}\n");
+    if (arguments->json_stream != NULL) {
+        (void)fputs(text_of(&out), arguments->json_stream);
+        status = fflush(arguments->json_stream) == 0 ? status : exit_worse(status, EXIT_INTERNAL);
+    } else if (!outfile_write(arguments->json, OUTFILE_OUTPUT, out.data, out.length, &err)) {
+        status = fail(&err);
+    }
+    text_release(&out);
+    return status;
+}
+
+int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
+                   const struct replayed *replayed)
+{
+    struct comparison comparison = {
+        .arguments = arguments, .replayed = replayed, .meets_expected = true};
+    vec_init(&comparison.differences, sizeof(struct difference), UINT32_MAX);
+    if (replayed->result != NULL) {
+        (void)snprintf(comparison.hex, sizeof(comparison.hex), "%016" PRIx64, replayed->digest);
+    }
+    if (replayed->result != NULL && arguments->expected != NULL) {
+        const uint64_t expected = strtoull(arguments->expected, NULL, 16);
+        comparison.meets_expected = expected == replayed->digest ||
+                                    (!replayed->is_whole && expected == replayed->whole_digest);
+    }
+    if (replayed->is_whole && arguments->order == 0) {
+        find_stored(&comparison, plan);
+    }
+    print_comparison(&comparison);
+    int status = replayed->status;
+    if (!comparison.meets_expected || is_nondeterministic(&comparison)) {
+        status = exit_worse(status, EXIT_NONDETERMINISM);
+    }
+    status = arguments->json != NULL ? write_json(&comparison, plan, status) : status;
+    vec_release(&comparison.differences);
+    return status;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Compares a replay with its original: the stored run, or the digest of --expect-hash. It says
+ * whether they are identical, what has changed, and whether a stored failure has recurred. */
+#ifndef SQUALL_CLI_REPLAY_COMPARISON_H
+#define SQUALL_CLI_REPLAY_COMPARISON_H
+
+#include "sim/campaign/stored_digest.h"
+#include "sim/cli/replay_arguments.h"
+
+struct replayed {
+    const char *verdict; /* "pass", "fail", "unknown", "error" or "stopped" */
+    const char *reason;
+    uint64_t digest; /* RUNNER_NO_DIGEST: the code under test has crashed */
+    int status;      /* the exit status without the comparison */
+    bool is_whole;
+    /* Of a stopped replay: the digest if it had continued. --expect-hash accepts both. */
+    uint64_t whole_digest;
+    const struct run_result *result; /* NULL: the code under test has crashed */
+};
+
+/* Prints the comparison, writes the JSON of --format, and returns the exit status. */
+int replay_compare(const struct replay_arguments *arguments, struct plan *plan,
+                   const struct replayed *replayed);
+
+#endif

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The model `process` resolves the names. This file combines the results for all groups. */
+#include "sim/worker/programs.h"
+
+#include "models/models.h"
+#include "sim/worker/catalog.h"
+#include "sim/worker/packages.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define PROGRAM_PATH_BYTES_MAX 2048 /* the node's PATH must have room for the other directories */
+
+struct listing {
+    struct vec *programs;
+    struct arena *arena;
+    bool wants_required;
+};
+
+static void add_program(void *context, const struct models_program *found)
+{
+    struct listing *listing = context;
+    for (uint32_t i = 0; i < listing->programs->count; i++) {
+        const struct named_program *known = vec_at(listing->programs, i);
+        if (strcmp(known->name, found->name) == 0 && strcmp(known->path, found->path) == 0) {
+            return;
+        }
+    }
+    if ((found->to_install != NULL) == listing->wants_required) {
+        vec_append(listing->programs,
+                   &(struct named_program){found->name, arena_strdup(listing->arena, found->path),
+                                           found->to_install, found->is_selected});
+    }
+}
+
+/* In a build without the model, its placeholder has no options. */
+static bool runs_programs(const struct spec_group *group)
+{
+    return catalog_get()->is_program(group->model) && group->model->option_count > 0;
+}
+
+void programs_list(const struct run_spec *spec, struct vec *programs, struct arena *arena)
+{
+    for (uint32_t pass = 0; pass < 2; pass++) {
+        struct listing listing = {programs, arena, pass == 0};
+        for (uint32_t i = 0; i < spec->group_count; i++) {
+            if (runs_programs(&spec->groups[i])) {
+                models_list_programs(spec->groups[i].options, add_program, &listing);
+            }
+        }
+    }
+}
+
+/* -------------------------------------------------------------------------------------- checks */
+
+static const struct sq_value *find_option(const struct spec_group *group, const char *name)
+{
+    uint32_t i = 0;
+    while (strcmp(group->model->options[i].name, name) != 0) {
+        i++;
+        ASSERT(i < group->model->option_count);
+    }
+    return &group->options[i];
+}
+
+static bool sets_own_path(const struct spec_group *group)
+{
+    const struct sq_value *environment = find_option(group, "environment");
+    const char *text = environment->text;
+    for (int64_t i = 0; i < environment->number; i++, text += strlen(text) + 1) {
+        if (i % 2 == 0 && strcmp(text, "PATH") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool provides_program(const char *directory, const struct vec *programs, struct arena *arena)
+{
+    for (uint32_t i = 0; i < programs->count; i++) {
+        const struct named_program *program = vec_at(programs, i);
+        if (strcmp(program->path, arena_printf(arena, "%s/%s", directory, program->name)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Why a directory of `programPath` selects nothing; NULL: it selects a program. */
+static const char *refuse_directory(const char *directory, const struct vec *programs,
+                                    struct arena *arena)
+{
+    struct stat status;
+    if (strchr(directory, ':') != NULL) {
+        return "contains a colon. Write several directories as a list: [/first, /second]";
+    }
+    if (directory[0] != '/' && directory[0] != '.') {
+        return "must begin with '/', or with './' if it is relative to the scenario file";
+    }
+    if (directory[0] != '/' || stat(directory, &status) != 0 || !S_ISDIR(status.st_mode)) {
+        return "is not a directory";
+    }
+    return provides_program(directory, programs, arena)
+               ? NULL
+               : "provides none of the programs in 'requires', 'command' and 'setup'. Name the "
+                 "directory that contains the server, and list the server in 'requires'";
+}
+
+static bool check_program_path(const struct run_spec *spec, const struct spec_group *group,
+                               const struct listing *listing, struct diag *diag)
+{
+    const struct spec_place place = {spec->file, 0, 0};
+    const struct sq_value *directories = find_option(group, "programPath");
+    const char *directory = directories->text;
+    for (int64_t i = 0; i < directories->number; i++, directory += strlen(directory) + 1) {
+        const char *reason =
+            directory + strlen(directory) - directories->text > PROGRAM_PATH_BYTES_MAX
+                ? "makes the list longer than 2048 bytes"
+                : refuse_directory(directory, listing->programs, listing->arena);
+        if (reason != NULL) {
+            return diag_error(diag, place, 1, "programPath: '%.200s' %s", directory, reason);
+        }
+    }
+    return directories->number == 0 || !sets_own_path(group) ||
+           diag_error(diag, place, 1,
+                      "programPath: the group '%s' overrides it with PATH in 'environment'. Remove "
+                      "that variable",
+                      group->name);
+}
+
+bool programs_check(const struct run_spec *spec, struct diag *diag)
+{
+    struct arena arena;
+    struct vec programs;
+    bool is_fine = true;
+    arena_init(&arena);
+    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
+    programs_list(spec, &programs, &arena);
+    for (uint32_t i = 0; i < spec->group_count && is_fine; i++) {
+        is_fine = !runs_programs(&spec->groups[i]) ||
+                  check_program_path(spec, &spec->groups[i],
+                                     &(struct listing){&programs, &arena, false}, diag);
+    }
+    for (uint32_t i = 0; i < programs.count; i++) {
+        const struct named_program *program = vec_at(&programs, i);
+        if (program->path[0] == '\0' && program->to_install != NULL) {
+            is_fine = diag_error(diag, (struct spec_place){spec->file, 0, 0}, 1,
+                                 "requires: %.400s is not installed. Install %.400s", program->name,
+                                 program->to_install);
+        }
+    }
+    vec_release(&programs);
+    arena_release(&arena);
+    return is_fine;
+}
+
+/* ------------------------------------------------------------------------------------ versions */
+
+static const char *last_component(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? slash + 1 : path;
+}
+
+void programs_add_versions(const struct spec_group *group, struct text *text)
+{
+    struct arena arena;
+    struct vec programs;
+    if (!runs_programs(group)) {
+        return;
+    }
+    arena_init(&arena);
+    vec_init(&programs, sizeof(struct named_program), UINT32_MAX);
+    models_list_programs(group->options, add_program, &(struct listing){&programs, &arena, true});
+    const struct named_program *items = programs.items;
+    struct package_file *files = arena_alloc_array(&arena, programs.count, sizeof(*files));
+    for (uint32_t i = 0; i < programs.count; i++) {
+        files[i].path = items[i].path;
+    }
+    packages_find(files, programs.count, &arena);
+    for (uint32_t i = 0; i < programs.count; i++) {
+        const char *version = packages_upstream_version(files[i].version, &arena);
+        if (version[0] != '\0') {
+            text_printf(text, "%s%s %s", text->length > 0 ? ", " : "",
+                        last_component(items[i].name), version);
+        }
+    }
+    vec_release(&programs);
+    arena_release(&arena);
+}
+
+/* After the tested program, PATH usually lists the system's own copy. The user prefers the tested
+ * one then, so that copy is not reported. */
+const char *programs_find_other(const char *path, struct arena *arena)
+{
+    const char *variable = getenv("PATH");
+    char *rest = arena_strdup(arena, variable != NULL ? variable : "");
+    bool has_passed_tested = false;
+    struct stat tested;
+    while (rest != NULL && stat(path, &tested) == 0) {
+        const char *directory = strsep(&rest, ":");
+        const char *other = arena_printf(arena, "%s/%s", directory, last_component(path));
+        struct stat status;
+        if (directory[0] != '/' || access(other, X_OK) != 0 || stat(other, &status) != 0 ||
+            !S_ISREG(status.st_mode)) {
+            continue;
+        }
+        if (status.st_dev == tested.st_dev && status.st_ino == tested.st_ino) {
+            has_passed_tested = true;
+        } else if (!has_passed_tested || strstr(":" MODELS_SYSTEM_PATH ":",
+                                                arena_printf(arena, ":%s:", directory)) == NULL) {
+            return other;
+        }
+    }
+    return "";
+}

@@ -1,0 +1,193 @@
+#!/bin/sh
+# Results name the tested programs, `system.programPath` selects them, and a replay lists what has changed.
+# shellcheck source=tests/cli/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# json FILE EXPRESSION: the Python expression is true. `d` is the document, `o` its first outcome, and `p` that outcome's
+# programs by name.
+json()
+{
+    holds "$2" python3 -c 'import json, os, sys
+d = json.load(open(sys.argv[1]))
+o = d.get("outcomes", [{}])[0]
+p = {program["name"]: program for program in o.get("programs", [])}
+changes = {(x["kind"], x["name"]): (x["stored"], x["current"]) for x in d.get("differences", [])}
+work = os.path.realpath(".")
+print(d)
+sys.exit(not eval(sys.argv[2]))' "$@"
+}
+
+# server DIRECTORY COMMAND: a server that runs the command, and its tool.
+server()
+{
+    mkdir -p "$1"
+    printf '#!/bin/sh\n%s\n' "$2" >"$1/store"
+    # shellcheck disable=SC2016
+    printf '#!/bin/sh\necho "$0" >made-by\n' >"$1/store-init"
+    chmod +x "$1/store" "$1/store-init"
+}
+
+# deb VERSION: registers the server in deb/ with a dpkg database.
+deb()
+{
+    mkdir -p deb/var/lib/dpkg/info
+    printf 'Package: other\nVersion: 9\n\nPackage: store-server\nVersion: %s\n' "$1" >deb/var/lib/dpkg/status
+    printf '/.\n/bin/store\n/usr/bin/store-init\n' >deb/var/lib/dpkg/info/store-server:amd64.list
+}
+
+server deb/usr/bin 'grep -q /deb/ made-by && exec sleep 100'
+deb 1:2.4.10-3+b1
+server env/bin 'grep -q /env/ made-by && exec sleep 100'
+mkdir env/conda-meta
+echo '{"depends": ["a"], "files": ["bin/store", "bin/store-init"], "x": ["bin/extra"]}' >env/conda-meta/my-store-3.1.0-h1_0.json
+cat >app.yaml <<'END'
+squall: 2
+name: app
+time: {warmup: 0s, limit: 1s}
+system:
+  groups:
+    - name: a
+      model: process
+      nodes: 1
+      options: &options
+        protocol: none
+        requires: {store: store-server, cmp: diffutils}
+        setup: [sh, -c, store-init]
+        command: [sh, -c, exec store]
+    - {name: b, model: process, nodes: 1, options: *options}
+checks: [{always: {invariant: process.runs}}]
+seeds: 1
+END
+usual=$PATH
+PATH=$work/deb/usr/bin:$usual
+run()
+{
+    squall run app.yaml --allow-processes -j1 --format json=run.json "$@"
+}
+
+# ---------------------------------------------------------------------------------------------- what was tested
+expect 0 '/deb/usr/bin/store .*store-server 1:2\.4\.10-3\+b1' '!warning' '!/sleep' -- run
+json run.json 'p["store"] == dict(name="store", path=work + "/deb/usr/bin/store", package="store-server", version="1:2.4.10-3+b1",
+                                  main=True, other="", cells=[0])'
+json run.json 'p["store-init"]["package"] == "store-server" and not p["store-init"]["main"] and "sleep" in p and "cmp" not in p'
+json run.json 'any(x["name"] == "libc.so.6" for x in o["libraries"])'
+json run.json 'os.uname().release in {x["name"]: x["version"] for x in o["host"]}["kernel"]'
+if command -v dpkg-query >/dev/null; then
+    json run.json "(p['sleep']['package'], p['sleep']['version']) == ('coreutils', '$(dpkg-query -W -f '${Version}' coreutils)')"
+fi
+squall report out/app >/dev/null 2>&1
+holds 'the report names the program' grep -q '/deb/usr/bin/store</td>.*1:2.4.10-3+b1' out/app/index.html out/app/report/index.html -s
+
+# A stored run is reused, and PATH now has another program.
+PATH=$PATH:$work/env/bin
+expect 0 "warning: .*programPath=$work/env/bin" -- run
+json run.json "p['store']['other'] == '$work/env/bin/store'"
+expect 0 'warning: ' -- run --quiet
+# A program that only a script names, and that is in a system directory.
+mkdir shadow
+cp "$(command -v sleep)" shadow/sleep
+expect 0 -- env PATH="$work/shadow:$PATH" squall run app.yaml --allow-processes --format json=run.json
+json run.json "p['sleep']['other'] == '$work/shadow/sleep'"
+
+# ---------------------------------------------------------------------------------------------- selecting a build
+# Each server fails unless its own tool has made its files, so both groups and the cached setup must follow the setting.
+expect 0 '!warning' -- run --set system.programPath=./env/bin
+json run.json '[(x["package"], x["version"]) for x in o["programs"] if x["name"].startswith("store")] == [("my-store", "3.1.0")] * 2'
+{
+    cat app.yaml
+    echo 'sweep: {system.programPath: [./deb/usr/bin, ./env/bin]}'
+} >builds.yaml
+expect 0 -- squall run builds.yaml --allow-processes -j1 --format json=run.json --out builds
+json run.json '[(x["package"], x["cells"]) for x in o["programs"] if x["name"] == "store"] in (
+    [("store-server", [0]), ("my-store", [1])], [("my-store", [1]), ("store-server", [0])])'
+for wrong in ./absent env/bin ./shadow "$work/env/bin:/bin"; do
+    expect 2 'programPath' -- run --set "system.programPath=$wrong"
+done
+expect 2 'programPath' -- run --set system.programPath=./env/bin --set system.groups.b.options.environment.PATH=/bin
+expect 2 'programPath' -- squall run tiny.yaml --set system.programPath=/bin
+PATH=$work/deb/usr/bin:$usual
+# A group's own PATH also selects a server.
+expect 0 -- run --out own --set "system.groups.a.options.environment.PATH=$work/env/bin:/usr/bin:/bin"
+json run.json 'sorted(x["package"] for x in o["programs"] if x["name"] == "store") == ["my-store", "store-server"]'
+# A file that was replaced after its installation has no version.
+touch -d '1 hour ago' env/conda-meta/*
+expect 0 'version unknown' -- run --set system.programPath=./env/bin
+touch env/conda-meta/*
+
+# ---------------------------------------------------------------------------------------------- declared versions
+declare_version()
+{
+    expect "$1" -- run --out versions --set "expect={violated: [process.runs], library: $2}"
+    json run.json "o['skipped'] is $3"
+}
+declare_version 0 'store ..2.4.9' True
+declare_version 1 'store 2.4.10..2.4.10' False
+touch -d '1 hour ago' deb/var/lib/dpkg/info/*
+declare_version 1 'store ..2.4.9' False
+touch deb/var/lib/dpkg/info/*
+
+# ---------------------------------------------------------------------------------------------- shards and old results
+for shard in 1 2; do
+    expect 0 -- squall run app.yaml --allow-processes -j1 --seed 1..4 --shard $shard/2 --record-only --out shards
+done
+expect 0 -- squall merge merged shards/shard-*
+expect 0 -- squall gate merged --format json=run.json
+json run.json 'p["store"]["package"] == "store-server" and len(o["host"]) == 3'
+forget()
+{
+    python3 -c 'import sqlite3, sys
+sqlite3.connect(sys.argv[1]).executescript("DROP TABLE input_package; DROP TABLE cell_program; DROP TABLE shard_host")' "$1/results.sqlite"
+}
+forget merged
+forget shards/shard-1-of-2
+expect 0 -- squall gate merged --format json=run.json
+json run.json 'o["programs"] == o["host"] == []'
+expect 0 'digest matches' -- squall replay merged --allow-processes
+expect 0 -- squall merge mixed shards/shard-*
+expect 0 -- run --seed 1..5 --out merged
+json run.json 'o["runs"] == 5 and p["store"]["package"] == "store-server"'
+
+# ---------------------------------------------------------------------------------------------- what differs
+echo crash >mode
+server deb/usr/bin "sleep 0.1; grep -qs crash $work/mode || test -e $work/added || exec sleep 100"
+deb 1:2.4.10-3+b1
+expect 1 -- run --out ci
+command=$(python3 -c 'import json; print(json.load(open("run.json"))["outcomes"][0]["failures"][0]["replay"])')
+replay()
+{
+    sh -c "$command --format json=replay.json $*"
+}
+expect 1 -- replay
+json replay.json 'd["identical"] and d["failure_recurred"] and d["expected_digest"] == d["digest"] and not changes'
+expect 0 -- replay --stop-before-failure
+expect 0 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
+
+rm mode
+expect 4 'DID NOT RECUR' "missing file: $work/mode" '!NONDETERMINISM' '!CPU' -- replay
+json replay.json "changes == {('file', '$work/mode'): ('present', 'missing')}"
+json replay.json 'd["failure_recurred"] is d["identical"] is d["nondeterministic"] is False and d["stored"]["reason"] == "process.runs"'
+expect 4 -- sh -c "$(echo "$command" | sed 's/ replay / trace /')"
+expect 0 -- replay --bisect
+# Without the expected digest, the exit status is that of the replay itself.
+expect 0 'DID NOT RECUR' -- squall replay ci --allow-processes
+squall replay ci --allow-processes --format json --log all >replay.json 2>/dev/null
+json replay.json 'd["failure_recurred"] is False and d["status"] == 0'
+# On a machine without the results, only the digest is known.
+expect 4 'DID NOT RECUR' '!NONDETERMINISM' -- replay --out nowhere
+json replay.json 'd["identical"] is False and d["stored"] is d["failure_recurred"] is None'
+
+echo crash >mode
+server deb/usr/bin 'exec sleep 100'
+deb 1:2.4.11-1
+expect 4 -- replay
+json replay.json "changes == {('package', 'store-server'): ('1:2.4.10-3+b1', '1:2.4.11-1'),
+                              ('file', '$work/deb/usr/bin/store'): ('present', 'changed')}"
+expect 4 -- replay --set system.programPath=./env/bin
+json replay.json '("scenario", "app") in changes and "my-store 3.1.0" in changes["program", "store"][1]'
+
+# A run that ended its worker has no digest, but its failure can recur.
+expect 1 '!expect-hash' -- squall run broken.yaml --seed 2 --set system.options.how=loop --set time.cpuLimit=100ms
+expect 1 -- squall replay out/broken --format json=replay.json
+json replay.json 'd["failure_recurred"] is True and d["digest"] is None'
+expect 2 'json' -- squall replay out/broken --format junit
+finish
