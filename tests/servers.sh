@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs the first seed of each scenario in scenarios/servers/, or of the named ones. A scenario's own expectation is the test:
 # that seed fails in the failing configuration and passes in the control. A scenario whose server is missing is not run.
+# One that declares another version of its server (expect.library) is skipped, and so are all in a build without programs.
 # A file without its own `seeds` runs seed 1. Of an availability estimate, only the episode that its last comment names is run.
 # A comment "# tests/servers.sh adds: OPTION..." gives a long scenario a short form.
 #   servers.sh SQUALL [SCENARIO...]
@@ -14,6 +15,7 @@ trap 'rm -rf "$out"' EXIT
 set -f
 passed=0
 failed=0
+skipped=0
 
 # run_seeds SCENARIO FIRST: another build of a server, or another CPU, gives a seed another run. Further seeds are
 # therefore added while the expected failure has not occurred. The control must pass in all of them.
@@ -49,10 +51,23 @@ run_scenario()
     fi
 }
 
+if ! "$squall" list models >"$out/models"; then
+    exit 2
+elif ! grep -q '^process ' "$out/models"; then
+    echo "skipped: this build has no model 'process'"
+    echo "0 passed, 0 failed, $# skipped"
+    exit 0
+fi
+
 for scenario in "$@"; do
     seed=$(sed -n 's/^seeds: *[["]*\([0-9][0-9]*\).*/\1/p' "$scenario")
     started=$(date +%s)
-    if run_scenario "$scenario" "${seed:-1}"; then
+    run_scenario "$scenario" "${seed:-1}"
+    status=$?
+    if [ "$status" -eq 0 ] && grep -q '^[^ ]*: skipped: ' "$out/log"; then
+        skipped=$((skipped + 1))
+        echo "skipped $scenario: $(sed -n 's/^[^ ]*: skipped: //p' "$out/log")"
+    elif [ "$status" -eq 0 ]; then
         passed=$((passed + 1))
         echo "ok $scenario (seeds ${seed:-1}..$last, $(($(date +%s) - started)) s)"
     elif grep -q 'requires: .* is not installed' "$out/log"; then
@@ -63,5 +78,5 @@ for scenario in "$@"; do
         cat "$out/log"
     fi
 done
-echo "$passed passed, $failed failed"
-[ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+echo "$passed passed, $failed failed, $skipped skipped"
+[ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]

@@ -29,5 +29,8 @@ thresholds:
   success: ["rate > 90%"]
 sweep:
   load.clients.workload.watch.progress: [100%, 0%]
-expect: {violated: [watch], cells: [progress=100%]}
+expect:
+  violated: [watch]
+  cells: [progress=100%]
+  library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5

@@ -28,5 +28,8 @@ checks:
   - always: {invariant: process.replies}
 sweep:
   snapshots=system.options.environment.ETCD_SNAPSHOT_COUNT: [3, 100000]
-expect: {violated: [watch], cells: [snapshots=3]}
+expect:
+  violated: [watch]
+  cells: [snapshots=3]
+  library: [etcd ..3.4.24, etcd 3.5.0..3.5.7]
 seeds: 1..5

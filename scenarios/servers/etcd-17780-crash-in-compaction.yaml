@@ -30,5 +30,8 @@ checks:
   - always: {invariant: process.replies}
 sweep:
   batch=system.options.environment.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: [1, 500]
-expect: {violated: [revisions], cells: [batch=1]}
+expect:
+  violated: [revisions]
+  cells: [batch=1]
+  library: [etcd ..3.4.31, etcd 3.5.0..3.5.13]
 seeds: 1..5

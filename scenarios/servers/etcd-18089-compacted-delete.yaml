@@ -28,5 +28,8 @@ thresholds:
   success: ["rate > 90%"]
 sweep:
   load.clients.workload.watch.deleteProportion: [50%, 0%]
-expect: {violated: [watch], cells: [deleteProportion=50%]}
+expect:
+  violated: [watch]
+  cells: [deleteProportion=50%]
+  library: [etcd ..3.4.33, etcd 3.5.0..3.5.15]
 seeds: 1..5

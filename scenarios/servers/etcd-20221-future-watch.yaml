@@ -28,5 +28,8 @@ thresholds:
   success: ["rate > 90%"]
 sweep:
   load.clients.workload.watch.fromFuture: [100%, 0%]
-expect: {violated: [watch], cells: [fromFuture=100%]}
+expect:
+  violated: [watch]
+  cells: [fromFuture=100%]
+  library: [etcd ..3.4.37, etcd 3.5.0..3.5.21, etcd 3.6.0..3.6.1]
 seeds: 1..5

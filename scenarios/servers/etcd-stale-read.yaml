@@ -23,5 +23,8 @@ sweep:
 thresholds:
   success: ["rate > 25%"]
   "success{cell:trigger=mute}": ["rate > 50%"]
-expect: {violated: [linearizable], cells: [trigger=slow]}
+expect:
+  violated: [linearizable]
+  cells: [trigger=slow]
+  library: [etcd 3.4.20..3.4.41, etcd 3.5.0..3.5.27, etcd 3.6.0..3.6.8]
 seeds: 1..10

@@ -15,10 +15,10 @@ system:
       nodes: 1
       options:
         protocol: none
+        requires: {python3: python3, openssl: openssl}
         command: [python3, ./http_service.py]  # your service
         environment: {SYNCHRONOUS: full}
         # Runs once, before all runs. The key is used by the port 8443.
-        requires: {openssl: openssl}
         setup: [openssl, req, -x509, -newkey, ed25519, -nodes, -subj, /CN=web, -keyout, key.pem, -out, cert.pem]
         ready: {port: 8443}
 
@@ -27,6 +27,7 @@ system:
       nodes: 1
       options:
         protocol: client
+        requires: {python3: python3}
         command: [python3, ./http_client.py]  # adapt its requests to your API
         copies: 2
         environment:

@@ -16,7 +16,7 @@ system:
       nodes: 2  # any number
       options:
         protocol: none
-        requires: {patroni: patroni, postgres: postgresql-15}
+        requires: {patroni: patroni, postgres: postgresql}
         environment:
           REPLICATION: async  # `sync` turns on Patroni's synchronous_mode
           PGDATA: data

@@ -17,7 +17,7 @@ system:
       nodes: 1
       options:
         protocol: none
-        requires: {postgres: postgresql-15}
+        requires: {postgres: postgresql}
         environment: {PGDATA: data}
         setup:
           - sh

@@ -16,7 +16,7 @@ system:
       nodes: 2  # db-1 starts as the primary, and all others as its standbys
       options:
         protocol: none
-        requires: {postgres: postgresql-15}
+        requires: {postgres: postgresql}
         # Each lowercase name is a PostgreSQL setting. Add your own, or sweep one:
         #   sweep: {system.groups.db.options.environment.synchronous_commit: ["on", "off"]}
         environment:
