@@ -30,6 +30,7 @@ program() {
 all='checks=[{always: {invariant: antithesis}}, {sometimes: {probe: antithesis.all}}]'
 
 for kind in plugin program; do
+    [ "$kind" = plugin ] || has_programs || { skip 'assertions in a program' 'the build omits the model process'; continue; }
     good=system.model=./good.so bad=system.model=./bad.so
     [ $kind = plugin ] || good=$(program 'command: [./good]') bad=$(program 'command: [./bad]')
     expect 0 'antithesis \.+ passed in 2 of 2 runs' "code points .probes.: 'antithesis:a transfer is refused'" -- \
@@ -75,7 +76,7 @@ probes='probes: {snapshot.installed: "snapshot [0-9]+", compacted: compaction}'
 expect 0 'snapshot.installed \.+ hit in 2 runs' 'intact \.+ passed' -- run --format json=log.json \
     --set "$(program "$log, $probes, forbiddenLog: {intact: corrupt}")" \
     --set 'checks=[{sometimes: {probe: snapshot.installed}}, {always: {invariant: intact}}]'
-holds 'a pattern that never matched has no hits' json log.json 'p["compacted"] == 0'
+! has_programs || holds 'a pattern that never matched has no hits' json log.json 'p["compacted"] == 0'
 expect 3 'compacted \.+ never hit' -- run --set "$(program "$log, $probes")" --set 'checks=[{sometimes: {probe: compacted}}]'
 expect 1 'intact: n1 logged: bad checksum' -- run --set "$(program "$log, forbiddenLog: {intact: [corrupt, bad check]}")"
 expect 2 "probes: the pattern '\(' is invalid" -- run --set "$(program "$log, probes: {a: '('}")"

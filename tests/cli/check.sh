@@ -129,6 +129,10 @@ fi
 for file in tiny.yaml echo.yaml "$root"/scenarios/*/*.yaml; do
     [ ! -L "$file" ] || continue # a former name
     squall check --normalise "$file" >"normal.yaml" 2>"$log"
+    if is_refused_program; then
+        skip "normalised $file" 'the build omits the model process'
+        continue
+    fi
     squall check --normalise normal.yaml >again.yaml 2>>"$log"
     [ -s normal.yaml ] || echo "nothing" >again.yaml
     holds "normalised $file is a fixed point" diff normal.yaml again.yaml

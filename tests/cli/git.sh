@@ -160,6 +160,6 @@ system:
   options: {command: [sh, -c, 'echo up; sleep 0.1; echo saved >data; sleep 9'], protocol: none, ready: {log: up}}
 END
 expect 0 'git clone server/n1.git' -- squall replay server.yaml --allow-processes --git server
-expect 0 '^saved$' -- git -C server/n1.git show main:disk/data
+! has_programs || expect 0 '^saved$' -- git -C server/n1.git show main:disk/data
 
 finish

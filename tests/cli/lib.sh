@@ -34,9 +34,15 @@ has_programs()
     squall list models | grep -q '^process '
 }
 
+# Did the last command fail for that reason?
+is_refused_program()
+{
+    grep -q "the model 'process' is not available" "$log" && ! has_programs
+}
+
 bad()
 {
-    if grep -q "the model 'process' is not available" "$log" && ! has_programs; then
+    if is_refused_program; then
         skip "$topic: one case" 'the build omits the model process'
         return
     fi

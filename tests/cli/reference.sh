@@ -10,7 +10,10 @@ for page in $(squall list pages | cut -d ' ' -f 1); do
     holds "the code blocks of $page.md are closed" [ $(($(grep -c '^```' "$page.md") % 2)) = 0 ]
     case $page in
     models | checks)
-        squall list models | grep -q '^raft-dqlite ' || { echo "$page.md: not compared: this build lacks models"; continue; }
+        if ! has_programs || ! squall list models | grep -q '^raft-dqlite '; then
+            skip "$page.md" 'the build omits models'
+            continue
+        fi
         ;;
     esac
     holds "docs/reference/$page.md is out of date: run make docs" diff "$root/docs/reference/$page.md" "$page.md"
