@@ -23,5 +23,8 @@ sweep:
   faults.isolate.selector.role: [leader, follower]
 thresholds:
   success: ["rate > 5%"]
-expect: {violated: [no-lost-acked-write], cells: [role=leader]}
+expect:
+  violated: [no-lost-acked-write]
+  cells: [role=leader]
+  library: nats-server ..2.10.22  # 2.10.23 has pull request 5957
 seeds: 2..10

@@ -22,5 +22,8 @@ sweep:
   load.writes.duration: [4s, 1s]
 thresholds:
   success: ["rate > 5%"]
-expect: {violated: [no-lost-acked-write], cells: [duration=4s]}
+expect:
+  violated: [no-lost-acked-write]
+  cells: [duration=4s]
+  library: nats-server ..2.10.11  # 2.10.12 clears mset.clseq when the leader steps down
 seeds: 3..10

@@ -82,5 +82,8 @@ sweep:
   system.groups.primary.options.environment.BACKLOG: [256kb, 4mb]
   system.groups.primary.options.environment.BUFFER_LIMIT: [1mb, 4mb]
 
-expect: {verdicts: {metastable: ["BACKLOG=256kb BUFFER_LIMIT=1mb"], stable: all}}
+expect:
+  verdicts: {metastable: ["BACKLOG=256kb BUFFER_LIMIT=1mb"], stable: all}
+  # Redis 8 buffers the new writes on the replica. It loops only with `repl-rdb-channel no`.
+  library: redis-server ..7
 seeds: 1..2

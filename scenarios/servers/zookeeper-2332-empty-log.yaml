@@ -16,5 +16,8 @@ faults:
      selector: {as: event}, between: [300ms, 1s], duration: 200ms}
 sweep:
   faults.crash.when.count: [1, 2]
-expect: {violated: [process.runs], cells: [count=1]}
+expect:
+  violated: [process.runs]
+  cells: [count=1]
+  library: zookeeper.jar ..3.9.2
 seeds: 1..3

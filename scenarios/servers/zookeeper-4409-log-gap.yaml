@@ -20,7 +20,10 @@ faults:
 sweep:
   system.groups.app.options.environment.HOSTS: ["zk-1:2181"]  # the client uses only this follower
   faults.slow-fsync.delay: [1500ms, 500ms]
-expect: {violated: [no-lost-acked-write], cells: [delay=1500ms]}
+expect:
+  violated: [no-lost-acked-write]
+  cells: [delay=1500ms]
+  library: zookeeper.jar ..3.9.2
 thresholds:
   success: ["rate > 5%"]
 seeds: 1..3

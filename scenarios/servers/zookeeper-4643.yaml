@@ -20,5 +20,8 @@ faults:
   - {name: leader-down, kind: NodeChaos, action: kill, selector: {node: zk-3}, at: 4s, duration: forever}
 sweep:
   faults[2].delay: [2s, 1ms]
-expect: {violated: [no-lost-acked-write], cells: [delay=2s]}
+expect:
+  violated: [no-lost-acked-write]
+  cells: [delay=2s]
+  library: [zookeeper.jar ..3.8.4, zookeeper.jar 3.9.0..3.9.1]  # ZOOKEEPER-4785 has the fix
 seeds: 1..3
