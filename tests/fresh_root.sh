@@ -21,10 +21,11 @@ trap 'rm -rf --one-file-system "$root"' EXIT
 chmod 755 "$root"
 
 # in_root COMMAND: runs a line of shell in the root. Its mounts and processes end with it.
+# The root is a mount point, because tests that make private mounts need that.
 in_root()
 {
     # shellcheck disable=SC2016
-    unshare --mount --pid --fork sh -c 'mount -t proc proc "$1/proc" && mount --rbind /dev "$1/dev" &&
+    unshare --mount --pid --fork sh -c 'mount --bind "$1" "$1" && mount -t proc proc "$1/proc" && mount --rbind /dev "$1/dev" &&
         exec chroot "$1" env -i HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
         PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"' in "$root" "$1"
 }
