@@ -150,6 +150,19 @@ uint32_t build_count_invariants(const struct build *build)
     return own.count;
 }
 
+/* A model that was not found is already an error. A placeholder, with which stored results are
+ * read, declares no names, so it accepts a name but cannot expand a pattern. */
+static bool may_be_of_missing_model(const struct build *build, const char *name)
+{
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct sq_model *model = build->spec->groups[i].model;
+        if (model == NULL || (model->abi_version == 0 && strchr(name, '*') == NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool build_take_checks(struct build *build, const struct spec_check *pattern)
 {
     const char *const *known = build->catalog->check_names;
@@ -167,6 +180,10 @@ bool build_take_checks(struct build *build, const struct spec_check *pattern)
             take(build->spec, pattern, own.items[i]);
             is_any = true;
         }
+    }
+    if (!is_any && may_be_of_missing_model(build, pattern->name)) {
+        take(build->spec, pattern, pattern->name);
+        return true;
     }
     return is_any;
 }
