@@ -27,6 +27,9 @@ void library_attach(struct raft *raft, struct raft_tracer *tracer, struct sq_env
     raft->tracer = env->trace->detail(env, NULL) ? tracer : NULL;
     /* A deposed leader must abort its transaction before it applies the new leader's entries. */
     raft->legacy.step_cb = library_complete_requests;
+    /* Earlier releases have no limit. With the default of 32, an overloaded leader collects
+     * uncommitted entries without bound, and libraft scans all of them after each write. */
+    raft_set_max_inflight_entries(raft, UINT32_MAX);
 }
 
 static void complete(void *request)
