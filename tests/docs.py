@@ -28,7 +28,8 @@ WORDS_MAX = {"README.md": 900}
 PAGE_WORDS_MAX = 1500
 POINTER_WORDS_MAX = 60  # a README in a source directory only points into docs/
 
-Result = tuple[bool, str]
+Result = tuple[bool | None, str]  # None: skipped
+NO_PROGRAMS = "the model 'process' is not available"
 
 
 def read(page: Path) -> str:
@@ -82,8 +83,14 @@ def check_commands(page: Path, squall: Path) -> Iterator[Result]:
         return
     script = [code if wanted is None else f"{{ {code}\n}} 2>&1\necho '{END}'" for code, wanted in steps]
     printed = iter(run("\n".join(script), squall))
+    is_skipped = False
     for code, wanted in compared:
         real = next(printed, None)
+        # A build without real programs refuses this command, and the later ones depend on it.
+        is_skipped = is_skipped or (real is not None and NO_PROGRAMS in real and not matches(wanted, real))
+        if is_skipped:
+            yield None, f"{code.splitlines()[0]}: skipped: {NO_PROGRAMS}"
+            continue
         yield real is not None and matches(wanted, real), f"{code}: prints\n{real}instead of\n{wanted}"
 
 
@@ -154,13 +161,17 @@ def main() -> int:
     """Prints each failure, then the counts."""
     if len(sys.argv) < 2:
         sys.exit(__doc__)
-    passed = failed = 0
+    passed = failed = skipped = 0
     for page, (is_ok, message) in results(sys.argv[1:]):
+        if is_ok is None:
+            skipped += 1
+            print(f"{os.path.relpath(page)}: {message}")
+            continue
         passed += is_ok
         failed += not is_ok
         if not is_ok:
             print(f"FAIL {os.path.relpath(page)}: {message}")
-    print(f"{passed} passed, {failed} failed")
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
     return 0 if failed == 0 and passed > 0 else 1
 
 

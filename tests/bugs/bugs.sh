@@ -10,7 +10,7 @@
 # nothing may be violated. A plug-in without a bug must do, event by event, what the product's model
 # does. Without NAMEs, a check that no bug is there for is a failure, too; a bug that only another
 # version of a library lets out is skipped. Prints a line for each test when it is done and a table
-# at the end; the last line is `N passed, N failed`.
+# at the end; the last line is `N passed, N failed`, followed by `, N skipped` if any were.
 set -u
 squall=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
 shift
@@ -148,6 +148,7 @@ if ! make --no-print-directory MODE="$(basename "$mode")" BUILD="$build" planted
 fi
 passed=0
 failed=0
+skipped=0
 is_whole=$((!$#))
 if [ "$is_whole" -eq 1 ]; then
     for file in tests/bugs/*.yaml; do
@@ -158,6 +159,7 @@ if [ "$is_whole" -eq 1 ]; then
             : >"$out/$model.same"
         else
             echo "skip  $(basename "$file" .yaml): this build has no model $model"
+            skipped=$((skipped + 1))
         fi
     done
 else
@@ -186,7 +188,7 @@ for file in "$@"; do
     done
     case $status in
     ok) passed=$((passed + 1)) ;;
-    skip) ;;
+    skip) skipped=$((skipped + 1)) ;;
     *) failed=$((failed + 1)) ;;
     esac
     case $status in
@@ -218,5 +220,5 @@ if [ "$is_whole" -eq 1 ] && [ -e "$mode/planted-raft.so" ]; then
         fi
     done
 fi
-echo "$passed passed, $failed failed"
+echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
