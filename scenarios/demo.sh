@@ -4,13 +4,24 @@
 set -eu
 cd "$(dirname "$0")/.."
 squall=$1
-"$squall" run scenarios/start/leader-crash.yaml --seed 1..20
-"$squall" run scenarios/storage/sync-off.yaml --seed 1..10
-"$squall" run scenarios/metastable/libraft-commit-stall.yaml --seed 1..3
-"$squall" run scenarios/servers/redis-resync-loop.yaml --seed 1 --allow-processes
-"$squall" run scenarios/metastable/retry-presets-small.yaml --seed 1
-"$squall" run scenarios/availability/replicas.yaml --seed 1..10
-for name in leader-crash sync-off libraft-commit-stall redis-resync-loop retry-presets-small replicas; do
+names=''
+
+# demo FILE ARGUMENT...: runs a scenario and notes it for the reports.
+demo()
+{
+    "$squall" run "$@"
+    names="$names $(basename "$1" .yaml)"
+}
+
+demo scenarios/start/leader-crash.yaml --seed 1..20
+demo scenarios/storage/sync-off.yaml --seed 1..10
+demo scenarios/metastable/retry-storm.yaml --seed 1
+if "$squall" list models | grep -q '^process '; then
+    demo scenarios/servers/redis-resync-loop.yaml --seed 1 --allow-processes
+fi
+demo scenarios/metastable/retry-presets-small.yaml --seed 1
+demo scenarios/availability/replicas.yaml --seed 1..10
+for name in $names; do
     "$squall" report "$name"
 done
 echo
@@ -19,5 +30,7 @@ status=0
 "$squall" replay scenarios/storage/sync-off.yaml --seed 2 || status=$?
 [ "$status" -eq 1 ] || [ "$status" -eq 0 ]
 echo
-echo 'Open the reports: out/redis-resync-loop/report/index.html, out/retry-presets-small/report/index.html and'
-echo 'out/replicas/report/index.html.'
+echo 'Open the reports:'
+for name in $names; do
+    echo "  out/$name/report/index.html"
+done

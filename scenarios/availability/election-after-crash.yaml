@@ -2,7 +2,7 @@ squall: 2
 name: election-after-crash
 summary: libraft wastes one election term after every leader crash
 description: >
-  The leader of 5 nodes crashes. A libraft 0.15.0 follower that has heard from a leader refuses all
+  The leader of 5 nodes crashes. A libraft follower that has heard from a leader refuses all
   votes until its own timer expires, so no node wins the first term. With a one-way latency of 0.01
   T, the election takes 2.356 election timeouts T on average. The formula in Ongaro's dissertation
   gives 0.971 T. With pre-vote, the third of the four timeouts decides and no term is wasted.
@@ -23,7 +23,6 @@ faults:
   - {name: crash, kind: NodeChaos, action: kill, mode: one, selector: {role: leader}, at: 3s, duration: forever}
 checks:
   - always: {invariant: raft.election-safety}
-expect: {library: "libraft 0.15.0"}
 seeds: 1..400
 sweep:
   system.options.preVote: [false, true]

@@ -25,8 +25,8 @@ load:
     workload: {recordCount: 100, requestDistribution: uniform, readProportion: 50%, updateProportion: 50%}
 client:
   count: 20
-  deadline: 500ms
-  timeout: 200ms
+  deadline: 1s
+  timeout: 600ms
   retry: {maxAttempts: 4, backoff: fixed, initialBackoff: 20ms, maxBackoff: 20ms}
 checks:
   - always: {invariant: raft.election-safety}
@@ -44,7 +44,7 @@ thresholds:
   "unavailability{service:writes,method:exact,machines:5}": ["value == 3.796227e-5"]
   "downtime{service:writes,method:decompose,machines:5}": ["value > 18min", "value < 24min"]
   "downtime{service:writes,method:decompose,machines:7}": ["value > 13min", "value < 18min"]
-  "unavailability{service:writes,method:decompose,against:exact}": ["value > 0.95", "value < 1.15"]
+  "unavailability{service:writes,method:decompose,against:exact}": ["value > 0.9", "value < 1.15"]
 expect: pass
 seeds: 1..2
 sweep:

@@ -3,7 +3,7 @@ name: membership-change-before-commit
 summary: libraft loses acknowledged writes when a new leader changes the members too early
 description: >
   Does a new leader wait for a commit in its own term before it changes the members? Not in libraft
-  0.15.0 and 0.18.1 (membershipCanChangeConfiguration). The isolated leader n1 removes n2 from four
+  0.15.0 to 0.22.1 (membershipCanChangeConfiguration). The isolated leader n1 removes n2 from four
   voters. n2 or n3 is elected, and n4 is cut off before it stores an entry of the new term. The new
   leader removes n1, which needs only n2 and n3. When n1 reaches n4 again, the two form a second
   majority, and the writes of one side are lost. In the control configuration, n4 is cut off 300 ms
@@ -29,5 +29,5 @@ sweep:
   cut=faults.cut-n4.when.after: [0s, 300ms]
   crash=faults.crash-n4.when.after: [0s, 300ms]
 zip: {delay: [faults.cut-n4.when.after, faults.crash-n4.when.after]}
-expect: {violated: [raft.leader-completeness, no-lost-acked-write], cells: [cut=0s], library: "libraft 0.1"}
+expect: {violated: [raft.leader-completeness, no-lost-acked-write], cells: [cut=0s], library: "libraft 0.15..0.22"}
 seeds: 1..20

@@ -1,7 +1,7 @@
 squall: 2
 name: membership-change-split-brain
 formerName: two-majorities
-summary: Split brain in libraft 0.15.0 after two membership changes
+summary: Split brain in libraft after two membership changes
 description: >
   Reproduces the 2015 bug in Raft's single-server membership change
   (https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E). During a partition, leader n1 promotes n5,
@@ -38,5 +38,5 @@ sweep: {load.meanwhile.rate: [0/s, 10/s]}
 expect:
   violated: [raft.leader-completeness, state-machine-agreement, no-lost-acked-write, raft.stays-available]
   cells: [rate=0/s]
-  library: "libraft 0.15.0"
+  library: [libraft 0.15.0, libraft 0.22]
 seeds: 1..20

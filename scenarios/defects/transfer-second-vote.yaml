@@ -23,5 +23,5 @@ checks:
   - always: {invariant: raft.vote-once}
   - always: {invariant: raft.election-safety}
 sweep: {faults.slow-n2.duration: [31ms, 1500ms]}
-expect: {violated: [raft.vote-once, raft.election-safety, "crash:SIGSEGV", "crash:SIGABRT"], cells: [duration=31ms], library: "libraft 0.1"}
+expect: {violated: [raft.vote-once, raft.election-safety, "crash:SIGSEGV", "crash:SIGABRT"], cells: [duration=31ms], library: "libraft 0.15..0.18"}
 seeds: 1..20

@@ -7,7 +7,7 @@ description: >
   pages as already copied. Acknowledged writes vanish or the database is corrupted, and no call
   fails. In the control configuration only the writer checkpoints. No power is lost; restarts only
   trigger the integrity check. With a fixed SQLite all runs pass (see
-  docs/reference/model-notes.md). Skipped with other SQLite series.
+  docs/reference/model-notes.md). Skipped with other versions.
 labels: {class: defect, tier: pr, library: sqlite, recommended: "yes"}
 time: {warmup: 1s, limit: 22s}
 system:
@@ -22,5 +22,5 @@ checks:
   - always: {invariant: sqlite.integrity}
   - always: {invariant: no-lost-acked-write}
 sweep: {system.options.checkpointers: [0, 1]}
-expect: {violated: [sqlite.integrity, no-lost-acked-write], cells: [checkpointers=1], library: "sqlite 3.4"}
+expect: {violated: [sqlite.integrity, no-lost-acked-write], cells: [checkpointers=1], library: "sqlite 3.7.0..3.51.2"}
 seeds: 1..100

@@ -42,7 +42,7 @@ checks:
   - always: {invariant: state-machine-agreement}
   - sometimes: {probe: raft.leader-changed}
 metastability: {trigger: burst, probe: {kind: retries-off, for: 200s}, within: 30s}
-expect: {verdicts: {metastable: [maxAttempts=unlimited], stable: all}, library: "libraft 0.15.0"}
+expect: {verdicts: {metastable: [maxAttempts=unlimited], stable: all}}
 seeds: 1..4
 sweep:
   system.options.electionTimeout: [1s, 5s]

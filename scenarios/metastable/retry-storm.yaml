@@ -2,7 +2,7 @@ squall: 2
 name: retry-storm
 summary: Naive retries keep a Raft store down after a 10 s leader pause
 description: >
-  A replicated SQL store runs near its CPU capacity at 600 requests per second, and its leader
+  A replicated SQL store runs near its CPU capacity at 120 requests per second, and its leader
   pauses for 10 s. With naive retries, goodput is still zero 65 s later, at 40 attempts per request.
   The control run without the pause is healthy, and 75 s without retries drains the log and restores
   service: metastable. With full jitter and a retry budget (`aws-standard`), the same store recovers
@@ -12,7 +12,7 @@ time: {warmup: 5s, limit: 45s, cpuLimit: 120s, window: 500ms}
 system:
   model: raft-sqlite
   nodes: 3
-  host: {cores: 1, queue: {limit: 10000}, cpu: {perMessage: 200us, perOperation: 500us}}
+  host: {cores: 1, queue: {limit: 2000}, cpu: {perMessage: 1ms, perOperation: 2500us}}
 network:
   default: {latency: 250us, jitter: 50us, distribution: lognormal, order: fifo}
 disk:
@@ -21,11 +21,11 @@ load:
   steady:
     executor: constant-arrival-rate
     startTime: 3s
-    rate: 600/s
+    rate: 120/s
     arrivals: poisson
     workload: {recordCount: 1000, requestDistribution: zipfian, scrambled: false, readProportion: 50%, updateProportion: 50%}
 client:
-  count: 100
+  count: 20
   deadline: 20s
   timeout: 500ms
   retry: {preset: naive}

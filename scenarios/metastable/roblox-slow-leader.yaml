@@ -6,7 +6,8 @@ description: >
   libraft runs on a model of BoltDB. Two of 5 nodes have 100,000 free pages, so each write takes
   80 ms (Roblox's page count and disk speed, both divided by 10). Commits take 2.2 s if one of them
   leads, and about 15 ms otherwise. Restarts at 52 s and 80 s only pick a new leader. Compaction at
-  100 s makes every leader fast.
+  100 s makes every leader fast. The scenario needs libraft 0.15.0, whose commits wait for the
+  leader's own disk.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 122s, cpuLimit: 120s, window: 1s}
 system:
@@ -47,5 +48,5 @@ thresholds:
   "gauge{name:bolt.free-pages,node:n1,from:54s,until:100s}": ["min > 90000"]
   "gauge{name:raft.commit-us,from:108s}": ["avg < 50000"]
   "gauge{name:bolt.free-pages,from:108s}": ["max < 20000"]
-expect: pass
+expect: {library: "libraft 0.15.0"}
 seeds: 1..4,13 # these seeds elect each of n1 to n4, before and after the kill

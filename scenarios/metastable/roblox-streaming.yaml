@@ -6,7 +6,8 @@ description: >
   each write to 1,200 subscribers through one contended channel, in front of the libraft cluster of
   roblox-slow-leader. Writes take about 2 s under any leader. Streaming is disabled at 85 s. Writes
   then take tens of milliseconds under n3, n4 and n5, but still over 2 s under n1 and n2, whose log
-  files have many free pages.
+  files have many free pages. The scenario needs libraft 0.15.0, whose commits wait for the leader's
+  own disk.
 labels: {class: metastable, tier: pr}
 time: {warmup: 60s, limit: 110s, cpuLimit: 120s, window: 1s}
 system:
@@ -50,5 +51,5 @@ thresholds:
   "gauge{name:raft.commit-us,node:store-1,from:90s,until:110s}": ["avg > 2000000", "avg < 3000000"]
   "gauge{name:raft.commit-us,node:store-3,from:90s,until:110s}": ["max < 300000"]
   "gauge{name:raft.commit-us,node:store-4,from:90s,until:110s}": ["max < 300000"]
-expect: pass
+expect: {library: "libraft 0.15.0"}
 seeds: 1..4

@@ -6,8 +6,9 @@ description: >
   The leader transfers leadership without naming a target, and one follower's fsync takes 400 ms.
   libraft picks the first follower to which it has sent all entries, whether or not they are stored.
   If n2 is the slow one, clients are unaffected. If it is n1, nearly half of all requests fail from
-  then on. Name the target (`value: 2`) to avoid this. Later releases wait until the target has
-  stored everything, but choose it the same way (canonical/raft pull 477).
+  then on. Name the target (`value: 2`) to avoid this. libraft 0.18 waits until the target has
+  stored everything, but chooses it the same way (canonical/raft pull 477). libraft 0.22 prefers a
+  follower that has stored everything.
 labels: {class: replication, tier: pr}
 time: {warmup: 2s, limit: 30s}
 system: {model: raft, nodes: 3}
@@ -27,4 +28,5 @@ sweep: {faults.slow-disk.selector.node: [n1, n2]}
 thresholds:
   "success{cell:node=n1}": ["rate < 95%"]
   "success{cell:node=n2}": ["rate > 99.9%"]
+expect: {library: "libraft 0.15..0.18"}
 seeds: 1..20

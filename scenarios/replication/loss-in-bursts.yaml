@@ -3,7 +3,7 @@ name: loss-in-bursts
 summary: Bursty packet loss deposes Raft leaders; uniform 1% loss does not
 description: >
   Three nodes lose 1% of their messages in three patterns. TCP repairs single losses and bursts of
-  10 within milliseconds. Bursts of 100 (the Gilbert-Elliott model of tc-netem) stall a connection
+  4 within milliseconds. Bursts of 100 (the Gilbert-Elliott model of tc-netem) stall a connection
   for seconds: the retransmission timer doubles, and the link leaves its bad state only as messages
   are sent. Leaders are then deposed and writes fail.
 labels: {class: replication, tier: pr}
@@ -22,5 +22,5 @@ thresholds:
   "success{cell:loss=#2:gemodel}": ["rate > 99.5%"]
   "success{cell:loss=#3:gemodel}": ["rate < 97%"]
 sweep:
-  faults[0].loss: [1%, {gemodel: {pg: 0.1%, pb: 10%}}, {gemodel: {pg: 0.01%, pb: 1%}}]
+  faults[0].loss: [1%, {gemodel: {pg: 0.25%, pb: 25%}}, {gemodel: {pg: 0.01%, pb: 1%}}]
 seeds: 1..10

@@ -1,6 +1,6 @@
 # Which bugs does my system have?
 # Each seed draws its own mix of dense faults, operator actions and options.
-# With Debian's libraft 0.15.0 this scenario fails, because that library has several real bugs.
+# With libraft 0.15 and 0.22 this scenario fails, because that library has several real bugs.
 # Search for longer:
 #   squall run FILE --seed 1..1000000 --time-budget 10m
 squall: 2
