@@ -34,7 +34,8 @@ void start_failure_report(struct process *process, const struct shm_process *fai
     const bool is_known = status > START_BUG && status < START_FAILURE_END;
     const uint64_t data_limit = failed->limit[RLIMIT_DATA].soft;
     const char *message = process->shm->start_message;
-    const int length = (int)strnlen(message, START_MESSAGE_SIZE);
+    const bool has_message = status == START_NO_LINKER || status == START_NO_LIBRARY;
+    const int length = has_message ? (int)strnlen(message, START_MESSAGE_SIZE) : 0;
     char text[START_MESSAGE_SIZE + 256];
     if (status == START_NO_MEMORY && data_limit != 0 && data_limit != RLIM_INFINITY) {
         (void)snprintf(text, sizeof(text),

@@ -113,6 +113,8 @@ static void calls(void)
     CHECK((uintptr_t)map(NULL, PAGE, MAP_32BIT) < 1UL << 31);
     char *reserved = mmap(NULL, 1UL << 44, PROT_NONE, ANONYMOUS, -1, 0);
     CHECK(reserved != MAP_FAILED && munmap(reserved, 1UL << 44) == 0);
+    CHECK(mmap(NULL, PAGE, PROT_READ, MAP_SHARED_VALIDATE, open("/bin/sh", O_RDONLY), 0) !=
+          MAP_FAILED);
     remap_calls();
     char *end = sbrk(0);
     CHECK(sbrk(MIB) == end && memset(end, 1, MIB) != NULL && brk(end) == 0 && sbrk(0) == end);

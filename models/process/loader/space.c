@@ -235,8 +235,10 @@ long space_map(struct space *space, enum space_part part, const long *arg)
         (part == SPACE_PROGRAM && !allows(space, size_of(range) - used_bytes(space, range)))) {
         return -ENOMEM;
     }
-    const long flags =
-        (arg[3] & ~IGNORED_FLAGS) | MAP_NORESERVE | (is_fixed ? 0 : MAP_FIXED_NOREPLACE);
+    /* MAP_SHARED_VALIDATE rejects MAP_FIXED_NOREPLACE. */
+    const long fixing =
+        (arg[3] & MAP_TYPE) == MAP_SHARED_VALIDATE ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+    const long flags = (arg[3] & ~IGNORED_FLAGS) | MAP_NORESERVE | (is_fixed ? 0 : fixing);
     long result = REAL(SYS_mmap, (long)range.start, arg[1], arg[2], flags, arg[4], arg[5]);
     result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
     if (result >= 0) {
