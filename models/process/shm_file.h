@@ -7,10 +7,11 @@
 #include "../../sim/host/fs/fs_call.h"
 #include "shm_base.h"
 
-#define SHM_CHUNK       (1U << 16) /* bytes of data in a request */
-#define SHM_STAGE_MAX   (1U << 24) /* bytes of a staged write */
-#define SHM_HOST_INODES (1U << 16)
-#define SHM_SEGMENTS    256
+#define SHM_CHUNK        (1U << 16) /* bytes of data in a request */
+#define SHM_STAGE_MAX    (1U << 24) /* bytes of a staged write */
+#define SHM_HOST_INODES  (1U << 16)
+#define SHM_HOST_CLASSES 4093 /* of file sizes (preload/host_file.c) */
+#define SHM_SEGMENTS     256
 
 /* Outbox records that disk_record handles. */
 enum shm_file_record {
@@ -71,6 +72,7 @@ struct shm_files {
     uint32_t host_inodes;
     struct shm_directory directory[SHM_PROCESSES];
     struct shm_segment segment[SHM_SEGMENTS];
+    uint16_t host_class_size[SHM_HOST_CLASSES];
     struct shm_host_inode host_inode[SHM_HOST_INODES]; /* a hash table */
     struct shm_disk disk[SHM_THREADS];
 };

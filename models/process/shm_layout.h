@@ -18,8 +18,10 @@
 #define MAPPINGS_START  0x100080000000L
 #define PROGRAM_ADDRESS 0x555555554000L /* of a position-independent program, as in Linux */
 #define HEAP_ADDRESS    0x556000000000L /* brk(2) */
+#define HEAP_END        0x557000000000L
 #define MAPPINGS_END    0x566000000000L
-#define STACK_END       0x566ffffff000L /* the main thread's stack can grow to MAPPINGS_END */
+#define STACK_START     0x566800000000L /* MAP_GROWSDOWN mappings lie below the main stack */
+#define STACK_END       0x566ffffff000L
 
 /* squall's part. The program's addresses do not depend on the sizes of these mappings. */
 #define OWN_START          0x567000000000L

@@ -74,6 +74,7 @@ for program in dynamic static; do
 done
 expect 0 'n1 +passed' -- replay './dynamic, calls' limited -s 2048
 expect 0 'n1 +passed' -- replay './dynamic, limits' limited -v 1000000000
+expect 5 -- replay "sh, -c, 'ulimit -d 900000000; exec \$0 calls', ./dynamic" limited -v 1000000000
 expect 0 'n1 +passed' -- replay "sh, -c, 'ulimit -v 20000; exec \$0 title', ./dynamic"
 
 # --------------------------------------------------------------------------------------------------- the same run
@@ -88,6 +89,19 @@ for words in './dynamic, addresses' './static, addresses' './dynamic, leftovers'
     setarch -LR true 2>/dev/null &&
         holds "$words: the same digest with the legacy layout" [ "$(digest "$words" setarch -LR)" = "$first" ]
 done
+# The size of ld.so.cache depends on all installed libraries. A library on the node's disk makes the program start in another way.
+with_larger_cache()
+{
+    unshare --mount sh -c 'mount --bind cache /etc/ld.so.cache && exec "$@"' sh "$@"
+}
+{ cat /etc/ld.so.cache; head -c 300000 /dev/zero; } >cache
+compile -shared -o empty.so -xc /dev/null
+if with_larger_cache true 2>/dev/null; then
+    for words in './dynamic, addresses' "sh, -c, 'cp \$1 .; LD_PRELOAD=./empty.so exec \$0 addresses', ./dynamic, ./empty.so"; do
+        first=$(digest "$words")
+        holds "$words: the same digest with a larger ld.so.cache" [ "$(digest "$words" with_larger_cache)" = "${first:-none}" ]
+    done
+fi
 for recipe in redis-sentinel postgres; do
     set -- squall replay "$root/scenarios/servers/$recipe.yaml" --allow-processes --out none --seed 1
     first=$("$@" 2>"$log" | sed -n 's/^ *digest \([0-9a-f]*\),.*/\1/p')
@@ -151,6 +165,8 @@ fails_with close_range ./dynamic env REFUSE=436 like-docker
 compile -shared -o libgone.so -xc /dev/null
 compile -o needy memory.o -L. -Wl,--no-as-needed -lgone
 fails_with 'libgone\.so' ./needy
+expect 5 'libgone' '!libother' -- squall replay node.yaml --allow-processes --out none \
+    --set 'system.options.command=[./needy]' --set system.options.environment.LD_PRELOAD=libother.so
 compile -o foreign memory.o -Wl,--dynamic-linker=/lib/gone/ld-linux-x86-64.so.2
 fails_with /lib/gone ./foreign
 fails_with 'ulimit -d' "sh, -c, 'ulimit -d 1000; exec \$0', ./dynamic"

@@ -2,6 +2,7 @@
  *
  * Tests of a program's address space. The argument selects one. A failed test prints its line and
  * exits with 1. `calls` and `shuffle` also pass on Linux itself. */
+#include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -17,6 +18,7 @@
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -104,6 +106,8 @@ static int descend(int depth) /* NOLINT(misc-no-recursion) */
 static void calls(void)
 {
     char *const hint = (char *)0x200000000;
+    CHECK(mmap(NULL, 1UL << 40, PROT_NONE, ANONYMOUS, -1, 0) !=
+          MAP_FAILED); /* brk keeps its room */
     CHECK(map(hint, PAGE, 0) == hint && map(hint, PAGE, 0) != hint);
     CHECK(fails(map(hint, PAGE, MAP_FIXED_NOREPLACE), EEXIST));
     CHECK(munmap(hint, 1) == 0 && map(hint, PAGE, 0) == hint);
@@ -115,6 +119,8 @@ static void calls(void)
     CHECK(reserved != MAP_FAILED && munmap(reserved, 1UL << 44) == 0);
     CHECK(mmap(NULL, PAGE, PROT_READ, MAP_SHARED_VALIDATE, open("/bin/sh", O_RDONLY), 0) !=
           MAP_FAILED);
+    char *growing = map(NULL, PAGE, MAP_GROWSDOWN);
+    CHECK(growing != MAP_FAILED && map(NULL, PAGE, MAP_GROWSDOWN) != MAP_FAILED);
     remap_calls();
     char *end = sbrk(0);
     CHECK(sbrk(MIB) == end && memset(end, 1, MIB) != NULL && brk(end) == 0 && sbrk(0) == end);
@@ -167,7 +173,11 @@ static void shuffle(void)
 static void limits(void)
 {
     CHECK(fails(map(NULL, 2 * MIB, MAP_HUGETLB), ENOMEM) && fails(map(NULL, 1UL << 40, 0), ENOMEM));
+    CHECK(fails(mremap(map(NULL, PAGE, 0), PAGE, 1UL << 42, MREMAP_MAYMOVE), ENOMEM));
     CHECK(setrlimit(RLIMIT_AS, &(struct rlimit){64 * MIB, RLIM_INFINITY}) == 0);
+    for (int i = 0; i < 20; i++) {
+        CHECK(munmap(map(NULL, PAGE, MAP_GROWSDOWN), PAGE) == 0);
+    }
     char *first = map(NULL, 40 * MIB, 0);
     CHECK(first != MAP_FAILED && fails(map(NULL, 40 * MIB, 0), ENOMEM));
     CHECK(fails(mremap(first, 40 * MIB, 80 * MIB, MREMAP_MAYMOVE), ENOMEM));
@@ -176,6 +186,11 @@ static void limits(void)
     CHECK(setrlimit(RLIMIT_AS, &(struct rlimit){RLIM_INFINITY, RLIM_INFINITY}) == 0);
     CHECK(setrlimit(RLIMIT_DATA, &(struct rlimit){64 * MIB, RLIM_INFINITY}) == 0);
     CHECK(fails(map(NULL, 64 * MIB, 0), ENOMEM));
+    DIR *directory = opendir("/usr");
+    const struct dirent *entry = directory != NULL ? readdir(directory) : NULL;
+    struct stat status;
+    CHECK(entry != NULL && fstatat(dirfd(directory), entry->d_name, &status, 0) == 0 &&
+          status.st_ino == entry->d_ino);
 }
 
 /* libc has its own ways to the kernel's clocks and entropy. Then it prints what earlier calls have

@@ -61,7 +61,7 @@ static long read_link(const char *path, char *target, long size)
 
 static long checked(long result)
 {
-    if (RESIDENT->space.host_is_short) {
+    if (RESIDENT->space.refused_bytes != 0) {
         loader_fail(START_NO_MEMORY);
     }
     return result;

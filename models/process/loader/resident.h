@@ -19,8 +19,9 @@
 
 struct resident {
     struct handoff handoff;
-    long *stack;    /* the program's first stack pointer */
-    uint64_t entry; /* where a hosted program starts */
+    long *stack;               /* the program's first stack pointer */
+    uint64_t entry;            /* where a hosted program starts */
+    struct space_range linker; /* the program's dynamic linker; empty unless it is glibc's */
     /* The arguments of set_tid_address(2) and set_robust_list(2), from the dynamic linker. */
     uint64_t clear_tid;
     uint64_t robust_list;

@@ -13,7 +13,6 @@
 #define LOW_START     0x40000000
 #define LOW_END       0x80000000               /* of MAP_32BIT */
 #define GROWTH_BYTES  (UINT64_C(8) << 20)      /* that stay free below a MAP_GROWSDOWN mapping */
-#define COMMIT_BYTES  (UINT64_C(64) << 30)     /* the largest allocation without MAP_NORESERVE */
 #define IGNORED_FLAGS (MAP_LOCKED | MAP_STACK) /* their effects depend on the host */
 
 static uint64_t page_end(uint64_t address)
@@ -156,9 +155,19 @@ static uint64_t find_room(const struct space *space, struct space_range within, 
     return end >= within.start + size ? end - size : 0;
 }
 
-static long checked(struct space *space, long result)
+/* The highest free addresses of the program's part, apart from those of the heap. */
+static uint64_t find_program_room(const struct space *space, uint64_t size)
 {
-    space->host_is_short = space->host_is_short || result == -ENOMEM;
+    const uint64_t start = find_room(space, (struct space_range){HEAP_END, MAPPINGS_END}, size);
+    return start != 0 ? start
+                      : find_room(space, (struct space_range){MAPPINGS_START, HEAP_ADDRESS}, size);
+}
+
+static long checked(struct space *space, long result, uint64_t bytes)
+{
+    if (result == -ENOMEM) {
+        space->refused_bytes = bytes > 0 ? bytes : PAGE_BYTES;
+    }
     return result;
 }
 
@@ -179,17 +188,22 @@ bool space_is_linker_cache(const long *arg)
 static uint64_t place(const struct space *space, enum space_part part, const long *arg)
 {
     const struct space_range hint = range_of(arg[0] & -PAGE_BYTES, arg[1]);
+    const uint64_t size = size_of(hint);
     const bool is_low = (arg[3] & MAP_32BIT) != 0;
-    const uint64_t growth = (arg[3] & MAP_GROWSDOWN) != 0 ? GROWTH_BYTES : 0;
-    const struct space_range within = is_low ? (struct space_range){LOW_START, LOW_END}
-                                      : part == SPACE_OWN
-                                          ? (struct space_range){OWN_MAPPINGS_START, OWN_END}
-                                          : (struct space_range){MAPPINGS_START, MAPPINGS_END};
-    if (growth == 0 && is_available(space, hint) && (!is_low || hint.end <= LOW_END)) {
+    if (is_available(space, hint) && (!is_low || hint.end <= LOW_END)) {
         return hint.start;
     }
-    const uint64_t start = find_room(space, within, size_of(hint) + growth);
-    return start != 0 ? start + growth : 0;
+    if (is_low) {
+        return find_room(space, (struct space_range){LOW_START, LOW_END}, size);
+    }
+    if ((arg[3] & MAP_GROWSDOWN) != 0) { /* it and the one above it keep room to grow */
+        const uint64_t start = find_room(space, (struct space_range){MAPPINGS_END, STACK_START},
+                                         size + 2 * GROWTH_BYTES);
+        return start != 0 ? start + GROWTH_BYTES : 0;
+    }
+    return part == SPACE_OWN
+               ? find_room(space, (struct space_range){OWN_MAPPINGS_START, OWN_END}, size)
+               : find_program_room(space, size);
 }
 
 /* Refuses what some hosts would refuse, so that all of them give one result. */
@@ -208,7 +222,8 @@ static long check_map(const long *arg)
     if ((arg[3] & MAP_HUGETLB) != 0) {
         return is_anonymous ? -ENOMEM : -EINVAL;
     }
-    return !is_valid_size(arg[1]) || (commits && (uint64_t)arg[1] > COMMIT_BYTES) ? -ENOMEM : 0;
+    return !is_valid_size(arg[1]) || (commits && (uint64_t)arg[1] > SPACE_COMMIT_BYTES) ? -ENOMEM
+                                                                                        : 0;
 }
 
 static long check_fixed(struct space_range range)
@@ -226,7 +241,8 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     if (error != 0) {
         return error;
     }
-    struct space_range range = range_of(is_fixed ? arg[0] : (long)place(space, part, arg), arg[1]);
+    const struct space_range range =
+        range_of(is_fixed ? arg[0] : (long)place(space, part, arg), arg[1]);
     error = is_fixed ? check_fixed(range) : range.start == 0 ? -ENOMEM : 0;
     if (error != 0) {
         return error;
@@ -242,10 +258,9 @@ long space_map(struct space *space, enum space_part part, const long *arg)
     long result = REAL(SYS_mmap, (long)range.start, arg[1], arg[2], flags, arg[4], arg[5]);
     result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
     if (result >= 0) {
-        range.start -= !is_fixed && (arg[3] & MAP_GROWSDOWN) != 0 ? GROWTH_BYTES : 0;
         mark_used(space, range);
     }
-    return checked(space, result);
+    return checked(space, result, size_of(range));
 }
 
 long space_unmap(struct space *space, const long *arg)
@@ -257,7 +272,7 @@ long space_unmap(struct space *space, const long *arg)
     if (result == 0) {
         mark_free(space, range_of(arg[0], arg[1]));
     }
-    return checked(space, result);
+    return checked(space, result, 0);
 }
 
 /* --------------------------------------------------------------------------------- mremap, brk */
@@ -268,16 +283,13 @@ static uint64_t place_again(const struct space *space, const long *arg)
     const struct space_range old = range_of(arg[0], arg[1]);
     const struct space_range grown = range_of(arg[0], arg[2]);
     const bool is_copy = size_of(old) == 0 || (arg[3] & MREMAP_DONTUNMAP) != 0;
-    const bool is_main_stack = overlaps(old, MAPPINGS_END, STACK_END);
+    const bool is_stack = overlaps(old, MAPPINGS_END, STACK_END);
     if (!is_copy &&
         (grown.end <= old.end ||
-         (!is_main_stack && is_available(space, (struct space_range){old.end, grown.end})))) {
+         (!is_stack && is_available(space, (struct space_range){old.end, grown.end})))) {
         return old.start;
     }
-    return (arg[3] & MREMAP_MAYMOVE) == 0
-               ? 0
-               : find_room(space, (struct space_range){MAPPINGS_START, MAPPINGS_END},
-                           size_of(grown));
+    return (arg[3] & MREMAP_MAYMOVE) != 0 ? find_program_room(space, size_of(grown)) : 0;
 }
 
 static long check_remap(const struct space *space, const long *arg)
@@ -288,7 +300,7 @@ static long check_remap(const struct space *space, const long *arg)
         !is_valid_size(arg[1])) {
         return -EINVAL;
     }
-    /* The main thread's stack grows without a call, so only the kernel knows its start. */
+    /* A stack grows without a call, so only the kernel knows its start. */
     const struct space_range page = range_of(arg[0], PAGE_BYTES);
     if (overlaps(page, MAPPINGS_END, STACK_END)) {
         uint8_t state = 0;
@@ -320,13 +332,13 @@ long space_remap(struct space *space, const long *arg)
         mark_free(space, old);
         mark_used(space, new);
     }
-    return checked(space, result);
+    return checked(space, result, growth);
 }
 
 long space_break(struct space *space, const long *arg)
 {
     const uint64_t wanted = (uint64_t)arg[0];
-    if (wanted < HEAP_ADDRESS || wanted > space->heap_end + COMMIT_BYTES) {
+    if (wanted < HEAP_ADDRESS || wanted > space->heap_end + SPACE_COMMIT_BYTES) {
         return (long)space->heap_end;
     }
     const long old_end = (long)page_end(space->heap_end);

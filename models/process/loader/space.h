@@ -10,7 +10,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define SPACE_RANGES 65536 /* more than Linux's default limit on mappings */
+#define SPACE_RANGES       65536                /* more than Linux's default limit on mappings */
+#define SPACE_COMMIT_BYTES (UINT64_C(64) << 30) /* the largest allocation without MAP_NORESERVE */
 
 struct space_range {
     uint64_t start;
@@ -18,9 +19,9 @@ struct space_range {
 };
 
 struct space {
-    uint64_t heap_end;    /* the break of brk(2) */
-    uint64_t limit_bytes; /* RLIMIT_AS, against which only the program's part counts */
-    bool host_is_short;   /* the host has refused a call for lack of memory */
+    uint64_t heap_end;      /* the break of brk(2) */
+    uint64_t limit_bytes;   /* RLIMIT_AS, against which only the program's part counts */
+    uint64_t refused_bytes; /* for which the kernel had no memory; the caller clears it */
     uint32_t count;
     struct space_range range[SPACE_RANGES]; /* sorted, with gaps between them */
 };

@@ -8,7 +8,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <link.h>
 #include <linux/magic.h>
 #include <sys/statfs.h>
 #include <sys/sysmacros.h>
@@ -105,17 +104,24 @@ long host_open(struct path *path, long flags)
 
 /* ---------------------------------------------------------------------------------------- stat */
 
-/* Numbers the files in the order in which the node first sees them, until the table is full. */
-static uint64_t number_of(uint64_t device, uint64_t inode)
+/* Numbers the files in the order in which the node first sees them, until the table is full. Each
+ * class of sizes has its own numbers, so one more file in a listing changes few others. */
+static uint64_t number_of(const struct stat *status)
 {
+    const uint64_t device = status->st_dev;
+    const uint64_t inode = status->st_ino;
+    const uint64_t class =
+        S_ISDIR(status->st_mode) ? 0 : (uint64_t)status->st_size % SHM_HOST_CLASSES;
     uint64_t state = inode ^ device << 40;
     for (uint64_t at = shm_random(&state);; at++) {
         struct shm_host_inode *entry = &shm->files.host_inode[at % SHM_HOST_INODES];
         if (entry->number == 0 && shm->files.host_inodes >= SHM_HOST_INODES / 8 * 7) {
-            return inode + SHM_HOST_INODES;
+            return inode + (uint64_t)SHM_HOST_INODES * SHM_HOST_CLASSES;
         }
         if (entry->number == 0) {
-            *entry = (struct shm_host_inode){device, inode, 1 + ++shm->files.host_inodes};
+            const uint64_t earlier = shm->files.host_class_size[class]++;
+            *entry = (struct shm_host_inode){device, inode, 2 + class + earlier * SHM_HOST_CLASSES};
+            shm->files.host_inodes++;
         }
         if (entry->device == device && entry->inode == inode) {
             return entry->number;
@@ -125,19 +131,9 @@ static uint64_t number_of(uint64_t device, uint64_t inode)
 
 bool host_is_linker_call(void)
 {
-    const Elf64_Ehdr *header = POINTER(const Elf64_Ehdr, _r_debug.r_ldbase);
     const ucontext_t *context = private_self()->context;
-    if (header == NULL || context == NULL) {
-        return false;
-    }
-    const Elf64_Phdr *segments = POINTER(const Elf64_Phdr, _r_debug.r_ldbase + header->e_phoff);
-    const uint64_t caller = (uint64_t)context->uc_mcontext.gregs[REG_RIP] - _r_debug.r_ldbase;
-    uint32_t i = 0;
-    while (i < header->e_phnum &&
-           (segments[i].p_type != PT_LOAD || caller - segments[i].p_vaddr >= segments[i].p_memsz)) {
-        i++;
-    }
-    return i < header->e_phnum;
+    const uint64_t caller = context != NULL ? (uint64_t)context->uc_mcontext.gregs[REG_RIP] : 0;
+    return caller >= RESIDENT->linker.start && caller < RESIDENT->linker.end;
 }
 
 static void normalize(struct stat *status)
@@ -145,7 +141,7 @@ static void normalize(struct stat *status)
     if (host_is_linker_call()) {
         resident_number_file(status);
     } else {
-        status->st_ino = number_of(status->st_dev, status->st_ino);
+        status->st_ino = number_of(status);
         status->st_dev = HOST_DEVICE;
     }
     if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) {
@@ -229,18 +225,20 @@ static void sort_listing(const struct listing *listing)
     }
 }
 
-/* Some file systems of the host report no types. */
-static uint8_t type_of(long descriptor, const struct dirent64 *entry)
+/* Some file systems report no types, and overlayfs reports other inode numbers than stat(2). */
+static void describe_entry(long descriptor, struct dirent64 *entry)
 {
     struct stat status;
-    const bool is_looked_up =
-        entry->d_type == DT_UNKNOWN && REAL(SYS_newfstatat, descriptor, ARG(entry->d_name),
-                                            ARG(&status), AT_SYMLINK_NOFOLLOW) == 0;
-    return is_looked_up ? (uint8_t)IFTODT(status.st_mode) : entry->d_type;
+    if (REAL(SYS_newfstatat, descriptor, ARG(entry->d_name), ARG(&status), AT_SYMLINK_NOFOLLOW) ==
+        0) {
+        entry->d_ino = number_of(&status);
+        entry->d_type = (uint8_t)IFTODT(status.st_mode);
+    } else {
+        entry->d_ino = 1; /* number_of starts at 2 */
+    }
 }
 
-/* The position of the real descriptor is the number of entries that were returned.
- * On overlayfs, an entry's inode number can differ from that of its file, so it is not used. */
+/* The position of the real descriptor is the number of entries that were returned. */
 static long list_sorted(long descriptor, struct listing *listing, char *data, size_t size)
 {
     int64_t next = REAL(SYS_lseek, descriptor, 0, SEEK_CUR);
@@ -254,9 +252,8 @@ static long list_sorted(long descriptor, struct listing *listing, char *data, si
         if (used + entry->d_reclen > size) {
             break;
         }
-        entry->d_ino = SHM_HOST_INODES + (uint64_t)next;
+        describe_entry(descriptor, entry);
         entry->d_off = next + 1;
-        entry->d_type = type_of(descriptor, entry);
         memcpy(data + used, entry, entry->d_reclen);
         used += entry->d_reclen;
     }
@@ -268,9 +265,10 @@ long host_list(long descriptor, char *data, size_t size)
 {
     const long entries = LISTING_BYTES / ENTRY_MIN;
     const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
+    /* A private mapping would count toward the program's RLIMIT_DATA. */
     const long memory =
         memory_map(SPACE_OWN, (const long[]){0, bytes, PROT_READ | PROT_WRITE,
-                                             MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0});
+                                             MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0});
     if (memory < 0) {
         return memory;
     }

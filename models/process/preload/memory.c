@@ -3,6 +3,7 @@
  * The system calls that change the address space. loader/space.h chooses the addresses. These calls
  * take no virtual time, and do not count toward the end of a thread's turn. */
 #include "kernel.h"
+#include "system_file.h"
 
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -23,13 +24,22 @@ static bool has_own_data_limit(void)
            real.soft == own;
 }
 
+/* An inaccessible mapping does not count as data, so only the host can refuse it. */
+static bool has_address_space(uint64_t bytes)
+{
+    const long address = REAL(SYS_mmap, 0, (long)bytes, PROT_NONE,
+                              MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    return address >= 0 && REAL(SYS_munmap, address, (long)bytes) == 0;
+}
+
 static long end_call(long result)
 {
     struct space *space = &RESIDENT->space;
-    if (space->host_is_short && !has_own_data_limit()) {
+    if (space->refused_bytes != 0 &&
+        !(has_own_data_limit() && has_address_space(space->refused_bytes))) {
         host_checked(-ENOMEM);
     }
-    space->host_is_short = false;
+    space->refused_bytes = 0;
     return result;
 }
 
@@ -52,9 +62,31 @@ long sys_munmap(const long *arg)
     return end_call(space_unmap(begin_call(), arg));
 }
 
+/* Sets the address to 0 if it is in a private, writable mapping. */
+static bool find_private(const struct file_mapping *mapping, void *context)
+{
+    uint64_t *address = context;
+    const char *access = strchr(mapping->line, ' ') + 1;
+    if (*address >= mapping->end) {
+        return true;
+    }
+    *address = *address >= mapping->start && access[1] == 'w' && access[3] == 'p' ? 0 : *address;
+    return false;
+}
+
+static bool commits_too_much(const long *arg)
+{
+    uint64_t address = (uint64_t)arg[0];
+    if (arg[2] <= arg[1] || (uint64_t)arg[2] - (uint64_t)arg[1] <= SPACE_COMMIT_BYTES) {
+        return false;
+    }
+    file_visit_mappings(process_self(), find_private, &address);
+    return address == 0;
+}
+
 long sys_mremap(const long *arg)
 {
-    if ((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) {
+    if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
         return -ENOMEM;
     }
     return end_call(space_remap(begin_call(), arg));
