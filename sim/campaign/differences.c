@@ -15,6 +15,9 @@
 #include "sim/worker/programs.h"
 
 #include <inttypes.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* A changed input, or a program that the scenario names, as it was stored. */
@@ -31,6 +34,8 @@ struct search {
     struct vec files;    /* struct stored_file */
     struct vec programs; /* struct named_program */
     struct map hashes;   /* for inputs_state */
+    const char *directory;        /* of the scenario file */
+    const char *stored_directory; /* the same for the stored run; NULL: unknown */
 };
 
 const char *differences_kind_name(enum difference_kind kind)
@@ -110,6 +115,57 @@ static void add_file(struct search *search, const struct results_value *values, 
                    change});
 }
 
+/* The rest of a path after the directory, from its slash; NULL: the path is elsewhere. */
+static const char *below(const char *directory, const char *path)
+{
+    const size_t length = strlen(directory);
+    return strncmp(path, directory, length) == 0 && (path[length] == '/' || path[length] == '\0')
+               ? path + length
+               : NULL;
+}
+
+/* If a list option of the group names the stored path relative to the scenario file, this returns
+ * the scenario's directory at that time. Else it returns NULL. */
+static const char *find_directory(struct search *search, const struct spec_group *group,
+                                  const char *path)
+{
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        const int64_t count =
+            group->model->options[i].type == SQ_OPTION_LIST ? group->options[i].number : 0;
+        const char *word = group->options[i].text;
+        for (int64_t k = 0; k < count; k++, word += strlen(word) + 1) {
+            /* The path of a missing file stays relative. */
+            const char *rest = below(word[0] == '.' ? "." : search->directory, word);
+            if (rest != NULL && rest[0] == '/' && strlen(path) > strlen(rest) &&
+                strcmp(path + strlen(path) - strlen(rest), rest) == 0) {
+                return arena_strndup(search->arena, path, strlen(path) - strlen(rest));
+            }
+        }
+    }
+    return NULL;
+}
+
+/* path. A checkout on a laptop has another directory than the one in CI. */
+static bool locate_scenario(void *context, const struct results_row *row)
+{
+    struct search *search = context;
+    for (uint32_t i = 0; i < search->spec->group_count; i++) {
+        const char *found = find_directory(search, &search->spec->groups[i], row->values[0].text);
+        if (found != NULL &&
+            (search->stored_directory == NULL || strcmp(found, search->directory) == 0)) {
+            search->stored_directory = found;
+        }
+    }
+    return true;
+}
+
+static const char *directory_of(const char *file, struct arena *arena)
+{
+    char path[PATH_MAX];
+    const char *directory = dirname(arena_strdup(arena, file));
+    return realpath(directory, path) != NULL ? arena_strdup(arena, path) : directory;
+}
+
 /* path, real_path, package, version, kind, state */
 static bool compare_input(void *context, const struct results_row *row)
 {
@@ -120,10 +176,14 @@ static bool compare_input(void *context, const struct results_row *row)
         compare_cpu(search, stored);
         return true;
     }
+    const char *rest =
+        search->stored_directory != NULL ? below(search->stored_directory, values[0].text) : NULL;
+    const char *path = rest != NULL ? arena_printf(search->arena, "%s%s", search->directory, rest)
+                                    : values[0].text;
     const uint64_t current =
-        inputs_state(&search->hashes, input_rows_kind(values[4].text), values[0].text, NULL);
+        inputs_state(&search->hashes, input_rows_kind(values[4].text), path, NULL);
     if (current != stored) {
-        add_file(search, values, values[0].text,
+        add_file(search, values, path,
                  inputs_is_missing(current)  ? "missing"
                  : inputs_is_missing(stored) ? "present"
                                              : "changed");
@@ -180,7 +240,7 @@ static void compare_file(struct search *search, const struct stored_file *file,
                             : arena_printf(search->arena, "%s %s", now->package, now->version),
                         ""});
     }
-    add(search, (struct difference){DIFFERENCE_FILE, file->name,
+    add(search, (struct difference){DIFFERENCE_FILE, then->path,
                                     strcmp(file->change, "present") == 0 ? "missing" : "present",
                                     file->change, then->package});
 }
@@ -243,6 +303,8 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
         {"SELECT name, real_path, package, version FROM run JOIN cell_program USING(cell_id)" OF_RUN
          " AND named ORDER BY ord",
          take_program},
+        {"SELECT path FROM run_input JOIN input USING(set_id)" OF_RUN " ORDER BY path",
+         locate_scenario},
         {"SELECT i.path, p.real_path, p.package, p.version, i.kind, i.state FROM run_input JOIN "
          "input i USING(set_id) LEFT JOIN input_package p USING(path, state)" OF_RUN
          " ORDER BY i.path",
@@ -253,6 +315,7 @@ bool differences_find(struct results *results, int64_t run_id, const struct run_
     const char *const parameters[] = {arena_printf(arena, "%" PRId64, run_id)};
     struct search search = {.spec = spec, .arena = arena, .differences = differences};
     int64_t has_identities = 0;
+    search.directory = directory_of(spec->file, arena);
     vec_init(&search.files, sizeof(struct stored_file), UINT32_MAX);
     vec_init(&search.programs, sizeof(struct named_program), UINT32_MAX);
     map_init(&search.hashes);

@@ -185,6 +185,23 @@ json replay.json "changes == {('package', 'store-server'): ('1:2.4.10-3+b1', '1:
 expect 4 -- replay --set system.programPath=./env/bin
 json replay.json '("scenario", "app") in changes and "my-store 3.1.0" in changes["program", "store"][1]'
 
+# A checkout in another directory: its own files are compared with the stored ones.
+mkdir runner
+echo 'sleep 0.1; exit 3' >runner/script.sh
+sed 's|command: .*|command: [sh, ./script.sh]|; /setup:/d' app.yaml >runner/moved.yaml
+cd runner || exit 2
+expect 1 -- squall run moved.yaml --allow-processes
+cd .. && mv runner laptop && cd laptop || exit 2
+expect 1 -- squall replay out/app --allow-processes --format json=replay.json
+json replay.json 'd["failure_recurred"] and not changes'
+echo 'exec sleep 100' >script.sh
+expect 0 -- squall replay out/app --allow-processes --format json=replay.json
+json replay.json 'changes == {("file", work + "/script.sh"): ("present", "changed")}'
+rm script.sh
+expect 1 -- squall replay out/app --allow-processes --format json=replay.json
+json replay.json 'changes == {("file", work + "/script.sh"): ("present", "missing")}'
+cd .. || exit 2
+
 # A run that ended its worker has no digest, but its failure can recur.
 expect 1 '!expect-hash' -- squall run broken.yaml --seed 2 --set system.options.how=loop --set time.cpuLimit=100ms
 expect 1 -- squall replay out/broken --format json=replay.json
