@@ -4,6 +4,7 @@ name: follower-reads
 description: >
   Planted: any node answers a read from its own state. Followers learn of a commit one message later than the leader.
 labels: {plant: follower-reads, check: linearizable strict-serializable sequential causal causal-convergence causal-memory pram read-your-writes monotonic-reads}
+load: {steady: {rate: 300/s, workload: {recordCount: 3}}}
 client: {route: random}
 checks:
   - always: {consistency: linearizable}

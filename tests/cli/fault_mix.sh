@@ -112,9 +112,15 @@ squall merge merged part-1 part-2 >"$log" 2>&1
 digests='SELECT group_concat(trace_hash) FROM (SELECT trace_hash FROM run ORDER BY seed)'
 holds 'shards draw what the whole campaign draws' [ "$(rows merged/results.sqlite "$digests")" = "$(rows lossy/results.sqlite "$digests")" ]
 
-if squall list models | grep -q 'libraft 0.15'; then
+if squall list models | grep -q '^raft '; then
     expect 0 -- squall new find-bugs
-    expect 1 '✗ always +raft.commit-current-term' '✗ always +raft.committed-durable' '!warning' -- squall run find-bugs.yaml --seed 1..40 -j1
+    # Each release of libraft has its own bugs.
+    if squall list models | grep -q 'libraft 0.15'; then
+        set -- '✗ always +raft.commit-current-term' '✗ always +raft.committed-durable'
+    else
+        set -- '✗ always +raft.election-safety' '✗ never +crash:'
+    fi
+    expect 1 "$@" '!warning' -- squall run find-bugs.yaml --seed 1..40 -j1
     seeds=6
     drawn find-bugs.yaml >all
     holds "the model's options and actions are drawn" grep -q 'transfer.*snapshotThreshold=' all
@@ -138,6 +144,6 @@ EOF
     expect 3 'TCP backoff' '!failed in' -- squall run skewed.yaml --set time.limit=15s
     expect 0 -- squall run backoff.yaml --set time.limit=20s --out longer
 else
-    echo 'not run: the tests of the Raft models need libraft 0.15'
+    skip 'faults of the Raft models' 'this build has no libraft'
 fi
 finish
