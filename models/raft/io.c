@@ -622,6 +622,13 @@ static int io_append(struct raft_io *raft_io, struct raft_io_append *request,
         io->next_index > io->durable_end + 1) {
         raft_io->truncate(raft_io, io->next_index - 1);
     }
+    /* After an error that it ignored, libraft 0.22 counts entries that its log lacks. The array is
+     * then shorter than `n`, and libraft's own backend would read past its end. */
+    if (LIBRARY_HAS_STEPS && !observe_log_ends_at(io->raft, raft_last_index(io->raft))) {
+        env->trace->always(env, false, "raft.append-follows-log",
+                           "libraft appended entries that are missing from its log in memory");
+        env->fiber->exit(env);
+    }
     struct io_job *job = NULL;
     for (unsigned i = 0; i < n; i++) {
         const struct raft_entry *entry = &entries[i];

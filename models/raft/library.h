@@ -35,7 +35,7 @@ enum library_pre_vote {
 #include RAFT_LOG_HEADER
 #elif LIBRARY_HAS_STEPS
 /* The first members of the ring buffer in libraft's src/log.h, which is not installed. Each boot
- * verifies this layout (observe_can_read_log). */
+ * verifies this layout (observe_log_ends_at). */
 struct raft_log {
     struct raft_entry *entries;
     size_t size;

@@ -75,7 +75,7 @@ static size_t entry_count(const struct raft_log *log)
     return log->front <= log->back ? log->back - log->front : log->size - log->front + log->back;
 }
 
-bool observe_can_read_log(const struct raft *raft, raft_index last_index)
+bool observe_log_ends_at(const struct raft *raft, raft_index last_index)
 {
     const struct raft_log *log = library_log(raft);
     return log->front <= log->size && log->back <= log->size &&

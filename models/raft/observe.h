@@ -47,9 +47,8 @@ static inline void observe_before_write(struct sq_env *env, const struct raft *r
                  LIBRARY_HAS_STEPS ? observer->commit_index : raft->commit_index);
 }
 
-/* Call after raft_start, with the last index that libraft has loaded. False: struct raft_log has
- * another layout than library.h declares. */
-bool observe_can_read_log(const struct raft *raft, raft_index last_index);
+/* True if the log in libraft's memory is well-formed and has this last index. */
+bool observe_log_ends_at(const struct raft *raft, raft_index last_index);
 /* The entry that raft's memory holds at `index`, or NULL. */
 const struct raft_entry *observe_entry(const struct raft *raft, raft_index index);
 

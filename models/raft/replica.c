@@ -461,7 +461,7 @@ enum sq_status replica_boot(struct replica *replica, struct sq_env *env, const s
         env->trace->log(env, "raft: %s", raft_strerror(result));
         return result == RAFT_INVALID ? SQ_E_INVALID : SQ_E_IO;
     }
-    assert(!LIBRARY_HAS_STEPS || observe_can_read_log(&replica->raft, replica->io.next_kept - 1));
+    assert(!LIBRARY_HAS_STEPS || observe_log_ends_at(&replica->raft, replica->io.next_kept - 1));
     env->trace->see(env, SQ_SEE_INTEGRITY, 1, 0, 0, "raft");
     observe(env, &replica->raft, &replica->io.observer);
     replica->io.observer.is_started = true;
