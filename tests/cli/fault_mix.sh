@@ -44,7 +44,7 @@ for model in $(squall list models | awk '/^[a-z]/ && $1 != "process" {print $1}'
     esac
     [ "$model" != fleet ] || sed -i '/^load:/d' "$model.yaml"
     case $model in
-    raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..2 ;; # libraft's bugs
+    raft*) set -- --set 'faultMix={skip: [actions, disk-error, full-disk, malloc]}' --seed 1..3 ;; # libraft's bugs
     *) set -- ;;
     esac
     expect 0 '(kill|partition|pause), chosen at random by' '!warning' -- squall run "$model.yaml" -j1 --out "out-$model" "$@"

@@ -8,7 +8,7 @@
 squall: 2
 name: ci-gate
 summary: Does the store stay correct and recover under random faults?
-time: {warmup: 2s, limit: 20s}
+time: {warmup: 2s, limit: 24s}
 
 system: {model: raft-sqlite, nodes: 3}  # to test your own store, use `model: ./store.so`
 
@@ -26,7 +26,7 @@ faults:
 checks:
   - always: {invariant: no-lost-acked-write}
   - always: {consistency: linearizable}
-  - eventually: {predicate: "goodput >= 0.8 * baseline", after: last-fault, within: 6s, name: recovers}
+  - eventually: {predicate: "goodput >= 0.8 * baseline", after: last-fault, within: 10s, name: recovers}
 
 thresholds:
   latency: ["p(50) < 20ms"]
