@@ -3,7 +3,7 @@ extends: etcd.yaml
 name: etcd-18667-diverging-transaction
 summary: etcd members diverge on a transaction that reads a compacted revision (etcd issue 18667)
 description: >
-  Do all members agree on whether a transaction failed? Not in etcd 3.4. Send a transaction that
+  Do all members agree on whether a transaction failed? Not before etcd 3.7. Send a transaction that
   writes a key and reads at a compacted revision. The client's member rejects it. The others
   drop the read in removeNeedlessRangeReqs and apply the write, so data and revisions differ
   from then on. Two members without faults are enough. Without such reads, the members agree.
@@ -27,5 +27,8 @@ thresholds:
   success: ["rate > 90%"]
 sweep:
   load.clients.workload.watch.pastReadsInUpdates: [50%, 0%]
-expect: {violated: [revisions], cells: [pastReadsInUpdates=50%]}
+expect:
+  violated: [revisions]
+  cells: [pastReadsInUpdates=50%]
+  library: etcd ..3.6
 seeds: 1..5

@@ -23,5 +23,8 @@ checks:
   - always: {invariant: no-lost-acked-write}
 sweep:
   system.options.command: [[etcd-3.4.16], [etcd]]
-expect: {violated: [no-lost-acked-write], cells: [etcd-3.4.16]}
+expect:
+  violated: [no-lost-acked-write]
+  cells: [etcd-3.4.16]
+  library: [etcd 3.4.21..3.4, etcd 3.5.5..]  # the control must have the fix
 seeds: 1..10
