@@ -307,7 +307,10 @@ void packages_find(struct package_file *files, uint32_t count, struct arena *are
     for (uint32_t at = 0; (entry = map_next(&lookup.index, &at)) != NULL;) {
         search_above(&lookup, (uint32_t)entry->value);
     }
-    search_rpm(&lookup);
+    /* On a Debian system rpm has no packages, and would create a database in the user's home. */
+    if (access("/etc/debian_version", F_OK) != 0) {
+        search_rpm(&lookup);
+    }
     for (uint32_t i = 0; i < count; i++) {
         const uint64_t *first = map_find(&lookup.index, hash_text(files[i].real_path));
         if (first != NULL) {
