@@ -28,6 +28,6 @@ while read -r module; do
     fi
 done <"$out/modules"
 skipped=$(wc -l <"$out/omitted")
-cut -d. -f1 "$out/omitted" | uniq | sed 's/$/: skipped: the build omits a model that some of its tests need/'
+cut -d. -f1 "$out/omitted" | uniq | sed 's/$/: skipped: this build omits some of its tests/'
 echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

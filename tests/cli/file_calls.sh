@@ -27,7 +27,7 @@ END
 }
 
 mkdir native
-expect 0 '^34 calls, differences:\.$' -- env -C native ../calls
+natively expect 0 '^34 calls, differences:\.$' -- env -C native ../calls
 expect 1 '34 calls, differences: no-parent=0 host-file=-2 proc=-2\.' -- \
     run_calls '{model: ./calls.so, nodes: 1}'
 expect 1 '34 calls, differences:\.' -- \

@@ -28,6 +28,12 @@ good()
     passed=$((passed + 1))
 }
 
+# natively CASE...: skips a case that executes a program of the tested architecture, which an emulated squall cannot do.
+natively()
+{
+    if [ -z "${EMULATED:-}" ]; then "$@"; else skip "$topic: one case" 'it cannot run under an emulator'; fi
+}
+
 # False on arm64, where squall is built without the model `process`.
 has_programs()
 {

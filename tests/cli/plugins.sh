@@ -80,12 +80,13 @@ __attribute__((constructor)) static void mark(void)
 END
 plugin -o mark.so "$root/models/example/echo.c" mark.c
 sed 's/mine.so/mark.so/' echo.yaml >mark.yaml
-for command in check run replay doctor 'predict --simulate' 'map --load 1/s..2/s/2 --trigger 1s..2s/2' 'tip --load 1/s' \
+for command in check run replay 'predict --simulate' 'map --load 1/s..2/s/2 --trigger 1s..2s/2' 'tip --load 1/s' \
     'hysteresis --load 1/s..3/s/3' 'recovery --load 1/s'; do
     # shellcheck disable=SC2086 # the words of a command
     expect 2 "mark.yaml:4:17: error: the plugin './mark.so' was not loaded because of --no-plugins" -- \
         squall $command mark.yaml --no-plugins
 done
+natively expect 2 'mark.yaml:4:17: error: .* --no-plugins' -- squall doctor mark.yaml --no-plugins
 holds 'a refused plug-in is not opened' [ ! -e marked ]
 expect 0 'valid' -- squall check --no-plugins tiny.yaml
 expect 0 'valid' -- squall check mark.yaml
@@ -99,6 +100,6 @@ for with in descriptor stream; do
     expect 1 'was acknowledged at .* but read .* returned the older' '^FAIL' -- \
         squall run files.yaml --set system.options.with=$with --set system.options.sync=false --out files-lost-$with
 done
-expect 0 'deterministic' -- squall doctor files.yaml
+natively expect 0 'deterministic' -- squall doctor files.yaml
 
 finish

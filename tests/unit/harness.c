@@ -13,6 +13,7 @@
 #include "sim/base/base.h"
 
 #include <CUnit/TestRun.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -73,6 +74,7 @@ bool unit_aborts(void (*run)(void *user), void *user, const char *text)
         const struct rlimit no_core = {0};
         setrlimit(RLIMIT_CORE, &no_core);
         dup2(ends[1], STDERR_FILENO);
+        errno = 0; /* a stale ENOMEM would turn the assertion into "out of memory" */
         run(user);
         _exit(EXIT_SUCCESS);
     }

@@ -936,8 +936,8 @@ TEST(sched, misuse_is_an_assertion)
     CHECK(unit_aborts(fire_nothing, NULL, "event->fire != NULL"));
 }
 
-/* AddressSanitizer itself needs terabytes of addresses. */
-#if !HAS_ASAN
+/* AddressSanitizer itself needs terabytes of addresses, and qemu-user ignores RLIMIT_AS. */
+#if !HAS_ASAN && !defined(EMULATED)
 static void push_many(void *user)
 {
     FILE *file = fopen("/proc/self/statm", "r");
