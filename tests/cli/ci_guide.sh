@@ -51,6 +51,6 @@ expect 1 '"identical": ?true' -- on_machine laptop sh -c "$replay --format json"
 
 echo 'print("changed", file=__import__("sys").stderr)' | cat - ci/scenarios/redis_client.py >laptop/scenarios/redis_client.py
 cp -R ci/out laptop/
-expect 4 '"kind": ?"(code|file)"' -- on_machine laptop sh -c "$replay --format json"
+expect 4 '"kind":"file","name":"[^"]*/laptop/scenarios/redis_client.py"' -- on_machine laptop sh -c "$replay --format json"
 
 finish
