@@ -94,9 +94,9 @@ static const struct argp_option options[] = {
      "exit with status 4 unless the run has this digest (16 hexadecimal digits). Omit it to test "
      "changed code",
      0},
-    {"format", KEY_FORMAT, "json[=FILE]", 0,
-     "also write the verdict and the comparison with the stored run as JSON. Without FILE, JSON "
-     "goes to stdout and the text to stderr",
+    {"format", KEY_FORMAT, "NAME[=FILE]", 0,
+     "with the NAME 'json': also write the verdict and the comparison with the stored run. Without "
+     "FILE, JSON goes to stdout and the text to stderr",
      0},
     {"out", 'o', "DIR", 0, "the directory of results.sqlite (default out/NAME)", 0},
     {"bisect", KEY_BISECT, NULL, 0,
