@@ -17,7 +17,8 @@ network:
     - {between: [node=n3, node=n1], bandwidth: 4mbit}
     - {between: [node=n3, node=n2], bandwidth: 4mbit}
 load:
-  writes: {rate: 10/s, workload: {updateProportion: 100%, recordCount: 100, requestDistribution: uniform, valueSize: 16KiB}}
+  writes: {rate: 10/s, duration: 26s, workload: {updateProportion: 100%, recordCount: 100, requestDistribution: uniform, valueSize: 16KiB}}
+  reads: {rate: 10/s, startTime: 28s, workload: {readProportion: 100%, updateProportion: 0%, recordCount: 100}}
 client:
   timeout: 1s
   retry: {maxAttempts: 3, backoff: exponential, initialBackoff: 50ms, maxBackoff: 1s, jitter: full}
