@@ -143,6 +143,23 @@ EOF
     sed 's/^faults: \[/&{name: skew, kind: TimeChaos, timeOffset: 1s, at: 1s, duration: forever}, /' backoff.yaml >skewed.yaml
     expect 3 'TCP backoff' '!failed in' -- squall run skewed.yaml --set time.limit=15s
     expect 0 -- squall run backoff.yaml --set time.limit=20s --out longer
+
+    # libraft 0.22 needs failed writes repeated. Each write here starts a segment, and the restart reads them all.
+    if squall list models | grep -q 'libraft 0.22'; then
+        cat >rewrite.yaml <<'EOF'
+squall: 2
+name: rewrite
+time: {warmup: 3s, limit: 20s}
+system: {model: raft, nodes: 3, options: {segmentSize: 1B}}
+load: {steady: {rate: 10/s, workload: {updateProportion: 100%}}}
+faults:
+  - {name: errors, kind: IOChaos, action: fault, errno: EIO, methods: [write, fsync], path: raft.log*, percent: 50%, mode: all, at: 4s, duration: 1s}
+  - {name: power, kind: NodeChaos, action: power-loss, mode: all, at: 13s, duration: 100ms}
+checks: [{always: no-lost-acked-write}, {always: members-caught-up}, {always: raft.committed-durable}]
+seeds: 1..5
+EOF
+        expect 0 -- squall run rewrite.yaml
+    fi
 else
     skip 'faults of the Raft models' 'this build has no libraft'
 fi

@@ -2,10 +2,15 @@
  *
  * dqlite's page replication in small simulations: every node gets the same database, also from a
  * snapshot, and after the leader had to discard its writes. */
+#include "models/raft/heap.h"
+#include "models/raft/library.h"
 #include "sim/base/base.h"
 #include "sim/run.h"
 #include "tests/unit/harness.h"
 #include "tests/unit/planned.h"
+
+#include <dlfcn.h>
+#include <string.h>
 
 #define SCENARIO(faults)                                                                           \
     "squall: 2\nname: pages\n"                                                                     \
@@ -115,4 +120,22 @@ TEST(raft_dqlite, a_leader_that_is_cut_off_gives_up_its_transaction)
         &seen);
     CHECK(seen.aborted >= 1);
     CHECK(seen.ok > 500);
+}
+
+/* dqlite 1.18 has its own copy of libraft's heap functions. dqlite 1.11 uses those of libraft. */
+TEST(raft_dqlite, both_libraries_have_the_same_heap)
+{
+    raft_heap_install();
+    Dl_info info;
+    CHECK(dladdr(dlsym(RTLD_DEFAULT, "dqlite_vfs_init"), &info) != 0);
+    void *library = dlopen(info.dli_fname, RTLD_NOW | RTLD_NOLOAD);
+    const void *found = dlsym(library, "raft_heap_get");
+    CHECK(found != NULL || !LIBRARY_HAS_STEPS);
+#if LIBRARY_HAS_STEPS
+    const struct raft_heap *(*get)(void);
+    memcpy((void *)&get, (const void *)&found, sizeof(get));
+    CHECK(get != raft_heap_get);
+    CHECK(get() == raft_heap_get());
+#endif
+    dlclose(library);
 }

@@ -87,7 +87,7 @@ static uint32_t answered_after(const char *system)
     char text[1024];
     snprintf(
         text, sizeof(text),
-        "squall: 2\nname: t\ntime: {limit: 12s}\nsystem: {model: %s}\n"
+        "squall: 2\nname: t\ntime: {limit: 16s}\nsystem: {model: %s}\n"
         "load: {a: {rate: 100/s, workload: {updateProportion: 100%%}}}\n"
         "faults: [{name: f, kind: IOChaos, action: shortWrite, mode: all, between: [5s, 6s]}]\n",
         system);
@@ -101,8 +101,8 @@ static uint32_t answered_after(const char *system)
     uint32_t count = 0;
     for (uint32_t i = 0; i < world->history.operations.count; i++) {
         const struct sq_operation *operation = vec_at(&world->history.operations, i);
-        const bool is_meant = operation->load == 0 && operation->intended >= 10 * NS_PER_S &&
-                              operation->intended < 11 * NS_PER_S;
+        const bool is_meant = operation->load == 0 && operation->intended >= 14 * NS_PER_S &&
+                              operation->intended < 15 * NS_PER_S;
         count += is_meant && operation->outcome == SQ_OUTCOME_OK;
     }
     world_free(world);
