@@ -4,6 +4,7 @@
  * dynamically or statically. It starts itself with the name of a role as its argument. */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/sched.h>
 #include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
@@ -13,6 +14,7 @@
 #include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -207,6 +209,20 @@ static void check_daemon(void)
     MUST(read(ends[0], &group, sizeof(group)) == 0);
 }
 
+/* posix_spawn uses this flag from glibc 2.38 on. Containers refuse clone3 with ENOSYS. */
+static void check_cleared_handlers(void)
+{
+    struct clone_args request = {.flags = CLONE_CLEAR_SIGHAND, .exit_signal = SIGCHLD};
+    MUST(signal(SIGUSR1, _exit) != SIG_ERR && signal(SIGUSR2, SIG_IGN) != SIG_ERR);
+    const long child = syscall(SYS_clone3, &request, sizeof(request));
+    if (child == 0) {
+        _exit(signal(SIGUSR1, SIG_DFL) == SIG_DFL && signal(SIGUSR2, SIG_DFL) == SIG_IGN ? PASSED
+                                                                                         : 1);
+    }
+    MUST(child > 0 ? status_of((pid_t)child) == PASSED : errno == ENOSYS);
+    MUST(signal(SIGUSR1, SIG_DFL) == _exit && signal(SIGUSR2, SIG_DFL) == SIG_IGN);
+}
+
 int main(int count, char **words)
 {
     const char *role = count > 1 ? words[1] : "";
@@ -230,6 +246,7 @@ int main(int count, char **words)
         check_scripts();
         check_vfork();
         check_daemon();
+        check_cleared_handlers();
         (void)fputs("as on Linux\n", stderr);
     }
     while (role[0] != '\0') {

@@ -177,6 +177,8 @@ void signal_deliver(ucontext_t *context, long restart);
 /* Delivers the signal of a faulting instruction, which cannot be blocked or ignored. */
 void signal_fault(ucontext_t *context, const siginfo_t *info);
 void signal_set_mask(uint64_t mask);
+/* Gives every signal that is not ignored its default action. */
+void signal_clear_handlers(struct shm_process *process);
 /* A signal from the calling process for any thread of a process. */
 struct shm_signal signal_from_self(uint32_t process, int number, int code);
 

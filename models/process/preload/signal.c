@@ -19,6 +19,14 @@ uint64_t signal_pending_set(void)
     return shm_signal_pending(shm, (uint32_t)self);
 }
 
+void signal_clear_handlers(struct shm_process *process)
+{
+    for (int signal = 1; signal <= SHM_SIGNAL_MAX; signal++) {
+        process->action[signal] =
+            (struct shm_action){.handler = process->action[signal].handler == 1 ? 1 : 0};
+    }
+}
+
 void signal_set_mask(uint64_t mask)
 {
     struct shm_thread *thread = thread_self();
