@@ -7,6 +7,7 @@ description: >
   the resync starts again, until the load is reduced. The replica rejects all reads during this
   loop. A larger client-output-buffer-limit lets the resync finish, and a larger repl-backlog-size
   avoids it. The data (4 MB), the link (8 Mbit/s) and the buffers are scaled down to keep runs short.
+  Redis 8 runs with `repl-rdb-channel no`, because its default avoids the loop.
 labels: {class: metastable, tier: server}
 time: {warmup: 0s, limit: 20s}
 
@@ -41,7 +42,9 @@ system:
           - sh
           - -c
           - |
-            exec redis-server redis.conf --repl-backlog-size $BACKLOG \
+            # By default, Redis 8 buffers the new writes on the replica instead.
+            case $(redis-server --version) in *v=[1-7].*) ;; *) set -- --repl-rdb-channel no ;; esac
+            exec redis-server redis.conf "$@" --repl-backlog-size $BACKLOG \
               --client-output-buffer-limit replica $BUFFER_LIMIT 0 0
         ready: {port: 6379}
 
@@ -84,6 +87,4 @@ sweep:
 
 expect:
   verdicts: {metastable: ["BACKLOG=256kb BUFFER_LIMIT=1mb"], stable: all}
-  # Redis 8 buffers the new writes on the replica. It loops only with `repl-rdb-channel no`.
-  library: redis-server ..7
 seeds: 1..2
