@@ -250,7 +250,7 @@ def check(squall):
     for case in (Case(14), Case(16)):
         compare('the model resync', case, simulate_model(squall, case))
     try:
-        for case in (Case(13), Case(15)):
+        for case in (Case(10), Case(15)):
             compare('simulated Redis', case, simulate(squall, case, 1))
         # At the highest rate that recovers, the downtime depends on the seed.
         compare('simulated Redis', Case(14), simulate(squall, Case(14), 1), ends_alike)
