@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHOWN_MAX 8 /* differences of each kind; JSON has all */
+#define FILES_MAX 8 /* changed files in the text; JSON has all */
 
 enum answer { ANSWER_NONE, ANSWER_NO, ANSWER_YES };
 
@@ -159,16 +159,15 @@ static void print_differences(const struct comparison *comparison)
     }
     for (uint32_t first = 0, end = 0; first < count; first = end) {
         for (; end < count && items[end].kind == items[first].kind; end++) {
-            if (end - first < SHOWN_MAX) {
+            if (items[first].kind != DIFFERENCE_FILE || end - first < FILES_MAX) {
                 print_difference(&items[end]);
             }
         }
         if (items[first].kind == DIFFERENCE_CPU) {
             printf("    CPU features differ from those of the stored run: %s\n",
                    comparison->original.other_cpu);
-        } else if (end - first > SHOWN_MAX) {
-            printf("    and %u more of the kind '%s'; --format json lists all\n",
-                   end - first - SHOWN_MAX, differences_kind_name(items[first].kind));
+        } else if (items[first].kind == DIFFERENCE_FILE && end - first > FILES_MAX) {
+            printf("    and %u more files; --format json lists all\n", end - first - FILES_MAX);
         }
     }
 }
@@ -235,6 +234,9 @@ static void print_comparison(const struct comparison *comparison)
                : replayed->status == EXIT_UNKNOWN ? "is undecided"
                                                   : "failed with ",
                replayed->status == EXIT_CHECK_FAILED ? replayed->reason : "");
+    } else if (has_recurred(comparison) == ANSWER_YES && is_identical(comparison) == ANSWER_NO) {
+        printf("  The stored failure recurred: this replay also failed with %s\n",
+               comparison->original.reason);
     }
     if (!comparison->meets_expected && !is_nondeterministic(comparison)) {
         puts("  To test changed code or settings with this seed, omit --expect-hash.");
