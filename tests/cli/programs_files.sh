@@ -47,7 +47,7 @@ if sys.argv[2:]:
 assert os.listdir(directory) == names
 first, second = (os.stat(directory + '/' + name) for name in names[:2])
 assert (first.st_mtime, first.st_ctime, first.st_uid) == (946684800, 946684800, 0)
-assert first.st_ino + 1 == second.st_ino
+assert first.st_ino + 4093 == second.st_ino  # files of one size are numbered in order (SHM_HOST_CLASSES)
 assert not os.access(directory, os.W_OK)
 assert open('/proc/self/fd/4095/conf/a').read() == 'x' == open('/squall-node/conf/a').read()
 time.sleep(100)

@@ -409,6 +409,7 @@ contexts:
       system: {model: server, nodes: 1}
       checks: [{eventually: {predicate: goodput >= 0.9 * baseline, within: 1ms}}]
   - {keys: expect.violated, values: [[recovers]]}
+  - {keys: "expect.library knownDefects[].library", values: ["0.9"]}
   - keys: expect.cells
     with: {sweep: {load.web.rate: [50/s, 60/s]}}
     switch: {expect.violated: [recovers]}
@@ -751,8 +752,6 @@ exceptions:
     reason: The only possible value is the default.
   - keys: "baseline.*"
     reason: They apply only with --baseline, which is no key.
-  - keys: "model.process.requires"
-    reason: It only refuses a scenario whose programs are missing, as tests/cli/requires.sh tests.
   - keys: "system.programPath model.process.programPath"
     reason: They need other builds of a program, which tests/cli/tested_software.sh has.
   - keys: "time.cpuLimit system*.allowCalls"
