@@ -119,7 +119,8 @@ def check_length(page: Path) -> Iterator[Result]:
     name = page.relative_to(ROOT)
     is_manual = len(name.parts) == 1 or name.parts[0] == "docs"
     limit = WORDS_MAX.get(str(name), PAGE_WORDS_MAX if is_manual else POINTER_WORDS_MAX)
-    count = sum(1 for word in text.split() if re.search(r"\w", word))
+    parts = text.split("\n## ") if str(name) == "CHANGELOG.md" else [text]  # each release has its own limit
+    count = max(sum(1 for word in part.split() if re.search(r"\w", word)) for part in parts)
     yield count <= limit, f"has {count} words, more than {limit}"
 
 
