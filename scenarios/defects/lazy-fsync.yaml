@@ -24,6 +24,8 @@ checks:
   - always: {invariant: no-lost-acked-write}
 sweep:
   system.options.noSync: [true, false]
+knownDefects:
+  - {check: "crash:SIGABRT", library: "libraft 0.22", reason: "at the conflicting entry, recvAppendEntries and recvCb both free the message"}
 expect:
   violated: [raft.committed-durable, no-lost-acked-write, raft.stays-available]
   cells: [noSync=true]
