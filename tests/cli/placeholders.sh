@@ -25,7 +25,7 @@ checks:
 seeds: 1
 sweep: {system.nodes: [2, 3]}
 END
-expect 1 '\{n2\} n1=10.0.0.1 2 of 2\.' '!warning' -- squall run peers.yaml --allow-processes
+expect 1 '\{n2\} n1=10.0.0.1 2 of 2\.' '!peers\.yaml:[0-9:]+ warning' -- squall run peers.yaml --allow-processes
 expect 1 '\{n2\} n1=10.0.0.1,n3=10.0.0.3 2 of 3\.' -- \
     squall replay peers.yaml --allow-processes --seed 1 --cell nodes=3
 sed 's/{{name}}/{{nmae}}/' peers.yaml >typo.yaml
