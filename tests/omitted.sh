@@ -46,7 +46,7 @@ if "$built/squall" list models | grep -q '^process '; then
 fi
 
 objects=$(grep -rlE --include='*.c' '__x86_64__|__aarch64__|__asm__|SYS_[a-z]|__builtin_ia32|intrin\.h|uc_mcontext' \
-    sim analysis reports models tests/unit | grep -v '^models/process/' | xargs grep -L '^#include "models/process/' |
+    sim analysis reports models tests/unit | grep -v '^sim/process/' | xargs grep -L '^#include "sim/process/' |
     sed "s|\(.*\)\.c|$work/plain/\1.o|")
 # shellcheck disable=SC2086 # a list of paths without spaces
 expect 0 'sim/core/fiber\.c' make BUILD="$work" MODE=plain WERROR=1 OBJCOPY=true CC='clang --target=aarch64-linux-gnu' \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * Reads the messages that sim/worker/fatal_signal.c, models/process/operate.c and
+ * Reads the messages that sim/worker/fatal_signal.c, sim/process/deploy/operate.c and
  * sim/host/assertions.c write. A message in another form is normalized as a whole. */
 #include "analysis/check/signature.h"
 

@@ -28,7 +28,7 @@ static bool is_named(const char *names, const char *name)
     return false;
 }
 
-/* Matches the lines that models/process writes for a system call, whether made or refused. */
+/* Matches the lines that sim/process writes for a system call, whether made or refused. */
 static bool is_syscall(uint64_t source, const char *line)
 {
     if (source == TRACE_SAID) {

@@ -11,7 +11,7 @@
 
 #include "squall.h"
 
-#define ASSERTIONS_PATH "/dev/sdk.jsonl" /* also in models/process/preload/file.c */
+#define ASSERTIONS_PATH "/dev/sdk.jsonl" /* also in sim/process/preload/fs/file.c */
 
 /* Names and values of environment variables, by turns, up to a NULL. Empty unless the scenario
  * checks assertions. */

@@ -13,7 +13,7 @@
 
 enum program_cost {
 #define COST(id, ...) COST_##id,
-#include "program_cost.def"
+#include "sim/spec/program_cost.def"
     COST_COUNT,
 };
 
@@ -31,7 +31,7 @@ static inline const char *program_cost_name(int cost)
 {
     static const char *const names[] = {
 #define COST(id, name, description) name,
-#include "program_cost.def"
+#include "sim/spec/program_cost.def"
     };
     return names[cost];
 }

@@ -86,7 +86,7 @@ def predict(squall):
 
 
 def request(server, key, size):
-    """A write as models/process/protocol/ encodes it."""
+    """A write as sim/process/protocol/ encodes it."""
     value = '1000 '.ljust(size, 'x')
     if server == 'redis':
         return f'*3\r\n$3\r\nSET\r\n${len(str(key)) + 1}\r\nk{key}\r\n${size}\r\n{value}\r\n'

@@ -38,12 +38,12 @@ expect 1 'was killed by signal 11 \(SIGSEGV\)' -- program '*(volatile int *)8 = 
 expect 3 'cpu-limit' -- program 'for (;;) continue' --set time.cpuLimit=200ms
 
 cat >numbers.c <<'END'
-#include "models/process/syscall_table.h"
+#include "sim/process/shm/syscall_table.h"
 int main(void)
 {
     int rows[SYSCALL_COUNT] = {0};
 #define SYSCALL(name, class, note) rows[SYS_##name]++;
-#include "models/process/preload/syscalls.def"
+#include "sim/process/shm/syscalls.def"
     for (int number = 0; number < SYSCALL_COUNT; number++) {
         if (rows[number] != (number <= 336 || number >= 424)) return 1; /* x86-64 skips the others */
     }

@@ -25,13 +25,13 @@ LAYERS = {
     'sim/base/': ['sim/base/'],
     'sim/spec/': ['sim/base/', 'sim/spec/', 'squall.h'],
     'sim/spec/coordination.h': ['sim/spec/', 'squall_check.h'],  # for struct sq_operation
-    'sim/spec/program_cost.h': ['./'],  # models/process includes it without the search path
     'sim/input/': ['sim/base/', 'sim/spec/', 'sim/input/', 'squall.h'],
     'sim/': ['sim/base/', 'sim/spec/run.h', 'sim/spec/client.h', 'sim/spec/fault', 'sim/spec/fleet.h',
              'sim/spec/judging.h', 'sim/spec/threshold.h', 'sim/spec/model.h', 'sim/spec/program.h',
              'sim/spec/client_group.h', 'sim/spec/coordination.h', 'sim/spec/mix.h',
              'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/', 'squall'],
     'sim/run.': ['sim/run.h', 'sim/base/', 'sim/core/', 'sim/client/', 'sim/host/', 'sim/fault/'],
+    'sim/process/': ['sim/base/', 'sim/spec/program_cost.', 'sim/host/', 'sim/process/', 'models/models.h', 'squall.h'],
     'sim/worker/': WORKER,
     'sim/campaign/': CAMPAIGN,
     'sim/search/': [*CAMPAIGN, 'sim/search/'],
@@ -39,23 +39,7 @@ LAYERS = {
     'sim/import/': ['sim/base/', 'sim/spec/', 'sim/input/', 'sim/import/'],
     'sim/cli/': ['sim/', 'analysis/', 'reports/', 'models/models.h', 'squall'],
     'models/': ['squall.h', './'],
-    'models/process/stream': ['squall.h', './', '../../sim/host/kernel.h'],
     'models/example/': ['squall'],
-    'models/process/run.c': ['./', '../../sim/host/program.h'],
-    'models/process/process.c': ['./', '../../sim/host/program.h', '../../sim/host/program_options.h',
-                                 '../../sim/host/startup.h', '../../sim/spec/program_cost.def'],
-    'models/process/ready.c': ['./', '../../sim/host/startup.h'],
-    'models/process/setup.c': ['./', '../../sim/host/startup.h', '../../sim/host/disk_image.h',
-                               '../../sim/host/program_options.h'],
-    'models/process/elf_deps.c': ['./', '../../sim/base/hash.h'],
-    'models/process/log.c': ['./', '../../sim/host/program.h'],
-    'models/process/roles.c': ['./', '../../sim/host/program.h'],
-    'models/process/shell.c': ['./', '../../sim/host/program.h'],
-    'models/process/operate.c': ['./', '../models.h', '../../sim/host/program.h', '../../sim/host/operator.h'],
-    'models/process/meter.c': ['./', '../models.h'],
-    'models/process/process.h': ['squall.h', './', '../../sim/spec/program_cost.def'],
-    'models/process/shm_compute.h': ['../../sim/spec/program_cost.h'],
-    'models/process/syscalls.c': ['./', '../models.h'],
     'models/example/highest.c': ['../merging/merge/merge.h', '../models.h'],  # built together with models/merging/branch
     'analysis/result.': ['sim/base/', 'sim/spec/', 'analysis/result.h', 'squall'],
     'analysis/statistics.': ['sim/base/', 'analysis/statistics.h'],
@@ -79,15 +63,15 @@ LIBRARIES = {
     'gsl/': ['analysis/'],
     'raft.h': ['models/raft/'],
     'raft/': ['models/raft/'],
-    'xxhash.h': ['sim/base/', 'models/process/preload/dispatch.c'],
+    'xxhash.h': ['sim/base/', 'sim/process/preload/core/dispatch.c'],
     'sha2.h': ['sim/base/'],
-    'http_parser.h': ['models/process/protocol/http.c'],
+    'http_parser.h': ['sim/process/protocol/http.c'],
     'argp.h': ['sim/cli/'],
     'dlfcn.h': ['models/raft/heap.c',
                 'sim/host/plugin/plugin.c', 'sim/host/plugin/interpose_stream.c', 'sim/worker/code_hash.c',
-                'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'models/process/preload/'],
+                'sim/worker/symbol.c', 'sim/worker/function_coverage.c', 'sim/process/preload/', 'sim/process/arch/'],
     'math.h': ['analysis/', 'reports/'],
-    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'models/process/preload/'],
+    'pthread.h': ['sim/host/plugin/interpose_wait.c', 'sim/host/plugin/interpose_thread.c', 'sim/process/preload/', 'sim/process/arch/'],
     'threads.h': [],
 }
 # Symbols that engine and models must not ask the system for. interpose.c answers them, so it is left out.
@@ -96,8 +80,8 @@ BANNED = re.compile(
     r'getenv|secure_getenv|setlocale|pthread_create|localtime|localtime_r|gmtime|exp|log|log2|log10|pow|sin|cos|'
     r'log1p|expm1|exp2|gsl_ran_.*|qsort|system|popen|strtod|setenv|putenv)(@.*)?$')
 # Where a program is that a node will run is a question to the system, before anything runs.
-ASKED = {('models/process/requires.o', 'getenv')}
-SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'models/']
+ASKED = {('sim/process/deploy/requires.o', 'getenv')}
+SYMBOL_LAYERS = ['sim/', 'sim/run.', 'sim/base/', 'sim/spec/', 'sim/process/', 'models/']
 # Calls that create, change or replace a file of the host. Commands use sim/base/outfile.h instead.
 WRITES = re.compile(
     r'\b(?:fopen|freopen)\((?![^;]*?,\s*"r[be]*"\s*[,)])|\b(?:O_WRONLY|O_RDWR|O_CREAT|O_TRUNC|O_APPEND)\b|'
@@ -116,7 +100,7 @@ WRITERS = {
     'reports/outputs.c': r'fopen\(',  # appends to GITHUB_STEP_SUMMARY
     'reports/plot/draw.c': r'renameat\(',  # a plot that gnuplot wrote
 }
-PROTOCOLS = 'models/process/protocol/protocols.def'
+PROTOCOLS = 'sim/process/protocol/protocols.def'
 WORDS = re.compile(r'\b(TODO|FIXME|XXX)\b')
 
 
@@ -153,7 +137,7 @@ def check_includes(name, text):
 
 
 def check_protocols(texts):
-    """Outside models/process/protocol/, the model names no client protocol and includes only the interface."""
+    """Outside sim/process/protocol/, the model names no client protocol and includes only the interface."""
     protocols = re.findall(r'^PROTOCOL\((\w+)\)', open(PROTOCOLS, encoding='utf-8').read(), re.M)
     if not protocols:
         yield f'{PROTOCOLS}: no protocol found'
@@ -161,7 +145,7 @@ def check_protocols(texts):
     words = '|'.join(f'protocol_{word}' if word in ('none', 'client') else word for word in protocols)
     named = re.compile(rf'(?<![a-z])(?:{words})(?![a-z]|-server)|protocol/(?!protocol\.h|protocols\.def)\w+\.h', re.I)
     for name, text in texts.items():
-        if name.startswith('models/process/') and not name.startswith(os.path.dirname(PROTOCOLS)):
+        if name.startswith('sim/process/') and not name.startswith(os.path.dirname(PROTOCOLS)):
             for number, line in enumerate(text.split('\n'), 1):
                 for found in named.findall(line):
                     yield f'{name}:{number}: names {found}: use struct protocol_ops'
@@ -226,7 +210,7 @@ def check_names(texts):
     said, shown = set(), set()
     said |= set(re.findall(r'SQ_NAME_\w+,\s*' + literal, open(PROTOCOLS, encoding='utf-8').read()))
     for name, text in texts.items():
-        if name.startswith(('models/', 'sim/host/operator_compare.c')) and not name.startswith('models/example/'):
+        if name.startswith(('models/', 'sim/process/', 'sim/host/operator_compare.c')) and not name.startswith('models/example/'):
             said |= set(re.findall(r'SQ_NAME_\w+,[\s\\]*' + literal, text))
             shown |= {found for call in showing.findall(text) for found in re.findall(literal, call)}
     for found in sorted(shown - said):

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A worker is pinned to a CPU only while it has programs. */
-#include "models/process/cpu_pin.h"
+#include "sim/process/host/cpu_pin.h"
 #include "tests/unit/harness.h"
 
 #include <sched.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Placeholders in the options of programs. */
-#include "models/process/shm.h"
+#include "sim/process/shm/shm.h"
 #include "sim/base/placeholder.h"
 #include "sim/base/rng.h"
 #include "tests/unit/harness.h"

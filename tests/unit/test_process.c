@@ -3,8 +3,8 @@
  * The parts of model `process` that need no program: message parsing and scheduling. The scenarios
  * of tests/process run real programs. */
 #include "sim/base/json.h"
-#include "models/process/protocol/protocol.h"
-#include "models/process/shm.h"
+#include "sim/process/protocol/protocol.h"
+#include "sim/process/shm/shm.h"
 #include "tests/unit/harness.h"
 
 #include <sys/mman.h>
@@ -87,5 +87,5 @@ TEST(process, only_threads_that_can_run_get_a_turn_and_all_of_them_do)
 TEST(process, each_protocol_has_the_name_of_its_row)
 {
 #define PROTOCOL(row) CHECK(strcmp(protocol_##row.name, #row) == 0);
-#include "models/process/protocol/protocols.def"
+#include "sim/process/protocol/protocols.def"
 }

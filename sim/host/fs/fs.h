@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * A POSIX file system on the simulated disk of a node: path lookup, open file descriptions, locks
- * and memory mappings. It serves plugins (plugin/interpose_file.c) and programs (models/process).
+ * and memory mappings. It serves plugins (plugin/interpose_file.c) and programs (sim/process).
  * Descriptor tables, the working directory and the umask belong to those front ends.
  *
  * A call makes its whole change before it first blocks, so calls are atomic with respect to each

@@ -29,8 +29,8 @@ static struct row {
 #define FLAG_PASSED(set, name, value)
 #define FLAG_IGNORED(set, name, value)
 #define FLAG_REFUSED(set, name, value)
-#include "../../../models/process/preload/syscalls_file.def"
-#include "../../../models/process/preload/syscalls_net.def"
+#include "../../../sim/process/shm/syscalls_file.def"
+#include "../../../sim/process/shm/syscalls_net.def"
 };
 
 /* The argument of a call that holds the flags of a set. */

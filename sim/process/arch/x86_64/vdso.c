@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The kernel's vDSO reads the host's clocks without a system call, so the loader hides it. This one
+ * replaces it for runtimes that parse the vDSO themselves, such as Go's and a hosted libc. */
+#include "sim/process/preload/core/kernel.h"
+
+#define VERSION_INDEX 2
+#define VERSION_HASH  0x3ae75f6 /* the ELF hash of "LINUX_2.6" */
+
+/* Go calls these functions with a stack that is aligned to only 8 bytes. */
+__attribute__((force_align_arg_pointer)) static long vdso_clock_gettime(long clock, long result)
+{
+    return syscall_dispatch(SYS_clock_gettime, &(struct syscall_args){{clock, result}});
+}
+
+__attribute__((force_align_arg_pointer)) static long vdso_gettimeofday(long result, long zone)
+{
+    return syscall_dispatch(SYS_gettimeofday, &(struct syscall_args){{result, zone}});
+}
+
+enum vdso_symbol {
+    SYMBOL_NONE,
+    SYMBOL_CLOCK,
+    SYMBOL_DAY,
+    SYMBOL_COUNT,
+};
+
+/* A minimal shared object. */
+struct vdso {
+    Elf64_Ehdr header;
+    Elf64_Phdr load;
+    Elf64_Phdr dynamic_segment;
+    Elf64_Dyn dynamic[6];
+    Elf64_Sym symbols[SYMBOL_COUNT];
+    Elf64_Verdef version;
+    Elf64_Verdaux version_name;
+    Elf64_Versym symbol_versions[SYMBOL_COUNT];
+    struct { /* the System V hash table, with all symbols in one bucket */
+        uint32_t bucket_count;
+        uint32_t chain_count;
+        uint32_t bucket;
+        uint32_t chain[SYMBOL_COUNT];
+    } hash;
+    struct vdso_names {
+        char none[1];
+        char version[sizeof("LINUX_2.6")];
+        char clock[sizeof("__vdso_clock_gettime")];
+        char day[sizeof("__vdso_gettimeofday")];
+    } names;
+};
+
+static struct vdso vdso = {
+    .header = {.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
+               .e_type = ET_DYN,
+               .e_machine = EM_X86_64,
+               .e_version = EV_CURRENT,
+               .e_phoff = offsetof(struct vdso, load),
+               .e_ehsize = sizeof(Elf64_Ehdr),
+               .e_phentsize = sizeof(Elf64_Phdr),
+               .e_phnum = 2},
+    .load = {.p_type = PT_LOAD, .p_filesz = sizeof(struct vdso), .p_memsz = sizeof(struct vdso)},
+    .dynamic_segment = {.p_type = PT_DYNAMIC,
+                        .p_offset = offsetof(struct vdso, dynamic),
+                        .p_vaddr = offsetof(struct vdso, dynamic)},
+    .dynamic = {{DT_HASH, {offsetof(struct vdso, hash)}},
+                {DT_SYMTAB, {offsetof(struct vdso, symbols)}},
+                {DT_STRTAB, {offsetof(struct vdso, names)}},
+                {DT_VERDEF, {offsetof(struct vdso, version)}},
+                {DT_VERSYM, {offsetof(struct vdso, symbol_versions)}}},
+    .version = {.vd_version = VER_DEF_CURRENT,
+                .vd_ndx = VERSION_INDEX,
+                .vd_cnt = 1,
+                .vd_hash = VERSION_HASH,
+                .vd_aux = sizeof(Elf64_Verdef)},
+    .version_name = {.vda_name = offsetof(struct vdso_names, version)},
+    .symbol_versions = {[SYMBOL_CLOCK] = VERSION_INDEX, [SYMBOL_DAY] = VERSION_INDEX},
+    .hash = {1, SYMBOL_COUNT, SYMBOL_CLOCK, {[SYMBOL_CLOCK] = SYMBOL_DAY}},
+    .names = {"", "LINUX_2.6", "__vdso_clock_gettime", "__vdso_gettimeofday"},
+};
+
+static Elf64_Sym symbol_of(size_t name, long (*function)(long, long))
+{
+    return (Elf64_Sym){.st_name = (uint32_t)name,
+                       .st_info = ELF64_ST_INFO(STB_GLOBAL, STT_FUNC),
+                       .st_shndx = 1,
+                       .st_value = (uintptr_t)function - (uintptr_t)&vdso};
+}
+
+void vdso_install(Elf64_auxv_t *vector)
+{
+    vdso.symbols[SYMBOL_CLOCK] = symbol_of(offsetof(struct vdso_names, clock), vdso_clock_gettime);
+    vdso.symbols[SYMBOL_DAY] = symbol_of(offsetof(struct vdso_names, day), vdso_gettimeofday);
+    SHM_ASSERT(vector->a_type == AT_SYSINFO_EHDR);
+    vector->a_un.a_val = (uintptr_t)&vdso;
+}

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/deploy/log.h"
+#include "sim/process/deploy/fatal_line.h"
+#include "sim/process/deploy/log_checks.h"
+#include "sim/process/deploy/operate.h"
+#include "sim/process/deploy/ready.h"
+#include "sim/process/deploy/roles.h"
+#include "sim/base/json.h"
+#include "sim/host/assertions.h"
+#include "sim/host/program.h"
+
+#include <stdio.h>
+
+#define KEPT_LINES 10
+#define KEPT_SIZE  256
+#define INDENT     "\n    "
+
+/* A stream with an incomplete line. */
+struct source {
+    struct source *next;
+    uint64_t key;
+    struct log_splitter splitter;
+};
+
+struct log {
+    struct source *sources; /* oldest first */
+    uint64_t kept;          /* count of nonempty lines */
+    char last[KEPT_LINES][KEPT_SIZE];
+    struct fatal_line fatal;
+};
+
+/* The text is valid until the next call. */
+static const char *escape(const char *data, size_t size)
+{
+    static char line[PROGRAM_ESCAPED_SIZE(LOG_LINE_MAX)];
+    SHM_ASSERT(size <= LOG_LINE_MAX);
+    program_escape(data, size > 0 && data[size - 1] == '\r' ? size - 1 : size, line);
+    return line;
+}
+
+static void keep_bytes(struct sq_env *env, struct log_splitter *splitter, const char *data,
+                       size_t size)
+{
+    if (splitter->size + size > splitter->capacity) {
+        splitter->capacity = 2 * (splitter->size + size);
+        splitter->data = env->mem->realloc(env, splitter->data, splitter->capacity);
+    }
+    if (size > 0) {
+        memcpy(splitter->data + splitter->size, data, size);
+        splitter->size += size;
+    }
+}
+
+void log_split(struct process *process, struct log_splitter *splitter, const char *data,
+               size_t size)
+{
+    while (size > 0) {
+        const size_t room = LOG_LINE_MAX - splitter->size;
+        const char *end = memchr(data, '\n', size <= room ? size : room + 1);
+        if (end == NULL && size <= room) {
+            keep_bytes(process->env, splitter, data, size);
+            return;
+        }
+        const size_t length = end != NULL ? (size_t)(end - data) : room;
+        const char *line = NULL;
+        if (splitter->size == 0) {
+            line = escape(data, length);
+        } else {
+            keep_bytes(process->env, splitter, data, length);
+            line = escape(splitter->data, splitter->size);
+            splitter->size = 0;
+        }
+        splitter->on_line(process, splitter->context, line);
+        data += length + (end != NULL ? 1 : 0);
+        size -= length + (end != NULL ? 1 : 0);
+    }
+}
+
+void log_split_end(struct process *process, struct log_splitter *splitter)
+{
+    if (splitter->size > 0) {
+        log_split(process, splitter, "\n", 1);
+    }
+    process->env->mem->free(process->env, splitter->data);
+    splitter->data = NULL;
+    splitter->capacity = 0;
+}
+
+static bool is_inside_character(char byte)
+{
+    return ((unsigned char)byte & 0xc0) == 0x80;
+}
+
+/* A long line keeps its start, which names the event, and its end, which often has the cause. */
+static void keep_line(struct log *log, const char *line)
+{
+    char *kept = log->last[log->kept++ % KEPT_LINES];
+    const size_t length = strlen(line);
+    if (length < KEPT_SIZE) {
+        memcpy(kept, line, length + 1);
+        return;
+    }
+    size_t head = (KEPT_SIZE - sizeof("...")) / 2;
+    size_t tail = length - head;
+    while (is_inside_character(line[head])) {
+        head--;
+    }
+    while (is_inside_character(line[tail])) {
+        tail++;
+    }
+    (void)snprintf(kept, KEPT_SIZE, "%.*s...%s", (int)head, line, line + tail);
+}
+
+static void on_line(struct process *process, void *context, const char *line)
+{
+    (void)context;
+    program_print(process->env, line);
+    if (line[0] != '\0') {
+        keep_line(process->log, line);
+        fatal_line_read(&process->log->fatal, line, program_now(process->env));
+    }
+    ready_see_line(process, line);
+    roles_read_line(process, line);
+    operate_read_line(process, line);
+    log_checks_read_line(process, line);
+}
+
+static void on_assertion(struct process *process, void *context, const char *line)
+{
+    (void)context;
+    assertions_read_line(process->env, line);
+}
+
+/* A process that is killed may leave half a line, which is not its fault. */
+static void on_last_assertion(struct process *process, void *context, const char *line)
+{
+    if (json_is_valid(line)) {
+        on_assertion(process, context, line);
+    }
+}
+
+static void remove_source(struct process *process, struct source **link)
+{
+    struct source *source = *link;
+    *link = source->next;
+    if ((source->key & LOG_ASSERTIONS) != 0) {
+        source->splitter.on_line = on_last_assertion;
+    }
+    log_split_end(process, &source->splitter);
+    process->env->mem->free(process->env, source);
+}
+
+void log_write(struct process *process, uint64_t source, const char *data, size_t size)
+{
+    struct sq_env *env = process->env;
+    if (process->log == NULL) {
+        process->log = memset(env->mem->alloc(env, sizeof(struct log)), 0, sizeof(struct log));
+    }
+    struct source **link = &process->log->sources;
+    while (*link != NULL && (*link)->key != source) {
+        link = &(*link)->next;
+    }
+    if (*link == NULL) {
+        *link = env->mem->alloc(env, sizeof(struct source));
+        **link = (struct source){
+            .key = source,
+            .splitter = {.on_line = (source & LOG_ASSERTIONS) != 0 ? on_assertion : on_line}};
+    }
+    log_split(process, &(*link)->splitter, data, size);
+    if ((*link)->splitter.size == 0) {
+        remove_source(process, link);
+    }
+}
+
+void log_flush(struct process *process, int32_t pid)
+{
+    struct source **link = process->log != NULL ? &process->log->sources : NULL;
+    while (link != NULL && *link != NULL) {
+        if (pid == 0 || (uint32_t)(*link)->key == (uint32_t)pid) {
+            remove_source(process, link);
+        } else {
+            link = &(*link)->next;
+        }
+    }
+}
+
+void log_end(struct process *process)
+{
+    struct source *source = process->log != NULL ? process->log->sources : NULL;
+    for (; source != NULL; source = source->next) {
+        if (source->splitter.size > 0) {
+            program_print(process->env, escape(source->splitter.data, source->splitter.size));
+        }
+        source->splitter.size = 0;
+    }
+}
+
+const char *log_last_line(const struct process *process)
+{
+    const struct log *log = process->log;
+    return log == NULL || log->kept == 0 ? "none" : log->last[(log->kept - 1) % KEPT_LINES];
+}
+
+const char *log_fatal_line(const struct process *process)
+{
+    return process->log == NULL ? NULL
+                                : fatal_line_of(&process->log->fatal, program_now(process->env));
+}
+
+void log_last_lines(const struct process *process, char *text, size_t room)
+{
+    const struct log *log = process->log;
+    const uint64_t end = log != NULL ? log->kept : 0;
+    uint64_t first = end;
+    size_t size = 0;
+    while (first > 0 && end - first < KEPT_LINES) {
+        size += strlen(INDENT) + strlen(log->last[(first - 1) % KEPT_LINES]);
+        if (size >= room) {
+            break;
+        }
+        first--;
+    }
+    text[0] = '\0';
+    for (size_t at = 0; first < end; first++) {
+        at += (size_t)snprintf(text + at, room - at, INDENT "%s", log->last[first % KEPT_LINES]);
+    }
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The log of a node: what its programs write to standard output and standard error. Each process
+ * and stream has its own incomplete line, so concurrent writers do not mix. Control characters are
+ * escaped before anything else sees a line. */
+#ifndef SQUALL_MODELS_PROCESS_LOG_H
+#define SQUALL_MODELS_PROCESS_LOG_H
+
+#include "sim/process/host/process.h"
+
+#define LOG_LINE_MAX (1U << 20) /* bytes; a longer line is split */
+
+/* Splits one stream into lines. Zero `data`, `size` and `capacity` at first. */
+struct log_splitter {
+    /* Gets each line, escaped and without its line ending. It must not run the program. */
+    void (*on_line)(struct process *process, void *context, const char *line);
+    void *context;
+    char *data; /* the incomplete line */
+    size_t size;
+    size_t capacity;
+};
+
+void log_split(struct process *process, struct log_splitter *splitter, const char *data,
+               size_t size);
+/* Passes on the incomplete line, and frees the splitter's memory. */
+void log_split_end(struct process *process, struct log_splitter *splitter);
+
+/* The source for a process's description of an open file. */
+#define LOG_SOURCE(pid, description) ((uint64_t)(description) << 32 | (uint32_t)(pid))
+/* In a source: its lines are assertions (sim/host/assertions.h), and not part of the log. */
+#define LOG_ASSERTIONS (UINT64_C(1) << 63)
+
+/* Adds output to the log. The low 32 bits of `source` are the pid of the writer. */
+void log_write(struct process *process, uint64_t source, const char *data, size_t size);
+/* Completes the last lines of a process that has ended; pid 0: of all processes. */
+void log_flush(struct process *process, int32_t pid);
+/* Prints the incomplete lines of a node that has gone down. They have no other effect. */
+void log_end(struct process *process);
+/* The last nonempty line since the boot, possibly shortened, or "none". */
+const char *log_last_line(const struct process *process);
+/* The recent panic or failed assertion that explains the program's end, or NULL. */
+const char *log_fatal_line(const struct process *process);
+/* Writes as many of the last 10 nonempty lines as fit, each after a line break and an indent. */
+void log_last_lines(const struct process *process, char *text, size_t room);
+
+#endif

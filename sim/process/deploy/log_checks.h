@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The options `probes` and `forbiddenLog`: patterns that make log lines hit probes or violate
+ * invariants. */
+#ifndef SQUALL_MODELS_PROCESS_LOG_CHECKS_H
+#define SQUALL_MODELS_PROCESS_LOG_CHECKS_H
+
+#include "sim/process/host/process.h"
+
+/* Returns NULL if both options are valid, else the reason. It is valid until the next call. */
+const char *log_checks_refuse(const struct sq_value *values);
+void log_checks_begin(struct process *process);
+void log_checks_read_line(struct process *process, const char *line);
+
+#endif

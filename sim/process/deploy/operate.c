@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/deploy/operate.h"
+#include "sim/process/deploy/log.h"
+#include "sim/process/deploy/log_checks.h"
+#include "sim/process/deploy/pattern.h"
+#include "sim/process/deploy/ready.h"
+#include "sim/process/deploy/roles.h"
+#include "sim/process/deploy/shell.h"
+#include "sim/process/host/spawn.h"
+#include "models/models.h"
+#include "sim/host/operator.h"
+#include "sim/host/program.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+#include <sys/wait.h>
+
+#define STATUS_MAX    255
+#define SIGNAL_STATUS 128 /* a shell or JVM exits with this plus the signal that ends it */
+
+/* The first value with this name in a map, after the value `last` unless that is NULL. */
+static const char *next_value(const struct sq_value *map, const char *name, const char *last)
+{
+    const char *key = map->text;
+    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
+        if ((last == NULL || key > last) && strcmp(key, name) == 0) {
+            return next_text(key);
+        }
+    }
+    return NULL;
+}
+
+/* Converts "3" or "SIGABRT" to a status as from wait(2); -1: the text is neither. */
+static int parse_status(const char *text)
+{
+    char *end = NULL;
+    const long number = strtol(text, &end, 10);
+    if (end != text) {
+        return *end == '\0' && number >= 0 && number <= STATUS_MAX ? W_EXITCODE((int)number, 0)
+                                                                   : -1;
+    }
+    text += strncasecmp(text, "SIG", 3) == 0 ? 3 : 0;
+    for (int signal = 1; signal <= SIGSYS; signal++) {
+        if (strcasecmp(text, sigabbrev_np(signal)) == 0) {
+            return W_EXITCODE(0, signal);
+        }
+    }
+    return -1;
+}
+
+/* ---------------------------------------------------------------------------------- validation */
+
+#define REASON_SIZE 512
+
+static bool refuse_expected_exit(const struct sq_value *map, char *reason)
+{
+    const char *key = map->text;
+    for (int64_t i = 0; i < map->number; i += 2, key = next_text(next_text(key))) {
+        const char *value = next_text(key);
+        const bool is_log = strcmp(key, "log") == 0;
+        if (!is_log && strcmp(key, "status") != 0) {
+            (void)snprintf(reason, REASON_SIZE,
+                           "expectedExit: unknown key '%.64s'; write 'status' or 'log'", key);
+        } else if (is_log && pattern_error(value) != NULL) {
+            (void)snprintf(reason, REASON_SIZE, "expectedExit: the pattern '%.200s' is invalid: %s",
+                           value, pattern_error(value));
+        } else if (!is_log && parse_status(value) < 0) {
+            (void)snprintf(reason, REASON_SIZE,
+                           "expectedExit: '%.64s' is not a status; write a number from 0 to 255, "
+                           "or a signal such as SIGABRT",
+                           value);
+        } else {
+            continue;
+        }
+        return true;
+    }
+    return false;
+}
+
+static bool refuse_commands(const struct sq_value *map, char *reason)
+{
+    const char *name = map->text;
+    for (int64_t i = 0; i < map->number; i += 2, name = next_text(next_text(name))) {
+        const char *wrong = strcmp(name, "tell") == 0    ? "is a built-in signal; use another name"
+                            : next_text(name)[0] == '\0' ? "is empty; write a shell command"
+                            : next_value(map, name, next_text(name)) != NULL
+                                ? "is a list; write the shell command as one string"
+                                : NULL;
+        if (wrong != NULL) {
+            (void)snprintf(reason, REASON_SIZE, "commands: '%.64s' %s", name, wrong);
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *operate_refuse(const struct sq_value *values)
+{
+    const char *wrong = executable_refuse(values, "upgrade", &values[OPTION_UPGRADE]);
+    return wrong != NULL ? wrong : models_check_program_options(values);
+}
+
+const char *models_check_program_options(const struct sq_value *values)
+{
+    static char reason[REASON_SIZE];
+    if (refuse_expected_exit(&values[OPTION_EXPECTED_EXIT], reason) ||
+        refuse_commands(&values[OPTION_COMMANDS], reason)) {
+        return reason;
+    }
+    const char *wrong = roles_refuse(values);
+    wrong = wrong != NULL ? wrong : log_checks_refuse(values);
+    return wrong != NULL ? wrong : ready_refuse(&values[OPTION_READY]);
+}
+
+/* ------------------------------------------------------------------------------------ commands */
+
+static void print_event(struct process *process, const char *label, const char *event)
+{
+    char line[512];
+    (void)snprintf(line, sizeof(line), "[%.64s] %.400s", label, event);
+    program_print(process->env, line);
+}
+
+static const char *label_of(const struct operator_job *job)
+{
+    return job->command != NULL ? job->command : "compare";
+}
+
+static void on_job_done(struct process *process, void *context, const struct shell_result *result)
+{
+    struct operator_job *job = context;
+    print_event(process, label_of(job), result->failure != NULL ? result->failure : "succeeded");
+    operator_job_done(job, result->failure, result->output, result->size);
+}
+
+static void run_job(struct sq_env *env, void *argument)
+{
+    struct process *process = process_of(env);
+    struct operator_job *job = argument;
+    const char *command = job->command != NULL
+                              ? next_value(&env->options[OPTION_COMMANDS], job->command, NULL)
+                              : env->options[OPTION_COMPARE].text;
+    SHM_ASSERT(command != NULL);
+    print_event(process, label_of(job), "started");
+    shell_start(process, &(struct shell_options){.command = command,
+                                                 .label = label_of(job),
+                                                 .collects = job->command == NULL,
+                                                 .on_done = on_job_done,
+                                                 .context = job});
+    run_until_idle(process);
+}
+
+/* ----------------------------------------------------------------------------- stops and exits */
+
+static void stop(struct sq_env *env, void *unused)
+{
+    struct process *process = process_of(env);
+    const char *name = env->options[OPTION_STOP_SIGNAL].text;
+    char event[32];
+    (void)unused;
+    (void)snprintf(event, sizeof(event), "sending %s", name);
+    print_event(process, "squall", event);
+    process->stop_signal = WTERMSIG(parse_status(name));
+    if (!launch_signal(process, SHM_FIRST_PID, process->stop_signal)) {
+        env->fiber->exit(env); /* the node has no main program */
+    }
+    run_until_idle(process);
+}
+
+void operate_read_line(struct process *process, const char *line)
+{
+    const struct sq_value *map = &process->env->options[OPTION_EXPECTED_EXIT];
+    for (const char *pattern = next_value(map, "log", NULL);
+         pattern != NULL && !process->has_announced_exit;
+         pattern = next_value(map, "log", pattern)) {
+        process->has_announced_exit = pattern_matches(pattern, line);
+    }
+}
+
+static bool is_expected(const struct process *process, int status)
+{
+    const struct sq_value *map = &process->env->options[OPTION_EXPECTED_EXIT];
+    const char *listed = next_value(map, "status", NULL);
+    bool has_status = listed == NULL;
+    for (; listed != NULL; listed = next_value(map, "status", listed)) {
+        has_status = has_status || parse_status(listed) == status;
+    }
+    return map->number > 0 && has_status &&
+           (process->has_announced_exit || next_value(map, "log", NULL) == NULL);
+}
+
+void operate_exit(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const int status = process->end_status & ~WCOREFLAG;
+    const int signal = process->stop_signal;
+    char text[512];
+    log_flush(process, 0);
+    const bool is_orderly = signal != 0 && (status == 0 || status == W_EXITCODE(0, signal) ||
+                                            status == W_EXITCODE(SIGNAL_STATUS + signal, 0));
+    const bool is_correct = is_orderly || is_expected(process, status);
+    (void)snprintf(text, sizeof(text), "the program %s%s", process->end,
+                   is_correct && !is_orderly ? ", as expected" : "");
+    print_event(process, "squall", text);
+    const char *fatal = log_fatal_line(process);
+    (void)snprintf(text, sizeof(text), "%s %s%s%s%s; its last output: %s", env->name, process->end,
+                   signal != 0 ? " during an orderly stop" : "",
+                   fatal != NULL ? "; its error: " : "", fatal != NULL ? fatal : "",
+                   log_last_line(process));
+    if (signal != 0) { /* the fault restarts the node, however the program has ended */
+        env->trace->always(env, is_correct, "process.runs", text);
+        env->fiber->exit(env);
+    } else if (is_correct) {
+        env->trace->sometimes(env, "process.expected-exit");
+        operator_expected_exit(env);
+    } else {
+        env->fiber->fail(env, "process.runs", text);
+    }
+    abort();
+}
+
+static void finish(struct sq_env *env)
+{
+    log_end(process_of(env));
+}
+
+void operate_begin(struct process *process)
+{
+    static const struct operator_ops ops = {.stop = stop, .run = run_job, .finish = finish};
+    log_checks_begin(process);
+    process->stalls = operator_attach(process->env, &ops, OPTION_COMMAND, OPTION_UPGRADE);
+}
+
+/* -------------------------------------------------------------------------------------- stalls */
+
+void operate_load_stalls(struct process *process)
+{
+    const struct operator_stalls *stalls = process->stalls;
+    process->shm->stalls = (struct shm_stalls){
+        .probability = stalls->probability, .max_ns = stalls->max_ns, .rng = stalls->rng};
+}
+
+void operate_save_stalls(struct process *process)
+{
+    struct shm_stalls *shared = &process->shm->stalls;
+    process->stalls->rng = shared->rng;
+    process->stalls->calls += shared->calls;
+    process->stalls->stalled += shared->stalled;
+    shared->calls = shared->stalled = 0;
+}

@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * A fiber wakes periodically and lets the main fiber test the conditions. Commands run last and
+ * one at a time, because only they cost real CPU time and are visible to the program. */
+#include "sim/process/deploy/ready.h"
+
+#include "sim/host/startup.h"
+#include "sim/process/deploy/log.h"
+#include "sim/process/deploy/pattern.h"
+#include "sim/process/deploy/shell.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+
+#define NS_PER_MS       INT64_C(1000000)
+#define POLL_NS         (10 * NS_PER_MS)
+#define PAUSE_NS_MIN    (50 * NS_PER_MS) /* between two runs of a command; it grows with each */
+#define PAUSE_NS_MAX    (1000 * NS_PER_MS)
+#define CONDITIONS_MAX  64
+#define PORT_MAX        65535
+#define VIOLATION_BYTES 500      /* that a result keeps */
+#define INDENT          "\n    " /* as log_last_lines writes it */
+#define MARKS_BYTES     40       /* that ready_fail adds to 10 lines */
+
+struct ready {
+    uint64_t held;    /* a bit for each condition that has held */
+    uint32_t command; /* the condition whose command started last */
+    bool is_running;  /* that command */
+    sq_time due_ns;   /* of the next command */
+    sq_time pause_ns;
+    char failure[200]; /* of the last command; "": none has failed */
+};
+
+struct condition {
+    const char *kind;
+    const char *value;
+};
+
+static void **slot_of(struct process *process)
+{
+    static const char key = 0;
+    return process->env->mem->slot(process->env, &key);
+}
+
+static struct ready *ready_of(struct process *process)
+{
+    return *slot_of(process);
+}
+
+static uint32_t count_of(const struct sq_value *conditions)
+{
+    return (uint32_t)(conditions->number / 2);
+}
+
+static struct condition condition_at(const struct sq_value *conditions, uint32_t index)
+{
+    const char *text = conditions->text;
+    for (uint32_t i = 0; i < 2 * index; i++) {
+        text += strlen(text) + 1;
+    }
+    return (struct condition){text, text + strlen(text) + 1};
+}
+
+static bool is_kind(struct condition condition, const char *kind)
+{
+    return strcmp(condition.kind, kind) == 0;
+}
+
+/* 0: the text is no port. */
+static uint32_t port_of(const char *text)
+{
+    char *end = NULL;
+    const long port = strtol(text, &end, 10);
+    return *end == '\0' && port > 0 && port <= PORT_MAX ? (uint32_t)port : 0;
+}
+
+const char *ready_refuse(const struct sq_value *conditions)
+{
+    static char reason[512];
+    if (count_of(conditions) > CONDITIONS_MAX) {
+        return "ready: there are more than 64 conditions; combine some in one command";
+    }
+    for (uint32_t i = 0; i < count_of(conditions); i++) {
+        const struct condition condition = condition_at(conditions, i);
+        const bool has_placeholder = strstr(condition.value, "${{") != NULL;
+        const char *wrong = NULL;
+        if (is_kind(condition, "port")) {
+            wrong = has_placeholder || port_of(condition.value) != 0
+                        ? NULL
+                        : "write a port from 1 to 65535";
+        } else if (is_kind(condition, "log")) {
+            wrong = has_placeholder ? NULL : pattern_error(condition.value);
+        } else if (!is_kind(condition, "command")) {
+            wrong = "the keys are port, log and command";
+        }
+        if (wrong != NULL) {
+            (void)snprintf(reason, sizeof(reason), "ready: '%.64s: %.200s' is invalid: %s",
+                           condition.kind, condition.value, wrong);
+            return reason;
+        }
+    }
+    return NULL;
+}
+
+void ready_fail(struct process *process, const char *what)
+{
+    char lines[VIOLATION_BYTES];
+    char text[2 * VIOLATION_BYTES];
+    size_t length = (size_t)snprintf(text, sizeof(text), "%.400s; its last output:", what);
+    log_flush(process, 0);
+    log_last_lines(process, lines, VIOLATION_BYTES - length - MARKS_BYTES);
+    if (lines[0] == '\0') {
+        (void)snprintf(text + length, sizeof(text) - length, " %s", log_last_line(process));
+    }
+    /* The marks set the program's lines apart from squall's own in the summary. */
+    for (const char *line = lines; *line != '\0'; line += strcspn(line, "\n")) {
+        line += strlen(INDENT);
+        length += (size_t)snprintf(text + length, sizeof(text) - length, INDENT "  | %.*s",
+                                   (int)strcspn(line, "\n"), line);
+    }
+    startup_fail(process->env, text);
+}
+
+static void report_timeout(struct process *process, struct condition condition)
+{
+    const struct ready *ready = ready_of(process);
+    char reason[320];
+    char text[VIOLATION_BYTES];
+    if (is_kind(condition, "port")) {
+        (void)snprintf(reason, sizeof(reason), "nothing listens on port %.20s", condition.value);
+    } else if (is_kind(condition, "log")) {
+        (void)snprintf(reason, sizeof(reason), "no log line matches '%.100s'", condition.value);
+    } else {
+        (void)snprintf(reason, sizeof(reason), "its command %s",
+                       ready->failure[0] != '\0' ? ready->failure : "did not finish");
+    }
+    (void)snprintf(text, sizeof(text), "%.63s was not ready after %.32s (readyTimeout): %s",
+                   process->env->name, process->env->options[OPTION_READY_TIMEOUT].text, reason);
+    ready_fail(process, text);
+}
+
+static void end_command(struct process *process, void *context, const struct shell_result *result)
+{
+    struct ready *ready = context;
+    const sq_time longer_ns = ready->pause_ns * 3 / 2;
+    ready->is_running = false;
+    (void)snprintf(ready->failure, sizeof(ready->failure), "%s",
+                   result->failure != NULL ? result->failure : "");
+    if (result->failure == NULL) {
+        ready->held |= UINT64_C(1) << ready->command;
+        return;
+    }
+    ready->due_ns = process->env->clock->monotonic(process->env) + ready->pause_ns;
+    ready->pause_ns = longer_ns < PAUSE_NS_MAX ? longer_ns : PAUSE_NS_MAX;
+}
+
+static void start_command(struct process *process, uint32_t index, const char *command)
+{
+    struct ready *ready = ready_of(process);
+    if (!ready->is_running && process->env->clock->monotonic(process->env) >= ready->due_ns) {
+        ready->is_running = true;
+        ready->command = index;
+        shell_start(process, &(struct shell_options){
+                                 .command = command, .on_done = end_command, .context = ready});
+        run_until_idle(process);
+    }
+}
+
+static bool is_listening(const struct process *process, uint32_t port)
+{
+    for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
+        const struct shm_socket *socket = &process->shm->net.socket[i];
+        if (socket->state == SOCKET_LISTENING && socket->family != AF_UNIX &&
+            socket->tcp.port == port) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first condition that has not held, preferring those that are no commands. Returns the
+ * number of conditions if all have held. */
+static uint32_t find_unmet(struct process *process)
+{
+    const struct sq_value *conditions = &process->env->options[OPTION_READY];
+    uint32_t command = count_of(conditions);
+    for (uint32_t i = 0; i < count_of(conditions); i++) {
+        const struct condition condition = condition_at(conditions, i);
+        if ((ready_of(process)->held >> i & 1) != 0 ||
+            (is_kind(condition, "port") && is_listening(process, port_of(condition.value)))) {
+            ready_of(process)->held |= UINT64_C(1) << i;
+        } else if (!is_kind(condition, "command")) {
+            return i;
+        } else if (i < command) {
+            command = i;
+        }
+    }
+    return command;
+}
+
+static void test_conditions(struct sq_env *env, void *unused)
+{
+    struct process *process = process_of(env);
+    const struct sq_value *conditions = &env->options[OPTION_READY];
+    (void)unused;
+    if (!startup_awaits(env)) {
+        return;
+    }
+    const uint32_t index = find_unmet(process);
+    if (index == count_of(conditions)) {
+        env->trace->log(env, "is ready");
+        startup_ready(env);
+    } else if (startup_is_late(env)) {
+        report_timeout(process, condition_at(conditions, index));
+    } else if (is_kind(condition_at(conditions, index), "command")) {
+        start_command(process, index, condition_at(conditions, index).value);
+    }
+}
+
+static void poll_conditions(struct sq_env *env, void *unused)
+{
+    (void)unused;
+    while (startup_awaits(env)) {
+        env->fiber->post(env, test_conditions, NULL);
+        env->clock->sleep(env, POLL_NS);
+    }
+}
+
+void ready_begin(struct process *process)
+{
+    struct sq_env *env = process->env;
+    if (startup_awaits(env)) {
+        *slot_of(process) = env->mem->alloc(env, sizeof(struct ready));
+        *ready_of(process) = (struct ready){.pause_ns = PAUSE_NS_MIN};
+        env->fiber->spawn(env, poll_conditions, NULL);
+    }
+}
+
+void ready_see_line(struct process *process, const char *line)
+{
+    const struct sq_value *conditions = &process->env->options[OPTION_READY];
+    if (conditions->number == 0 || !startup_awaits(process->env)) {
+        return;
+    }
+    for (uint32_t i = 0; i < count_of(conditions); i++) {
+        const struct condition condition = condition_at(conditions, i);
+        if (is_kind(condition, "log") && pattern_matches(condition.value, line)) {
+            ready_of(process)->held |= UINT64_C(1) << i;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Files that are the same on all nodes are created before the command runs, so it can use, change
+ * and remove them. Files with a placeholder that differs between nodes are created on top of the
+ * image. */
+#include "sim/process/deploy/setup.h"
+
+#include "sim/host/disk_image.h"
+#include "sim/host/program_options.h"
+#include "sim/host/startup.h"
+#include "sim/process/deploy/ready.h"
+#include "sim/process/deploy/requires.h"
+#include "sim/process/host/spawn.h"
+
+#include <stdio.h>
+
+#define NS_PER_MINUTE INT64_C(60000000000)
+
+const char *setup_refuse(const struct sq_value *options)
+{
+    return executable_refuse(options, "setup", &options[OPTION_SETUP]);
+}
+
+uint64_t setup_hash(const struct sq_value *options, uint64_t hash)
+{
+    const struct sq_value *command = &options[OPTION_SETUP];
+    hash = command->number > 0 ? (hash * 3) + executable_hash(options, command) : hash;
+    return requires_hash(options, hash);
+}
+
+static void on_exit_of_command(struct process *process, void *context, int status)
+{
+    char how[64];
+    char text[96];
+    (void)context;
+    if (status == 0) {
+        startup_ready(process->env);
+        return;
+    }
+    spawn_describe_status(status, how, sizeof(how));
+    (void)snprintf(text, sizeof(text), "setup %s", how);
+    ready_fail(process, text);
+}
+
+static void await_limit(struct sq_env *env, void *unused)
+{
+    char text[96];
+    (void)unused;
+    env->clock->sleep(env, startup_limit_ns(env));
+    (void)snprintf(text, sizeof(text), "setup did not exit within %d minutes of virtual time",
+                   (int)(startup_limit_ns(env) / NS_PER_MINUTE));
+    ready_fail(process_of(env), text);
+}
+
+void setup_start(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *command = &env->options[OPTION_SETUP];
+    const char **words = env->mem->alloc(env, ((size_t)command->number + 1) * sizeof(*words));
+    const char *word = command->text;
+    for (int64_t i = 0; i < command->number; i++, word = next_text(word)) {
+        words[i] = word;
+    }
+    words[command->number] = NULL;
+    if (launch_spawn(process,
+                     &(struct spawn_options){.words = words, .on_exit = on_exit_of_command}) < 0) {
+        note_host_error(process, "cannot start the program", command->text);
+    }
+    env->fiber->spawn(env, await_limit, NULL);
+}
+
+bool setup_install(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const struct startup_image *image = startup_image_of(env);
+    if (image == NULL || !disk_image_is_blank(env)) {
+        return image == NULL && env->incarnation == 1;
+    }
+    if (image->failure == NULL && disk_image_install(env, image->data, image->size)) {
+        return true;
+    }
+    startup_fail(env, image->failure != NULL ? image->failure
+                                             : "the files of setup do not fit on the disk; raise "
+                                               "disk.default.capacity");
+    for (;;) {
+        env->fiber->park(env);
+    }
+}
+
+bool setup_prepare_file(struct process *process, int64_t index, const char *name)
+{
+    struct sq_env *env = process->env;
+    if (env->options[OPTION_SETUP].number == 0) {
+        return true;
+    }
+    const bool varies = program_options_vary(env, OPTION_FILES, index) ||
+                        program_options_vary(env, OPTION_FILES, index + 1);
+    if (startup_is_setup(env)) {
+        return !varies;
+    }
+    if (varies) {
+        disk_image_remove(env, name);
+    }
+    return varies;
+}

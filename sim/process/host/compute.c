@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later */
+#include "sim/process/host/compute.h"
+
+void compute_begin(struct process *process)
+{
+    struct shm_compute *compute = &process->shm->compute;
+    for (int cost = 0; cost < COST_COUNT; cost++) {
+        compute->cost_ns[cost] = process->env->options[OPTION_COST_REQUEST + cost].number;
+        compute->has_costs = compute->has_costs || compute->cost_ns[cost] > 0;
+    }
+}
+
+static void finish(struct sq_env *env, void *argument)
+{
+    struct shm_thread *thread = argument;
+    struct process *process = process_of(env);
+    struct shm *shm = process->shm;
+    SHM_ASSERT(thread->is_computing && shm->compute.threads > 0);
+    shm->compute.threads--;
+    shm->compute.is_full = false;
+    thread->is_computing = false;
+    thread->owed_ns = 0;
+    thread->until_ns = shm->now_ns;
+    process->computed = (uint32_t)(thread - shm->thread) + 1;
+    run_until_idle(process);
+}
+
+static void work(struct sq_env *env, void *argument)
+{
+    const struct shm_thread *thread = argument;
+    env->cpu->work(env, thread->owed_ns);
+    env->fiber->post(env, finish, argument);
+}
+
+void compute_record(struct process *process, const struct shm_record *record)
+{
+    SHM_ASSERT(record->socket < process->shm->threads);
+    process->env->fiber->spawn(process->env, work, &process->shm->thread[record->socket]);
+}

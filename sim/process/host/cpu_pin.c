@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The kernel chooses the CPU, because only it knows about other workers and other commands. */
+#include "sim/process/host/cpu_pin.h"
+
+#include <sched.h>
+#include <stdbool.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static unsigned holders;
+static bool is_pinned;
+static cpu_set_t allowed; /* before the pinning */
+
+void cpu_pin_acquire(void)
+{
+    if (holders++ > 0 || sched_getaffinity(0, sizeof(allowed), &allowed) != 0 ||
+        CPU_COUNT(&allowed) < 2) {
+        return;
+    }
+    /* The kernel wakes a sleeping process on an idle CPU if there is one. */
+    syscall(SYS_nanosleep, &(struct timespec){.tv_nsec = 1000}, NULL);
+    unsigned cpu = 0;
+    if (syscall(SYS_getcpu, &cpu, NULL, NULL) == 0) {
+        cpu_set_t one;
+        CPU_ZERO(&one);
+        CPU_SET(cpu, &one);
+        is_pinned = sched_setaffinity(0, sizeof(one), &one) == 0;
+    }
+}
+
+void cpu_pin_release(void)
+{
+    if (--holders == 0 && is_pinned) {
+        sched_setaffinity(0, sizeof(allowed), &allowed);
+        is_pinned = false;
+    }
+}

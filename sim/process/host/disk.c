@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Serves a program's calls of the file system (sim/host/fs/). A call that may wait for the disk
+ * runs on its own fiber, so one thread can block while the others run. */
+#include "sim/host/fs/fs.h"
+#include "sim/process/host/process.h"
+#include "sim/process/deploy/setup.h"
+
+#include <stdio.h>
+#include <sys/stat.h>
+
+bool disk_begin_node(struct process *process)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *files = &env->options[OPTION_FILES];
+    const char *name = files->text;
+    const bool is_new = setup_install(process);
+    fs_mount(env, &(struct fs_options){.user = SHM_USER, .root_mode = 0700, .is_below_root = true});
+    for (int64_t i = 0; is_new && i < files->number; i += 2) {
+        const char *content = name + strlen(name) + 1;
+        const struct fs_content file = {name, S_IFREG | 0600, content, strlen(content)};
+        const int error = setup_prepare_file(process, i, name) ? fs_install(env, &file) : 0;
+        if (error != 0) {
+            char text[2 * SHM_NAME];
+            (void)snprintf(text, sizeof(text), "files: cannot create '%.255s' on the disk: %s",
+                           name, strerror(-error));
+            env->trace->always(env, false, "process.runs", text);
+            return false;
+        }
+        name = content + strlen(content) + 1;
+    }
+    return true;
+}
+
+static void drop_stage(struct process *process, uint32_t thread)
+{
+    if (process->staged[thread] != NULL) {
+        process->env->mem->free(process->env, process->staged[thread]);
+        process->staged[thread] = NULL;
+    }
+}
+
+static void stage(struct process *process, const struct shm_record *record, const void *data)
+{
+    SHM_ASSERT(record->word <= SHM_STAGE_MAX && record->address + record->size <= record->word);
+    if (record->address == 0) {
+        drop_stage(process, record->socket);
+        process->staged[record->socket] = process->env->mem->alloc(process->env, record->word);
+    }
+    memcpy(process->staged[record->socket] + record->address, data, record->size);
+}
+
+static void serve(struct process *process, uint32_t thread)
+{
+    struct shm_disk *disk = &process->shm->files.disk[thread];
+    struct fs_call call = disk->call;
+    const bool is_staged = call.op == FS_WRITE && call.size > SHM_CHUNK;
+    call.path = call.path != NULL ? disk->path : NULL;
+    call.other_path = call.other_path != NULL ? disk->other_path : NULL;
+    call.rest = disk->rest;
+    call.data = is_staged ? process->staged[thread] : disk->data;
+    disk->result = fs_call(process->env, &call);
+    drop_stage(process, thread);
+}
+
+/* FS_HOLD or FS_CLOSE for the descriptions of a call. Its process may end before the fiber runs. */
+static void reference(struct sq_env *env, const struct fs_call *call, enum fs_op op)
+{
+    if (call->file != FS_ROOT) {
+        fs_call(env, &(struct fs_call){.op = op, .file = call->file});
+    }
+    if (call->other_file != FS_ROOT) {
+        fs_call(env, &(struct fs_call){.op = op, .file = call->other_file});
+    }
+}
+
+static void answer(struct sq_env *env, void *argument)
+{
+    struct shm_thread *thread = argument;
+    struct process *process = process_of(env);
+    const struct shm_disk *disk = &process->shm->files.disk[thread - process->shm->thread];
+    reference(env, &disk->call, FS_CLOSE);
+    if (thread->state == THREAD_FREE && disk->call.op == FS_OPEN && disk->result > 0) {
+        fs_call(env, &(struct fs_call){.op = FS_CLOSE, .file = (uint32_t)disk->result});
+    }
+    thread->awaits_disk = 0;
+    run_until_idle(process);
+}
+
+static void ask(struct sq_env *env, void *argument)
+{
+    struct shm_thread *thread = argument;
+    struct process *process = process_of(env);
+    serve(process, (uint32_t)(thread - process->shm->thread));
+    env->fiber->post(env, answer, thread);
+}
+
+void disk_record(struct process *process, const struct shm_record *record, const void *data)
+{
+    struct sq_env *env = process->env;
+    if (record->kind == RECORD_DISK_NOTICE) {
+        SHM_ASSERT(!fs_may_block(record->word));
+        fs_call(env, &(struct fs_call){.op = record->word,
+                                       .file = record->socket,
+                                       .process = (int32_t)record->address,
+                                       .thread = record->port});
+        return;
+    }
+    SHM_ASSERT(record->socket < process->shm->threads);
+    const struct fs_call *call = &process->shm->files.disk[record->socket].call;
+    if (record->kind == RECORD_DISK_STAGE) {
+        stage(process, record, data);
+    } else if (fs_may_block(call->op)) {
+        reference(env, call, FS_HOLD);
+        env->fiber->spawn(env, ask, &process->shm->thread[record->socket]);
+    } else {
+        serve(process, record->socket);
+    }
+}

@@ -1,0 +1,491 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Starts and stops the programs of a node.
+ *
+ * They share one real process group, and get no new privileges and the same environment and limits
+ * on every host. All of their processes are children of squall, and the
+ * kernel kills them when squall ends for any reason (PR_SET_PDEATHSIG). */
+#include "sim/process/host/cpu_pin.h"
+#include "sim/process/host/process.h"
+#include "sim/process/protocol/protocol.h"
+#include "sim/process/deploy/requires.h"
+#include "sim/process/shm/shm_handoff.h"
+#include "sim/host/program.h"
+#include "sim/host/assertions.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define LIBRARY        "squall-node.so"
+#define LOADER         "squall-load"
+#define LIBRARY_LENGTH 256    /* its path is padded to a multiple of this */
+#define STACK_SIZE     65536  /* stack of the child until execve */
+#define SLICE_NS       100000 /* the kernel's shortest time slice */
+
+#define PROGRAM_DESCRIPTOR 3
+
+/* Looks next to squall, then where `make install` puts the file. */
+static const char *find_part(const char *name, char path[PATH_SIZE])
+{
+    static const char *const places[] = {"", "../lib/squall/"};
+    char folder[PATH_SIZE];
+    const ssize_t length = readlink("/proc/self/exe", folder, sizeof(folder) - 1);
+    folder[length > 0 ? length : 0] = '\0';
+    char *slash = strrchr(folder, '/');
+    *(slash != NULL ? slash + 1 : folder) = '\0';
+    for (uint32_t i = 0; i < 2; i++) {
+        if (snprintf(path, PATH_SIZE, "%s%s%s", folder, places[i], name) < PATH_SIZE &&
+            access(path, R_OK) == 0) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
+const char *launch_library(void)
+{
+    static char path[PATH_SIZE];
+    return find_part(LIBRARY, path);
+}
+
+const char *launch_loader(void)
+{
+    static char path[PATH_SIZE];
+    return find_part(LOADER, path);
+}
+
+/* The argv and envp for execve(2). */
+struct start {
+    char **words;
+    char **variables;
+    uint32_t word_count;
+    uint32_t variable_count;
+};
+
+/* Allocates a list for `count` entries from the options, squall's own entries, and a NULL. */
+static char **new_list(struct sq_env *env, int64_t count)
+{
+    const size_t size = ((size_t)count + 16) * sizeof(char *);
+    return memset(env->mem->alloc(env, size), 0, size);
+}
+
+static void add_word(struct start *start, const char *text)
+{
+    start->words[start->word_count++] = (char *)(uintptr_t)text;
+}
+
+/* Appends `name` and `rest`, which together read "NAME=VALUE". */
+static void append_variable(struct process *process, struct start *start, const char *name,
+                            const char *rest)
+{
+    const size_t size = strlen(name) + strlen(rest) + 2;
+    char *text = process->env->mem->alloc(process->env, size);
+    snprintf(text, size, "%s%s%s", name, strchr(name, '=') == NULL ? "=" : "", rest);
+    start->variables[start->variable_count++] = text;
+}
+
+/* The same, but it replaces an earlier variable of that name. */
+static void add_variable(struct process *process, struct start *start, const char *name,
+                         const char *rest)
+{
+    append_variable(process, start, name, rest);
+    char **last = &start->variables[start->variable_count - 1];
+    for (char **old = start->variables; old < last; old++) {
+        if (strncmp(*old, *last, strcspn(*last, "=") + 1) == 0) {
+            process->env->mem->free(process->env, *old);
+            *old = *last;
+            *last = NULL;
+            start->variable_count--;
+            return;
+        }
+    }
+}
+
+static int64_t count_of(const char *const *list)
+{
+    int64_t count = 0;
+    while (list != NULL && list[count] != NULL) {
+        count++;
+    }
+    return count;
+}
+
+static void add_words(struct process *process, struct start *start,
+                      const struct executable *program, const char *const *words)
+{
+    const struct sq_value *values = process->env->options;
+    const char *word = values[OPTION_COMMAND].text;
+    for (uint32_t i = 0; i < program->word_count; i++) {
+        add_word(start, program->words[i]);
+    }
+    if (words != NULL) {
+        while (*++words != NULL) {
+            add_word(start, *words);
+        }
+        return;
+    }
+    for (int64_t i = 1; i < values[OPTION_COMMAND].number; i++) {
+        word = next_text(word);
+        add_word(start, word);
+    }
+    const char *name = values[OPTION_ARGUMENTS].text;
+    for (int64_t i = 0; i < values[OPTION_ARGUMENTS].number; i += 2) {
+        if (strcmp(name, process->env->name) == 0) {
+            add_word(start, next_text(name));
+        }
+        name = next_text(next_text(name));
+    }
+}
+
+/* The dynamic linker copies the path into the memory in which it later places the main thread's
+ * descriptor. Leading slashes give the path the same length wherever squall is installed. */
+static void pad_path(char *padded, size_t size, const char *path)
+{
+    const size_t slashes = LIBRARY_LENGTH - strlen(path) % LIBRARY_LENGTH;
+    memset(padded, '/', slashes);
+    (void)snprintf(padded + slashes, size - slashes, "%s", path);
+}
+
+static void add_variables(struct process *process, struct start *start, const char *const *further)
+{
+    const struct sq_value *values = process->env->options;
+    const char *name = values[OPTION_ENVIRONMENT].text;
+    char search_path[PATH_SIZE];
+    requires_search_path(values, search_path);
+    add_variable(process, start, "PATH", search_path);
+    add_variable(process, start, "HOME", "/nonexistent");
+    add_variable(process, start, "LANG", "C.UTF-8");
+    add_variable(process, start, "TZ", "UTC");
+    for (const char *const *at = assertions_variables(process->env); *at != NULL; at += 2) {
+        add_variable(process, start, at[0], at[1]);
+    }
+    for (int64_t i = 0; i < values[OPTION_ENVIRONMENT].number; i += 2) {
+        add_variable(process, start, name, next_text(name));
+        name = next_text(next_text(name));
+    }
+    for (; further != NULL && *further != NULL; further++) {
+        add_variable(process, start, *further, "");
+    }
+}
+
+static void add_handoff(struct process *process, struct start *start, const char *name,
+                        uint32_t slot)
+{
+    static char variable[HANDOFF_SIZE];
+    const char *preloads = "";
+    for (uint32_t i = 0; i < start->variable_count; i++) {
+        if (strncmp(start->variables[i], "LD_PRELOAD=", strlen("LD_PRELOAD=")) == 0) {
+            preloads = start->variables[i] + strlen("LD_PRELOAD=");
+        }
+    }
+    const size_t size = strlen(process->shm->library) + strlen(preloads) + 2;
+    char *value = process->env->mem->alloc(process->env, size);
+    snprintf(value, size, "%s:%s", process->shm->library, preloads);
+    append_variable(process, start, "LD_PRELOAD", value);
+    process->env->mem->free(process->env, value);
+    struct handoff handoff = {.stack_limit = SHM_STACK_LIMIT,
+                              .squall = (int32_t)syscall(SYS_getpid),
+                              .memory = process->shm->memory,
+                              .program = PROGRAM_DESCRIPTOR,
+                              .tid = process->shm->thread[slot].tid,
+                              .slot = slot};
+    handoff.random[0] = shm_random(&process->shm->entropy);
+    handoff.random[1] = shm_random(&process->shm->entropy);
+    handoff_build(variable, &handoff, name);
+    append_variable(process, start, variable, "");
+}
+
+static void release_start(struct sq_env *env, const struct start *start)
+{
+    for (uint32_t i = 0; i < start->variable_count; i++) {
+        env->mem->free(env, start->variables[i]);
+    }
+    env->mem->free(env, start->variables);
+    env->mem->free(env, start->words);
+}
+
+/* With a short time slice, a program that gets the turn preempts squall immediately, which saves
+ * both a sleep. Older kernels ignore the setting. */
+static void shorten_time_slice(void)
+{
+    struct { /* struct sched_attr; its header conflicts with that of libc */
+        uint32_t size;
+        uint32_t policy;
+        uint64_t flags;
+        int32_t nice;
+        uint32_t priority;
+        uint64_t runtime_ns;
+        uint64_t deadline_ns;
+        uint64_t period_ns;
+    } attributes = {.size = sizeof(attributes)};
+    if (syscall(SYS_sched_getattr, 0, &attributes, sizeof(attributes), 0) == 0 &&
+        attributes.policy == SCHED_OTHER) {
+        attributes.runtime_ns = SLICE_NS;
+        syscall(SYS_sched_setattr, 0, &attributes, 0);
+    }
+}
+
+/* The argument of exec_child. */
+struct launch {
+    const struct process *process;
+    const struct executable *program;
+    const struct start *start;
+    pid_t squall;
+    const char *failure; /* the child's step that failed, and the remedy */
+    int error;
+};
+
+static void set_soft_limit(int resource, rlim_t soft)
+{
+    struct rlimit limit = {0, 0};
+    getrlimit(resource, &limit);
+    limit.rlim_cur = soft < limit.rlim_max ? soft : limit.rlim_max;
+    setrlimit(resource, &limit);
+}
+
+static void child_require(struct launch *launch, bool condition, const char *failure)
+{
+    if (!condition) {
+        launch->failure = failure;
+        launch->error = errno;
+        _exit(126);
+    }
+}
+
+/* Runs in the child, which shares squall's memory and suspends squall until execve
+ * (CLONE_VFORK). */
+static int exec_child(void *argument)
+{
+    struct launch *launch = argument;
+    const struct process *process = launch->process;
+    sigset_t nothing;
+    sigemptyset(&nothing);
+    for (int i = 1; i < NSIG; i++) { /* workers ignore some signals, and programs check */
+        sigaction(i, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    }
+    child_require(launch,
+                  prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 &&
+                      prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0,
+                  "the host refuses prctl. Allow it in the container's seccomp profile");
+    child_require(launch, setpgid(0, process->pid) == 0 && getppid() == launch->squall,
+                  "it cannot join the process group of its node");
+    child_require(launch, chdir("/") == 0, "the root directory is inaccessible");
+    shorten_time_slice();
+    set_soft_limit(RLIMIT_NOFILE, SHM_FILE_LIMIT);
+    set_soft_limit(RLIMIT_STACK, SHM_STACK_LIMIT);
+    set_soft_limit(RLIMIT_CORE, 0);
+    sigprocmask(SIG_SETMASK, &nothing, NULL);
+    const int nowhere = (int)syscall(SYS_openat, AT_FDCWD, "/dev/null", O_RDWR);
+    child_require(launch, nowhere >= 0, "/dev/null cannot be opened. Mount /dev");
+    for (int i = 0; i <= STDERR_FILENO; i++) {
+        dup2(nowhere, i);
+    }
+    child_require(launch, syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0) == 0,
+                  "the host refuses close_range. Use Linux 5.9 or later, and allow the call in the "
+                  "container's seccomp profile");
+    child_require(launch,
+                  syscall(SYS_openat, AT_FDCWD, launch->program->path, O_RDONLY) ==
+                      PROGRAM_DESCRIPTOR,
+                  "its file cannot be read. Give this user read permission");
+    execve(process->shm->loader, launch->start->words, launch->start->variables);
+    child_require(launch, false, "the host cannot execute " LOADER);
+    return 0;
+}
+
+static void fill_names(struct process *process, struct shm *shm)
+{
+    const struct sq_env *env = process->env;
+    size_t at = 0;
+    for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
+        const bool is_program = program_other_model(env, node) == NULL;
+        const char *name = is_program ? program_node_name(env, node) : "";
+        if (is_program && at + strlen(name) >= sizeof(shm->names)) {
+            note_host_error(process, "cannot start the program", "the system has too many nodes");
+        }
+        if (is_program) {
+            memcpy(shm->names + at, name, strlen(name));
+            shm->nodes = node + 1;
+        }
+        at += strlen(name) + 1;
+    }
+}
+
+static void fill_shm(struct process *process, struct shm *shm)
+{
+    const struct sq_env *env = process->env;
+    shm->version = SHM_VERSION;
+    shm->last_id = SHM_FIRST_PID;
+    shm->timer_ns = SHM_NEVER;
+    shm->sched_rng = env->rand->u64(process->env);
+    shm->entropy = env->rand->u64(process->env);
+    shm->files.boot_id = shm->entropy ^ shm->sched_rng;
+    shm->files.cpus = (uint32_t)env->options[OPTION_CPUS].number;
+    shm->address = SHM_NODES + env->self;
+    shm->first = SHM_NODES;
+    shm->holder = SHM_THREADS;
+    if (process->protocol->transport == TRANSPORT_STDIO) {
+        shm->has_console = 1;
+    }
+    fill_names(process, shm);
+}
+
+void launch_begin(struct process *process)
+{
+    SHM_ASSERT(process->shm == NULL && process->pid == 0);
+    const char *library = launch_library();
+    const char *loader = launch_loader();
+    if (library == NULL || loader == NULL) {
+        note_host_error(process, "cannot start the program",
+                        library == NULL ? LIBRARY " is missing; reinstall squall"
+                                        : LOADER " is missing; reinstall squall");
+    }
+    const int memory = memfd_create("squall-node", MFD_CLOEXEC);
+    struct shm *shm = memory < 0 || syscall(SYS_ftruncate, memory, sizeof(*shm)) != 0
+                          ? MAP_FAILED
+                          : mmap(NULL, sizeof(*shm), PROT_READ | PROT_WRITE, MAP_SHARED, memory, 0);
+    if (shm == MAP_FAILED) {
+        note_host_error(process, "cannot map the memory that it shares with squall",
+                        strerror(errno));
+    }
+    process->shm = shm;
+    cpu_pin_acquire();
+    shm->memory = memory;
+    pad_path(shm->library, sizeof(shm->library), library);
+    (void)snprintf(shm->loader, sizeof(shm->loader), "%s", loader);
+    fill_shm(process, shm);
+}
+
+/* Creates the real process for a slot. It loads the program and waits for the turn. */
+static void start_real(struct process *process, const struct executable *program,
+                       const char *const *const lists[2], uint32_t slot)
+{
+    struct sq_env *env = process->env;
+    const struct sq_value *values = env->options;
+    struct start start = {
+        .words = new_list(env, values[OPTION_COMMAND].number + values[OPTION_ARGUMENTS].number +
+                                   count_of(lists[0])),
+        .variables = new_list(env, values[OPTION_ENVIRONMENT].number + count_of(lists[1]))};
+    add_words(process, &start, program, lists[0]);
+    add_variables(process, &start, lists[1]);
+    add_handoff(process, &start, program->path, slot);
+    char **operand = start.words + 1;
+    while (*operand != NULL && (*operand)[0] == '-') {
+        operand++;
+    }
+    note_command(process, program->path, *operand);
+    struct launch launch = {.process = process,
+                            .program = program,
+                            .start = &start,
+                            .squall = (pid_t)syscall(SYS_getpid)};
+    char *stack = env->mem->alloc(env, STACK_SIZE);
+    const pid_t pid =
+        clone(exec_child, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, &launch);
+    if (pid < 0) {
+        note_host_error(process, "cannot start the program", strerror(errno));
+    }
+    if (launch.failure != NULL) {
+        char text[256];
+        (void)snprintf(text, sizeof(text), "%s (%s)", launch.failure, strerror(launch.error));
+        waitpid(pid, NULL, 0);
+        note_host_error(process, "cannot start the program", text);
+    }
+    const struct shm_thread *thread = &process->shm->thread[slot];
+    struct shm_process *own = &process->shm->process[thread->process];
+    own->real_pid = pid;
+    if (realpath(program->path, own->program) == NULL) {
+        snprintf(own->program, sizeof(own->program), "%s", program->path);
+    }
+    process->pid = process->pid != 0 ? process->pid : pid;
+    env->mem->free(env, stack);
+    release_start(env, &start);
+}
+
+/* Fills a free process and a free slot. Returns the slot; SHM_THREADS: the node is full. */
+static uint32_t add_process(struct process *process, int32_t pid, const struct shm_streams *streams)
+{
+    struct shm *shm = process->shm;
+    const sq_time now = process->env->clock->monotonic(process->env);
+    /* A process that has flushed the outbox may be ending, and still read its free slots. */
+    const uint32_t busy =
+        shm->reporting != 0 ? shm->thread[shm->reporting - 1].process : SHM_PROCESSES;
+    const uint32_t index = shm_free_process(shm);
+    uint32_t slot = shm_free_slot(shm, 0);
+    while (slot < shm->threads && shm->thread[slot].process == busy) {
+        slot = shm_free_slot(shm, slot + 1);
+    }
+    if (slot == SHM_THREADS || index == SHM_PROCESSES) {
+        return SHM_THREADS;
+    }
+    shm->process[index] = (struct shm_process){.state = PROCESS_LIVE,
+                                               .parent = SHM_PROCESSES,
+                                               .pid = pid,
+                                               .group = pid,
+                                               .session = 1,
+                                               .is_launched = 1,
+                                               .streams = *streams,
+                                               .start_ns = now,
+                                               .cpu_timer_ns = SHM_NEVER};
+    shm->thread[slot] = (struct shm_thread){.state = THREAD_READY,
+                                            .process = index,
+                                            .tid = pid,
+                                            .until_ns = SHM_NEVER,
+                                            .has_seen = UINT64_MAX};
+    shm->threads = slot < shm->threads ? shm->threads : slot + 1;
+    return slot;
+}
+
+void launch_main(struct process *process)
+{
+    static struct executable program; /* used only during this call */
+    const struct sq_value *values = process->env->options;
+    const char *wrong = executable_find(values, values[OPTION_COMMAND].text, &program);
+    if (wrong != NULL) {
+        note_host_error(process, "cannot start the program", wrong);
+    }
+    const uint32_t slot = add_process(process, SHM_FIRST_PID, &(struct shm_streams){0});
+    SHM_ASSERT(slot != SHM_THREADS);
+    start_real(process, &program, (const char *const *const[]){NULL, NULL}, slot);
+}
+
+int32_t launch_process(struct process *process, const char *const *words,
+                       const char *const *variables, const struct shm_streams *streams)
+{
+    static struct executable program;
+    struct shm *shm = process->shm;
+    const char *name = words != NULL ? words[0] : process->env->options[OPTION_COMMAND].text;
+    if (executable_find(process->env->options, name, &program) != NULL) {
+        return -ENOENT;
+    }
+    const uint32_t slot = add_process(process, shm->last_id + 1, streams);
+    if (slot == SHM_THREADS) {
+        return -EAGAIN;
+    }
+    start_real(process, &program, (const char *const *const[]){words, variables}, slot);
+    return ++shm->last_id;
+}
+
+void launch_stop(struct process *process)
+{
+    if (process->pid > 0) {
+        kill(-process->pid, SIGKILL);
+        while (waitpid(-process->pid, NULL, 0) > 0 || errno == EINTR) {
+        }
+        process->pid = 0;
+    }
+    if (process->shm != NULL) {
+        close(process->shm->memory);
+        munmap(process->shm, sizeof(*process->shm));
+        process->shm = NULL;
+        cpu_pin_release();
+    }
+}

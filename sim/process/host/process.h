@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Declarations that the files of the model share. The program of a node runs in its own
+ * processes, which share memory (shm.h) with squall. It sees only what the library in preload/
+ * simulates. */
+#ifndef SQUALL_MODELS_PROCESS_PROCESS_H
+#define SQUALL_MODELS_PROCESS_PROCESS_H
+
+#include "sim/process/shm/shm_socket.h"
+#include "squall.h"
+
+#include <string.h>
+#include <sys/types.h>
+
+#define PATH_SIZE     4096
+#define TIMER_PROGRAM 0                /* tag of the timer for the next deadline of a thread */
+#define TIMER_SHELL   UINT64_MAX       /* a shell command may have timed out */
+#define TIMER_ROLE    (UINT64_MAX - 1) /* the option `roleCommand` is due */
+#define CONSOLE       0 /* the socket behind standard input and output with TRANSPORT_STDIO */
+
+enum process_option {
+    OPTION_COMMAND,
+    OPTION_ARGUMENTS,
+    OPTION_ENVIRONMENT,
+    OPTION_CPUS,
+    OPTION_FILES,
+    OPTION_REQUIRES,
+    OPTION_PROGRAM_PATH,
+#define PROTOCOL_OPTION(id, ...) OPTION_##id,
+#include "sim/process/protocol/protocols.def"
+#define OPERATE_OPTION(id, ...) OPTION_##id,
+#include "sim/process/deploy/operate.def"
+#define COST(id, ...) OPTION_COST_##id,
+#include "sim/spec/program_cost.def"
+    OPTION_COUNT,
+};
+
+struct process {
+    struct sq_env *env;
+    struct shm *shm;
+    pid_t pid;                    /* the real process group of all programs; 0: none has started */
+    struct spawned *spawned;      /* a list (spawn.c) */
+    uint8_t *staged[SHM_THREADS]; /* by thread: the data of a large write, or NULL */
+    struct streams *streams;
+    sq_timer timer;
+    sq_time timer_at;
+    const struct protocol_ops *protocol;
+    void *protocol_state;           /* owned by the protocol; NULL at boot */
+    struct connection *connections; /* of the clients; NULL until the first one is needed */
+    struct log *log;                /* NULL until the first output */
+    struct shell *shells;           /* a list of the running shell commands */
+    struct operator_stalls *stalls;
+    char probe_result[256];  /* the latest log line about `roleCommand` */
+    bool has_announced_exit; /* a log line has matched the option `expectedExit` */
+    int stop_signal;         /* that an orderly stop has sent; 0: none */
+    int end_status;          /* as from wait(2), once `end` is set */
+    bool is_running;
+    bool awaits_input; /* it was paused, and its queued input is being delivered */
+    uint32_t pauses;   /* program_pauses() when it last ran */
+    uint32_t turns;
+    uint32_t outbox_read;  /* bytes that were read, if the program has run ahead; else 0 */
+    uint64_t calls_seen;   /* system calls that the digest covers */
+    uint32_t computed;     /* slot + 1 of the thread that has just spent its CPU costs */
+    int64_t cpu_ns;        /* real CPU time that was charged to the run */
+    int64_t reaped_cpu_ns; /* of processes that no longer exist */
+    char script_directory[PATH_SIZE]; /* of the latest Python script */
+    uint32_t script_listings;         /* of that directory, which starting scripts will make */
+    char end[96];                     /* how the program ended; "": it is running */
+};
+
+static inline struct process *process_of(const struct sq_env *env)
+{
+    return env->state;
+}
+
+/* The next string in the value of a list or map option. */
+static inline const char *next_text(const char *text)
+{
+    return text + strlen(text) + 1;
+}
+
+/* -------------------------------------------------------------------------- launch.c and run.c */
+
+/* The paths of the preload library and of the loader, or NULL if the file is missing. */
+const char *launch_library(void);
+const char *launch_loader(void);
+/* Create the shared memory, and start the option `command` as SHM_FIRST_PID. A failure is a host
+ * error, which does not return. */
+void launch_begin(struct process *process);
+void launch_main(struct process *process);
+/* The part of launch_spawn (spawn.h) that creates the process. */
+int32_t launch_process(struct process *process, const char *const *words,
+                       const char *const *variables, const struct shm_streams *streams);
+/* Runs the program until no thread is runnable, and processes its outbox. Fails the run if the
+ * program ends. */
+void run_until_idle(struct process *process);
+/* The same for TIMER_PROGRAM. The program may run ahead (shm.h). */
+void run_at_timer(struct process *process);
+void launch_stop(struct process *process);
+
+/* ---------------------------------------------------------------------------------- syscalls.c */
+
+#define SYSCALL_NAME_SIZE 32
+/* The name of a system call. For a number without a row, it is written to `buffer`. */
+const char *syscall_name(uint32_t number, char buffer[SYSCALL_NAME_SIZE]);
+
+/* ------------------------------------------------------------------------------------- notes.c */
+
+/* Handle a RECORD_REFUSED and a RECORD_INPUT. */
+void note_refusal(struct process *process, const struct shm_record *record, const char *data);
+void note_input(struct process *process, const struct shm_record *record, const char *path);
+/* For a process that has exited with this status of enum start_failure (start_failure.c). */
+_Noreturn void start_failure_report(struct process *process, const struct shm_process *failed,
+                                    int status);
+/* Reports a program that starts as an input. `operand` is its first argument that is not an
+ * option, or NULL. */
+void note_command(struct process *process, const char *program, const char *operand);
+/* Ends the campaign's worker, or the command, with a host error: "NODE: WHAT: WHY". */
+_Noreturn void note_host_error(struct process *process, const char *what, const char *why);
+/* The same for a failed assertion. */
+_Noreturn void note_assertion(struct process *process, const struct shm_assertion *failed);
+
+/* -------------------------------------------------------------------------------- executable.c */
+
+/* A resolved command: the file, preceded by the interpreters that it names. */
+struct executable {
+    char path[PATH_SIZE]; /* the file for execve(2) */
+    char words[4][PATH_SIZE];
+    uint32_t word_count; /* words before the arguments, including the program */
+};
+
+/* Returns NULL if the program can run, else the reason. The text is valid until the next call. */
+const char *executable_find(const struct sq_value *options, const char *name,
+                            struct executable *program);
+/* The same for the command in another option than `command`, which may be empty. */
+const char *executable_refuse(const struct sq_value *options, const char *option,
+                              const struct sq_value *command);
+/* Hashes the program, its interpreter, their libraries, and the files that the command names. */
+uint64_t executable_hash(const struct sq_value *options, const struct sq_value *command);
+
+/* ---------------------------------------------------------------------------------- elf_deps.c */
+
+/* Adds the file to the hash and, for an ELF file, the shared libraries that it needs at startup. */
+uint64_t elf_deps_hash(const char *path, uint64_t hash);
+
+/* ------------------------------------------------------------------------------------ stream.c */
+
+/* Starts the network stack of the node. */
+void stream_begin(struct process *process);
+/* Connects a simulated client to the port. Returns the socket; SHM_SOCKETS: nothing listens. */
+uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
+                     struct connection *client);
+/* Handles an outbox record about a socket. */
+void stream_record(struct process *process, const struct shm_record *record, const void *data);
+void stream_describe(const void *data, size_t size, char *text, size_t room);
+
+/* -------------------------------------------------------------------------------------- disk.c */
+
+/* Mounts the file system. At the first boot, creates the files of the option `files`. */
+bool disk_begin_node(struct process *process);
+/* Handles an outbox record about files. */
+void disk_record(struct process *process, const struct shm_record *record, const void *data);
+
+#endif

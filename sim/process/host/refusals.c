@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reports what the library saw a program do outside the simulation: refused calls and input
+ * files. Also reports host errors and failed assertions. */
+#include "sim/process/host/process.h"
+#include "sim/host/program.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static const struct {
+    const char *action; /* for the trace: "refused ACTION ARGUMENT" */
+    const char *reason; /* for the summary */
+    bool is_counted;    /* counted by process.refused, which is part of the digest */
+} refusals[REFUSAL_COUNT] = {
+    [REFUSAL_CONNECT] = {"to connect to", NULL, true},
+    [REFUSAL_LOOKUP] = {"to look up", NULL, true},
+    [REFUSAL_RESOLVE] = {"to look up", NULL, false},
+    [REFUSAL_PARSE] = {"to look up", NULL, true},
+    [REFUSAL_PROGRAM] = {"to run the program", "setuid or not for x86-64", true},
+    [REFUSAL_WRITE] = {"to write the file", "outside the node's directory", true},
+    [REFUSAL_CHANGE] = {"to change", "outside the node's directory", false},
+    [REFUSAL_HIDDEN] = {"to read", "this part of /proc is not simulated", false},
+    [REFUSAL_ADDRESS] = {"the call", "invalid address (EFAULT)", false},
+    [REFUSAL_UNSUPPORTED] = {"the call", "squall does not simulate this call, so it failed", false},
+    [REFUSAL_ENTROPY] = {NULL,
+                         "squall cannot replace it in this program, so it reads the CPU's "
+                         "random numbers. If the program uses it, runs are not repeatable",
+                         false},
+};
+
+/* The node that a host name, or an "ADDRESS:PORT", denotes; SQ_NODE_NONE: there is none. */
+static sq_node find_node(const struct sq_env *env, const char *target)
+{
+    char host[SHM_NAME];
+    struct in_addr address;
+    (void)snprintf(host, sizeof(host), "%.*s", (int)strcspn(target, ":"), target);
+    const bool is_numeric = inet_pton(AF_INET, host, &address) == 1;
+    for (sq_node node = 0; program_node_name(env, node) != NULL; node++) {
+        if (is_numeric ? ntohl(address.s_addr) == SHM_NODES + node
+                       : strcmp(host, program_node_name(env, node)) == 0) {
+            return node;
+        }
+    }
+    return SQ_NODE_NONE;
+}
+
+static void note_unreachable(struct sq_env *env, uint32_t reason, const char *target)
+{
+    const sq_node node = find_node(env, target);
+    const char *model = node != SQ_NODE_NONE ? program_other_model(env, node) : NULL;
+    char text[SHM_NAME + 160];
+    if (model != NULL) {
+        (void)snprintf(text, sizeof(text),
+                       "node `%s` has the model `%s`, and programs can reach only programs",
+                       program_node_name(env, node), model);
+    } else if (reason == REFUSAL_CONNECT) {
+        (void)snprintf(text, sizeof(text), "address `%s` is not a node", target);
+    } else {
+        (void)snprintf(text, sizeof(text), "host `%s` is unknown%s", target,
+                       reason == REFUSAL_RESOLVE ? " to gethostbyname" : "");
+    }
+    env->trace->note(
+        env, reason == REFUSAL_CONNECT ? SQ_NOTE_REFUSED_CONNECTION : SQ_NOTE_REFUSED_LOOKUP,
+        target, text);
+}
+
+void note_refusal(struct process *process, const struct shm_record *record, const char *data)
+{
+    struct sq_env *env = process->env;
+    const uint32_t reason = record->word < REFUSAL_COUNT ? record->word : REFUSAL_UNSUPPORTED;
+    char name[SYSCALL_NAME_SIZE];
+    const char *call = syscall_name(record->socket, name);
+    char argument[SHM_NAME];
+    char subject[SHM_NAME + 64];
+    char text[SHM_NAME + 96];
+    (void)snprintf(argument, sizeof(argument), "%.*s", (int)record->size, data);
+    if (reason == REFUSAL_ENTROPY) {
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, "std::random_device", refusals[reason].reason);
+        return;
+    }
+    if (reason == REFUSAL_UNSUPPORTED || reason == REFUSAL_ADDRESS) {
+        const bool has_detail = argument[0] != '\0';
+        (void)snprintf(subject, sizeof(subject), "%s%s%s%s", call, has_detail ? " (" : "", argument,
+                       has_detail ? ")" : "");
+        env->trace->log(env, "refused %s %s", refusals[reason].action, subject);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, refusals[reason].reason);
+        return;
+    }
+    env->trace->log(env, "refused %s %s", refusals[reason].action, argument);
+    if (refusals[reason].is_counted) {
+        env->trace->see(env, SQ_SEE_COUNTER, 1, 0, 0, "process.refused");
+    }
+    if (reason == REFUSAL_PARSE || (reason == REFUSAL_LOOKUP && argument[0] == '\0')) {
+        return; /* these fail on a real machine too */
+    }
+    if (reason == REFUSAL_CONNECT || reason == REFUSAL_LOOKUP || reason == REFUSAL_RESOLVE) {
+        note_unreachable(env, reason, argument);
+    } else {
+        (void)snprintf(subject, sizeof(subject), "%s (%s)", call, refusals[reason].reason);
+        (void)snprintf(text, sizeof(text), "refused (the first call was for `%s`)", argument);
+        env->trace->note(env, SQ_NOTE_REFUSED_CALL, subject, text);
+    }
+}
+
+/* Python lists the script's directory once, to look for modules. Only modules count in that
+ * listing, or every new log or report next to the script would discard the stored runs. */
+void note_command(struct process *process, const char *program, const char *operand)
+{
+    const char *name = strrchr(program, '/');
+    process->env->trace->input(process->env, SQ_INPUT_FILE, program);
+    if (strncmp(name == NULL ? program : name + 1, "python", strlen("python")) != 0 ||
+        operand == NULL || operand[0] != '/') {
+        return;
+    }
+    char directory[PATH_SIZE];
+    (void)snprintf(directory, sizeof(directory), "%.*s", (int)(strrchr(operand, '/') - operand),
+                   operand);
+    if (strcmp(directory, process->script_directory) != 0) {
+        memcpy(process->script_directory, directory, sizeof(directory));
+        process->script_listings = 0;
+    }
+    process->script_listings++;
+}
+
+void note_input(struct process *process, const struct shm_record *record, const char *path)
+{
+    enum sq_input kind = record->word != 0 ? SQ_INPUT_LISTING : SQ_INPUT_FILE;
+    if (kind == SQ_INPUT_LISTING && process->script_listings > 0 &&
+        strcmp(path, process->script_directory) == 0) {
+        kind = SQ_INPUT_PYTHON_MODULES;
+        process->script_listings--;
+    }
+    process->env->trace->input(process->env, kind, path);
+}
+
+void note_host_error(struct process *process, const char *what, const char *why)
+{
+    char text[512];
+    (void)snprintf(text, sizeof(text), "%s: %s: %s", process->env->name, what, why);
+    launch_stop(process);
+    process->env->trace->host_error(process->env, text);
+    abort();
+}
+
+void note_assertion(struct process *process, const struct shm_assertion *failed)
+{
+    char text[256];
+    (void)snprintf(text, sizeof(text), "%.63s:%u: assertion `%.127s` failed", failed->file,
+                   failed->line, failed->condition);
+    note_host_error(process, "bug in squall, not in the program", text);
+}
+
+void shm_assert_failed(const char *condition, const char *file, uint32_t line)
+{
+    const struct sq_env *env = sq_env_current();
+    struct process *process = env != NULL ? process_of(env) : NULL;
+    struct shm_assertion failed = {.line = line};
+    if (process == NULL) { /* outside a run, as in unit tests */
+        (void)fprintf(stderr, "%s:%u: assertion `%s` failed\n", file, line, condition);
+        abort();
+    }
+    (void)snprintf(failed.file, sizeof(failed.file), "%s", file);
+    (void)snprintf(failed.condition, sizeof(failed.condition), "%s", condition);
+    note_assertion(process, &failed);
+}

@@ -1,0 +1,413 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The model's side of the scheduler, which shm.h explains. It gives the turn to the program,
+ * watches for a dead or stuck process, and processes the outbox. */
+#include "sim/process/host/process.h"
+#include "sim/process/host/compute.h"
+#include "sim/process/deploy/log.h"
+#include "sim/process/deploy/operate.h"
+#include "sim/process/shm/shm_signal.h"
+#include "sim/process/host/spawn.h"
+#include "sim/host/program.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <linux/futex.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#define FIRST_WAIT_NS 10000000 /* until squall first looks at a program that keeps the turn */
+#define SAMPLE_NS     1000000  /* between the later looks, if they sample a thread */
+#define STUCK_NS      INT64_C(60000000000) /* of waiting without any CPU use */
+#define AHEAD_MAX_NS  2000000              /* for which a program may run ahead */
+#define METER_TURNS   1024 /* turns between two readings of the programs' CPU time */
+
+/* Does not return after a failed assertion or a host error. The program's later behavior is not
+ * a finding. */
+static void check_host(struct process *process)
+{
+    const struct shm *shm = process->shm;
+    if (shm->assertion.line != 0) {
+        const struct shm_assertion failed = shm->assertion; /* the memory is about to be unmapped */
+        note_assertion(process, &failed);
+    }
+    if (shm->host_errno != 0) {
+        note_host_error(process, "the host failed a system call of the program",
+                        strerror(shm->host_errno));
+    }
+}
+
+/* ------------------------------------------------------------------------ the real processes */
+
+/* The library reports every end of a process, so only the host can cause another one. */
+static void check_alive(struct process *process, const struct shm_process *holder)
+{
+    siginfo_t info = {.si_pid = 0};
+    char text[96];
+    if (waitid(P_PID, (id_t)holder->real_pid, &info, WEXITED | WNOHANG | WNOWAIT) != 0 ||
+        info.si_pid == 0 || holder->state != PROCESS_LIVE || holder->real_pid != info.si_pid) {
+        return;
+    }
+    check_host(process);
+    if (info.si_code == CLD_EXITED) {
+        start_failure_report(process, holder, info.si_status);
+    }
+    /* The kernel sends these if the program has broken the library's stack or signal frame. */
+    if (info.si_status == SIGSEGV || info.si_status == SIGBUS || info.si_status == SIGSYS) {
+        process->end_status = W_EXITCODE(0, info.si_status);
+        snprintf(process->end, sizeof(process->end), "was killed by signal %d (SIG%s)",
+                 info.si_status, sigabbrev_np(info.si_status));
+        return;
+    }
+    const char *name = sigabbrev_np(info.si_status);
+    snprintf(text, sizeof(text), "SIG%s from outside", name != NULL ? name : "RT");
+    note_host_error(process, "the program was killed", text);
+}
+
+static int64_t cpu_time_of(pid_t pid)
+{
+    struct timespec used = {0, 0};
+    clockid_t clock = 0;
+    if (clock_getcpuclockid(pid, &clock) == 0) {
+        syscall(SYS_clock_gettime, clock, &used);
+    }
+    return used.tv_sec * INT64_C(1000000000) + used.tv_nsec;
+}
+
+/* The CPU time of a zombie is still readable. The leader of the real process group stays a zombie,
+ * so that later processes can join the group. */
+static void reap(struct process *process, pid_t pid)
+{
+    siginfo_t info;
+    process->reaped_cpu_ns += cpu_time_of(pid);
+    while (waitid(P_PID, (id_t)pid, &info, WEXITED | (pid == process->pid ? WNOWAIT : 0)) < 0 &&
+           errno == EINTR) {
+    }
+    process->shm->unreaped--;
+}
+
+/* Charges the programs' real CPU time to time.cpuLimit, and returns how much they have used since
+ * the last call. Does not return once the limit is exceeded. */
+static int64_t meter_cpu(struct process *process)
+{
+    int64_t total_ns = process->reaped_cpu_ns;
+    /* Entries are used lowest first and keep their pid. Reading the rest would allocate pages. */
+    for (uint32_t i = 0; i < SHM_PROCESSES && process->shm->process[i].pid != 0; i++) {
+        const struct shm_process *own = &process->shm->process[i];
+        total_ns +=
+            own->state == PROCESS_LIVE && own->real_pid > 0 ? cpu_time_of(own->real_pid) : 0;
+    }
+    const int64_t used_ns = total_ns > process->cpu_ns ? total_ns - process->cpu_ns : 0;
+    process->cpu_ns += used_ns;
+    if (!program_charge_cpu(process->env, used_ns)) {
+        kill(-process->pid, SIGKILL);
+        for (;;) {
+            process->env->fiber->park(process->env);
+        }
+    }
+    return used_ns;
+}
+
+/* Samples the running thread if another thread or a timer can end its loop (scheduler_sample).
+ * False: it has not sampled one, for example because the program is still loading. */
+static bool sample_thread(struct shm *shm)
+{
+    __atomic_store_n(&shm->is_sampling, 1, __ATOMIC_SEQ_CST);
+    const uint32_t running = __atomic_load_n(&shm->running, __ATOMIC_SEQ_CST);
+    SHM_ASSERT(running <= SHM_THREADS);
+    if (running != 0 && (shm->threads > 1 || shm->timer_ns != SHM_NEVER)) {
+        const pid_t pid = shm->process[shm->thread[running - 1].process].real_pid;
+        syscall(SYS_tgkill, pid, pid, SHM_SAMPLE_SIGNAL);
+        return true;
+    }
+    return false;
+}
+
+/* Gives a thread the turn and waits until it returns to squall. If it never will, process->end
+ * gives the reason. */
+static void give_turn(struct process *process, uint32_t thread)
+{
+    struct shm *shm = process->shm;
+    struct timespec wait = {0, FIRST_WAIT_NS};
+    int64_t idle_ns = 0;
+    SHM_ASSERT(shm->holder == SHM_THREADS);
+    SHM_ASSERT(thread < shm->threads && shm->thread[thread].state != THREAD_FREE);
+    shm->holder = thread;
+    shm->is_sampling = 0;
+    if (shm_give(shm_turn_of(shm, thread))) {
+        syscall(SYS_futex, shm_turn_of(shm, thread), FUTEX_WAKE, 1, NULL, NULL, 0);
+    }
+    while (process->end[0] == '\0' && !shm_take(&shm->squall)) {
+        if (syscall(SYS_futex, &shm->squall, FUTEX_WAIT, TURN_AWAITED, &wait, NULL, 0) == 0 ||
+            errno != ETIMEDOUT) {
+            continue;
+        }
+        const uint32_t holder = __atomic_load_n(&shm->holder, __ATOMIC_SEQ_CST);
+        if (holder < SHM_THREADS) {
+            check_alive(process, &shm->process[shm->thread[holder].process]);
+        }
+        idle_ns = meter_cpu(process) > 0 ? 0 : idle_ns + wait.tv_nsec;
+        if (idle_ns >= STUCK_NS) {
+            note_host_error(process, "the program has not run for a minute",
+                            "it is stopped, or it waits for a file of the host");
+        }
+        wait.tv_nsec = sample_thread(shm) ? SAMPLE_NS : FIRST_WAIT_NS;
+    }
+    if (++process->turns % METER_TURNS == 0) {
+        meter_cpu(process);
+    }
+}
+
+/* -------------------------------------------------------------------------------- the outbox */
+
+/* Adds a system call to the trace, in the style of strace(1). */
+static void trace_call(struct process *process, uint32_t number, const void *data)
+{
+    struct shm_call traced;
+    char text[320];
+    char name[SYSCALL_NAME_SIZE];
+    memcpy(&traced, data, sizeof(traced));
+    SHM_ASSERT(traced.size <= sizeof(traced.text));
+    for (uint32_t i = 0; i < traced.size; i++) {
+        if (traced.text[i] < ' ' || traced.text[i] > '~') {
+            traced.text[i] = '.';
+        }
+    }
+    snprintf(text, sizeof(text), "%s(%" PRId64 ", 0x%" PRIx64 ", %" PRId64 ") = %" PRId64 "%s%.*s",
+             syscall_name(number, name), traced.arg[0], traced.arg[1], traced.arg[2], traced.result,
+             traced.size > 0 ? "  " : "", (int)traced.size, traced.text);
+    process->env->trace->detail(process->env, text);
+}
+
+static void read_record(struct process *process, const struct shm_record *record, const void *data)
+{
+    if (record->kind >= SHM_RECORDS_FILE) {
+        disk_record(process, record, data);
+        return;
+    }
+    if (record->kind >= SHM_RECORDS_NET) {
+        stream_record(process, record, data);
+        return;
+    }
+    SHM_ASSERT(record->kind <= RECORD_EXIT);
+    switch ((enum shm_record_kind)record->kind) {
+    case RECORD_LOG: /* word: 1 for the file of assertions */
+        log_write(process,
+                  LOG_SOURCE(record->address, record->port) |
+                      (record->word != 0 ? LOG_ASSERTIONS : 0),
+                  data, record->size);
+        return;
+    case RECORD_REFUSED:
+        note_refusal(process, record, data);
+        return;
+    case RECORD_INPUT:
+        note_input(process, record, data);
+        return;
+    case RECORD_CALL:
+        trace_call(process, record->socket, data);
+        return;
+    case RECORD_COMMAND:
+        note_command(process, data, (const char *)data + strlen(data) + 1);
+        return;
+    case RECORD_OUTPUT:
+        if (!spawn_record_output(process, record, data)) {
+            log_write(process, LOG_SOURCE(record->address, record->port), data, record->size);
+        }
+        return;
+    case RECORD_COMPUTE:
+        compute_record(process, record);
+        return;
+    case RECORD_STEP:
+        return;
+    case RECORD_ENDED:
+        log_flush(process, (int32_t)record->socket);
+        spawn_record_exit(process, record);
+        return;
+    case RECORD_EXIT:
+        process->end_status = (int)record->address;
+        spawn_describe_status(process->end_status, process->end, sizeof(process->end));
+        return;
+    }
+}
+
+static uint32_t record_bytes(const struct shm_record *record)
+{
+    return (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+}
+
+/* Ended processes are gone from the host before a callback can start new ones. */
+static void reap_ended(struct process *process)
+{
+    const struct shm *shm = process->shm;
+    struct shm_record record;
+    for (uint32_t at = 0; shm->unreaped != 0 && at + sizeof(record) <= shm->outbox_size;) {
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        if (record.kind == RECORD_ENDED || record.kind == RECORD_EXIT) {
+            reap(process, (pid_t)record.word);
+        }
+        at += record_bytes(&record);
+    }
+}
+
+static void digest_calls(struct process *process, uint64_t calls, uint64_t history)
+{
+    if (calls != process->calls_seen) {
+        process->env->trace->see(process->env, SQ_SEE_COUNTER, calls - process->calls_seen, history,
+                                 0, "process.calls");
+        process->calls_seen = calls;
+    }
+}
+
+/* Reads to the end, or stops after a RECORD_STEP and fills `step`, unless that is NULL. */
+static void read_outbox(struct process *process, struct shm_step *step)
+{
+    struct shm *shm = process->shm;
+    SHM_ASSERT(shm->holder == SHM_THREADS);
+    SHM_ASSERT(shm->outbox_size <= SHM_OUTBOX);
+    for (uint32_t at = process->outbox_read; at + sizeof(struct shm_record) <= shm->outbox_size;) {
+        struct shm_record record;
+        const uint8_t *data = shm->outbox + at + sizeof(record);
+        memcpy(&record, shm->outbox + at, sizeof(record));
+        SHM_ASSERT(record.size <= shm->outbox_size - at - sizeof(record));
+        read_record(process, &record, data);
+        at += record_bytes(&record);
+        if (record.kind == RECORD_STEP && step != NULL) {
+            memcpy(step, data, sizeof(*step));
+            process->outbox_read = at;
+            return;
+        }
+    }
+    process->outbox_read = 0;
+    shm->outbox_size = 0;
+    if (process->end[0] != '\0') {
+        digest_calls(process, shm->calls, shm->history);
+        operate_save_stalls(process);
+        operate_exit(process);
+    }
+}
+
+static void set_clock(struct process *process)
+{
+    const struct sq_env *env = process->env;
+    struct shm *shm = process->shm;
+    const sq_time now = env->clock->monotonic(process->env);
+    shm_advance(shm, now);
+    shm->date_ns = env->clock->realtime(process->env) - now;
+    if (shm->timer_ns <= shm->now_ns) {
+        shm_timers_update(shm);
+    }
+}
+
+/* Thread stalls and a clock that was set back need squall at every step. */
+static void set_horizon(struct process *process)
+{
+    struct shm *shm = process->shm;
+    const int64_t quiet_ns = program_quiet_ns(process->env, &shm->timer_delay_ns);
+    if (quiet_ns > shm->timer_delay_ns && shm->stalls.probability == 0 &&
+        shm->now_ns == process->timer_at + shm->timer_delay_ns) {
+        shm->horizon_ns =
+            shm->now_ns + (quiet_ns < AHEAD_MAX_NS ? quiet_ns : AHEAD_MAX_NS) - shm->timer_delay_ns;
+    }
+}
+
+static void set_timer(struct process *process, sq_time next)
+{
+    struct sq_env *env = process->env;
+    if (process->timer != 0 && next != process->timer_at) {
+        env->clock->cancel(env, process->timer);
+        process->timer = 0;
+    }
+    if (process->timer == 0 && next != SHM_NEVER) {
+        const sq_time now = env->clock->monotonic(env);
+        process->timer = env->clock->start(env, next > now ? next - now : 0, TIMER_PROGRAM);
+        process->timer_at = next;
+    }
+}
+
+/* Chooses the next thread. One that flushed the outbox, or that has a CPU, continues first. */
+static uint32_t pick(struct process *process)
+{
+    struct shm *shm = process->shm;
+    const uint32_t reporting = shm->reporting;
+    const uint32_t computed = process->computed;
+    shm->reporting = 0;
+    process->computed = 0;
+    if (computed != 0 && shm_can_run(shm, &shm->thread[computed - 1])) {
+        SHM_ASSERT(reporting == 0);
+        return computed - 1;
+    }
+    return reporting != 0 ? reporting - 1 : shm_pick(shm);
+}
+
+static void run_after_pause(struct sq_env *env, void *unused)
+{
+    (void)unused;
+    process_of(env)->awaits_input = false;
+    run_until_idle(process_of(env));
+}
+
+/* A process that continues after a pause finds all its input ready at the same time. The program
+ * therefore runs only after the events that the node has queued. */
+static bool awaits_input(struct process *process)
+{
+    const uint32_t pauses = program_pauses(process->env);
+    if (pauses != process->pauses && !process->awaits_input) {
+        process->pauses = pauses;
+        process->awaits_input = true;
+        process->env->fiber->post(process->env, run_after_pause, NULL);
+    }
+    return process->awaits_input;
+}
+
+/* Only a timer can follow a step. If another event does, the node's clock is briefly ahead. */
+static void run(struct process *process, bool is_timer)
+{
+    struct sq_env *env = process->env;
+    struct shm *shm = process->shm;
+    struct shm_step step = {0};
+    if (process->is_running) { /* reentered by an immediate response; the outer call sees it */
+        return;
+    }
+    if (awaits_input(process)) {
+        return;
+    }
+    process->is_running = true;
+    set_clock(process);
+    operate_load_stalls(process);
+    shm->is_tracing = env->trace->detail(env, NULL) ? 1 : 0;
+    if (process->outbox_read != 0) {
+        read_outbox(process, is_timer ? &step : NULL);
+    } else if (is_timer) {
+        set_horizon(process);
+    }
+    for (uint32_t next = 0; process->outbox_read == 0 && (next = pick(process)) != SHM_THREADS;) {
+        give_turn(process, next);
+        check_host(process);
+        shm->holder = SHM_THREADS; /* also if the holder has died */
+        reap_ended(process);
+        read_outbox(process, &step);
+    }
+    shm->horizon_ns = 0;
+    const bool is_ahead = process->outbox_read != 0;
+    step = is_ahead ? step : (struct shm_step){shm_next_time(shm), shm->calls, shm->history};
+    digest_calls(process, step.calls, step.history);
+    operate_save_stalls(process);
+    if (is_ahead || !shm->compute.is_full) { /* else a thread must first finish computing */
+        set_timer(process, step.timer_ns);
+    }
+    process->is_running = false;
+}
+
+void run_until_idle(struct process *process)
+{
+    run(process, false);
+}
+
+void run_at_timer(struct process *process)
+{
+    run(process, true);
+}

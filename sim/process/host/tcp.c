@@ -1,0 +1,681 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * TCP connections between programs: the part of the kernel that works without the process. It
+ * accepts connections, buffers data and answers probes while the process is paused, and closes the
+ * connections of a process that was killed.
+ *
+ * A connection is a socket on each node, and each knows the id of the other. With `transport: tcp`,
+ * each direction has its own order and retransmission timer (sim/host/kernel.h). Over datagrams, a
+ * lost message resets its connection. A sender may have as many bytes in flight as the receiver's
+ * buffer holds. Messages within one node take no time and do not enter the network.
+ *
+ * The request of a simulated client has already crossed the network, so its data arrives without
+ * further delay. */
+#include "sim/process/host/tcp.h"
+
+#include "sim/process/protocol/protocol.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <stdio.h>
+
+#define CLIENT_PORT 40000
+#define PORT_BITS   16
+#define LOCAL_MAX   4  /* messages to this node that wait at a time */
+#define KEPT_PORTS  32 /* ports in TIME_WAIT that outlive the process */
+
+enum message_kind {
+    MESSAGE_OPEN, /* word: both ports; to: both addresses; the source is in the upper half */
+    MESSAGE_OPENED,
+    MESSAGE_DATA,  /* word: as in RECORD_SEND */
+    MESSAGE_TAKEN, /* word: bytes */
+    MESSAGE_END,
+    MESSAGE_RESET, /* this one and the following have no number */
+    MESSAGE_PROBE,
+    MESSAGE_ALIVE,
+};
+
+struct message {
+    uint32_t kind; /* enum message_kind */
+    uint32_t word;
+    uint64_t from; /* stream->id of the sender */
+    uint64_t to;
+    uint64_t number; /* sequence number */
+};
+
+struct streams {
+    uint64_t made;
+    uint64_t changes; /* messages that it has received, and connections that have failed */
+    uint32_t end;     /* higher entries are not initialized */
+    uint32_t local_count;
+    struct {
+        struct message message;
+        struct sq_buffer data;
+    } local[LOCAL_MAX];
+    struct stream stream[SHM_SOCKETS];
+};
+
+/* In kernel_memory. The times are those of kernel_now. */
+struct kept_port {
+    uint32_t port;
+    struct shm_time_wait wait;
+};
+
+static struct shm_socket *socket_at(const struct process *process, uint32_t index)
+{
+    SHM_ASSERT(index != 0 && index < SHM_SOCKETS);
+    return &process->shm->net.socket[index];
+}
+
+struct stream *stream_of(struct process *process, uint32_t socket)
+{
+    struct streams *streams = process->streams;
+    SHM_ASSERT(socket < SHM_SOCKETS);
+    while (streams->end <= socket) {
+        streams->stream[streams->end++] = (struct stream){.kind = STREAM_NONE};
+    }
+    return &streams->stream[socket];
+}
+
+/* An id holds the socket index, and differs from those of earlier sockets at that index. */
+static struct stream *start_stream(struct process *process, uint32_t socket, sq_node peer)
+{
+    struct stream *stream = stream_of(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_NONE);
+    *stream = (struct stream){.kind = STREAM_NODE,
+                              .peer = peer,
+                              .id = (uint64_t)process->env->incarnation << 48 |
+                                    ++process->streams->made * SHM_SOCKETS | socket,
+                              .active_ns = kernel_now(process->env)};
+    return stream;
+}
+
+uint64_t stream_activity(const struct process *process)
+{
+    return process->streams->made + process->streams->changes;
+}
+
+/* 0: the connection no longer exists. */
+static uint32_t find_socket(struct process *process, uint64_t id)
+{
+    const uint32_t index = (uint32_t)(id % SHM_SOCKETS);
+    const struct stream *stream = &process->streams->stream[index];
+    return index < process->streams->end && stream->kind == STREAM_NODE && stream->id == id ? index
+                                                                                            : 0;
+}
+
+/* ------------------------------------------------------------------------------------- sending */
+
+static void transmit(struct process *process, const struct stream *route,
+                     const struct message *message, struct sq_buffer data)
+{
+    struct streams *streams = process->streams;
+    if (route->peer != process->env->self) {
+        kernel_send(process->env, route->peer, route->tcp,
+                    (const struct sq_buffer[]){{message, sizeof(*message)}, data});
+        return;
+    }
+    SHM_ASSERT(streams->local_count < LOCAL_MAX);
+    streams->local[streams->local_count].message = *message;
+    streams->local[streams->local_count++].data = data;
+}
+
+/* Sends a message that is not retransmitted. */
+static void send_once(struct process *process, sq_node peer, struct message message)
+{
+    transmit(process, &(struct stream){.peer = peer}, &message, (struct sq_buffer){NULL, 0});
+}
+
+/* Sends the next message of a connection. */
+static void send_next(struct process *process, struct stream *stream, struct message message,
+                      struct sq_buffer data)
+{
+    SHM_ASSERT(stream->kind == STREAM_NODE);
+    message.from = stream->id;
+    message.to = stream->peer_id;
+    message.number = stream->sent++;
+    transmit(process, stream, &message, data);
+}
+
+static void send_kind(struct process *process, struct stream *stream, enum message_kind kind)
+{
+    send_next(process, stream, (struct message){.kind = (uint32_t)kind},
+              (struct sq_buffer){NULL, 0});
+}
+
+static void open_route(struct process *process, struct stream *stream)
+{
+    const bool is_local = stream->peer == process->env->self;
+    stream->tcp = is_local ? NULL : kernel_connect(process->env, stream->peer, stream->id);
+}
+
+void stream_send_request(struct process *process, uint32_t socket)
+{
+    const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
+    struct stream *stream = stream_of(process, socket);
+    kernel_abort(stream->tcp);
+    open_route(process, stream);
+    stream->sent = 1;
+    stream->probe_ns = kernel_now(process->env);
+    transmit(process, stream,
+             &(struct message){.kind = MESSAGE_OPEN,
+                               .word = tcp->port << PORT_BITS | tcp->peer_port,
+                               .from = stream->id,
+                               .to = (uint64_t)tcp->address << 32 | tcp->peer_address},
+             (struct sq_buffer){NULL, 0});
+}
+
+void stream_send_probe(struct process *process, uint32_t socket)
+{
+    const struct stream *stream = stream_of(process, socket);
+    send_once(process, stream->peer,
+              (struct message){.kind = MESSAGE_PROBE, .from = stream->id, .to = stream->peer_id});
+}
+
+/* Ends the connection with an error. Received data stays readable. */
+static void fail(struct process *process, uint32_t socket, int error)
+{
+    struct shm_socket *own = socket_at(process, socket);
+    struct stream *stream = stream_of(process, socket);
+    process->streams->changes++;
+    kernel_abort(stream->tcp);
+    stream->kind = STREAM_NONE;
+    if (own->state != SOCKET_CONNECTING && own->state != SOCKET_OPEN) {
+        return;
+    }
+    own->error = error != ECONNRESET               ? error
+                 : own->state == SOCKET_CONNECTING ? ECONNREFUSED
+                 : own->tcp.has_fin                ? EPIPE
+                                                   : ECONNRESET;
+    own->state = SOCKET_IDLE;
+    own->is_ended = own->is_shut = true;
+    own->tcp.closed_first = false;
+    shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
+}
+
+static void send_reset(struct process *process, sq_node peer, uint64_t to)
+{
+    send_once(process, peer, (struct message){.kind = MESSAGE_RESET, .to = to});
+}
+
+void stream_time_out(struct process *process, uint32_t socket, bool resets)
+{
+    const struct stream *stream = stream_of(process, socket);
+    if (resets) {
+        send_reset(process, stream->peer, stream->peer_id);
+    }
+    fail(process, socket, ETIMEDOUT);
+}
+
+/* ----------------------------------------------------------------------------------- accepting */
+
+/* How well a socket matches the destination of a connection; 0: not at all. A simulated client
+ * also reaches a listener that is bound to a loopback address. */
+static uint32_t match_of(const struct shm_socket *socket, const struct shm_tcp *ends)
+{
+    if (socket->state != SOCKET_LISTENING || socket->family != AF_INET ||
+        socket->tcp.port != ends->port) {
+        return 0;
+    }
+    return socket->tcp.address == ends->address                                        ? 3
+           : socket->tcp.address == INADDR_ANY                                         ? 2
+           : ends->peer_address >= SHM_CLIENTS && !shm_is_loopback(ends->peer_address) ? 1
+                                                                                       : 0;
+}
+
+/* Among equal listeners (SO_REUSEPORT), a hash of the source decides. NULL: nothing listens. */
+static struct shm_socket *find_listener(const struct process *process, const struct shm_tcp *ends)
+{
+    struct shm_socket *best = NULL;
+    uint64_t best_score = 0;
+    for (uint32_t i = 1; i <= process->shm->net.socket_end; i++) {
+        const uint64_t match = match_of(socket_at(process, i), ends);
+        uint64_t source = (uint64_t)ends->peer_address << 32 | ends->peer_port << PORT_BITS | i;
+        const uint64_t score = match == 0 ? 0 : match << 32 | shm_random(&source) >> 32;
+        if (score > best_score) {
+            best = socket_at(process, i);
+            best_score = score;
+        }
+    }
+    return best;
+}
+
+/* Adds a socket to the accept queue; 0: none is free. */
+static uint32_t add_accepted(struct process *process, struct shm_socket *listener,
+                             const struct shm_tcp *ends)
+{
+    SHM_ASSERT(process->shm->holder == SHM_THREADS);
+    const uint32_t index = shm_socket_new(process->shm, AF_INET, SOCK_STREAM);
+    if (index != 0) {
+        struct shm_socket *socket = socket_at(process, index);
+        socket->state = SOCKET_OPEN;
+        socket->options = listener->options;
+        socket->tcp = *ends;
+        socket->tcp.phase = CONNECT_DONE;
+        socket->tcp.window = SHM_RING;
+        socket->tcp.is_accepted = true;
+        shm_backlog_push(process->shm, listener, index);
+    }
+    return index;
+}
+
+uint32_t stream_open(struct process *process, uint32_t port, uint32_t address,
+                     struct connection *client)
+{
+    const struct shm_tcp ends = {.address = process->shm->address,
+                                 .port = port,
+                                 .peer_address = address,
+                                 .peer_port = CLIENT_PORT};
+    struct shm_socket *listener = find_listener(process, &ends);
+    const uint32_t socket = listener != NULL ? add_accepted(process, listener, &ends) : 0;
+    if (socket == 0) {
+        return SHM_SOCKETS;
+    }
+    *stream_of(process, socket) = (struct stream){.kind = STREAM_CLIENT, .client = client};
+    return socket;
+}
+
+static void open_window(struct process *process, struct shm_socket *own, uint32_t size)
+{
+    if (own->tcp.window == 0 && size > 0) {
+        shm_notify(process->shm, own->description, POLLOUT | POLLWRNORM);
+    }
+    own->tcp.window += size;
+}
+
+void stream_reset_client(struct process *process, uint32_t socket)
+{
+    SHM_ASSERT(stream_of(process, socket)->kind == STREAM_CLIENT);
+    fail(process, socket, ECONNRESET);
+}
+
+void stream_set_client_reading(struct process *process, uint32_t socket, bool is_reading)
+{
+    struct shm_socket *own = socket_at(process, socket);
+    struct stream *stream = stream_of(process, socket);
+    SHM_ASSERT(stream->kind == STREAM_CLIENT);
+    if (stream->is_unread && is_reading) {
+        open_window(process, own, SHM_RING - own->tcp.window);
+    }
+    stream->is_unread = !is_reading;
+}
+
+/* True if the request repeats one that was accepted. The reply may have been lost. */
+static bool answer_again(struct process *process, sq_node from, const struct message *message)
+{
+    for (uint32_t i = 1; i < process->streams->end; i++) {
+        const struct stream *stream = stream_of(process, i);
+        if (stream->kind == STREAM_NODE && stream->peer == from &&
+            stream->peer_id == message->from) {
+            send_once(
+                process, from,
+                (struct message){.kind = MESSAGE_OPENED, .from = stream->id, .to = message->from});
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A full accept queue ignores the request, and the peer repeats it later. */
+static bool on_open(struct process *process, sq_node from, const struct message *message)
+{
+    const struct shm_tcp ends = {.address = (uint32_t)message->to,
+                                 .port = message->word & (SHM_PORTS - 1),
+                                 .peer_address = (uint32_t)(message->to >> 32),
+                                 .peer_port = message->word >> PORT_BITS,
+                                 .is_local = from == process->env->self};
+    if (answer_again(process, from, message)) {
+        return false;
+    }
+    struct shm_socket *listener = find_listener(process, &ends);
+    if (listener == NULL) {
+        send_reset(process, from, message->from);
+        return false;
+    }
+    const bool has_room = listener->backlog_count <= listener->backlog_max;
+    const uint32_t socket = has_room ? add_accepted(process, listener, &ends) : 0;
+    if (socket == 0) {
+        return false;
+    }
+    struct stream *stream = start_stream(process, socket, from);
+    stream->peer_id = message->from;
+    stream->received = 1;
+    open_route(process, stream);
+    send_kind(process, stream, MESSAGE_OPENED);
+    stream_timer_run(process, socket);
+    return true;
+}
+
+/* ----------------------------------------------------------------------------------- receiving */
+
+static void reset(struct process *process, uint32_t socket, uint64_t peer_id)
+{
+    send_reset(process, stream_of(process, socket)->peer, peer_id);
+    fail(process, socket, ECONNRESET);
+}
+
+static void on_numbered(struct process *process, uint32_t socket, const struct message *message,
+                        struct sq_buffer data)
+{
+    struct shm_socket *own = socket_at(process, socket);
+    struct stream *stream = stream_of(process, socket);
+    stream->received++;
+    if (message->kind == MESSAGE_OPENED) {
+        stream->peer_id = message->from;
+        own->state = SOCKET_OPEN;
+        shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
+        stream_timer_run(process, socket);
+    } else if (message->kind == MESSAGE_DATA && own->is_ended && own->is_shut) {
+        reset(process, socket, message->from);
+    } else if (message->kind == MESSAGE_DATA) {
+        (message->word == 0 ? shm_put : shm_put_part)(process->shm, socket, data.data,
+                                                      (uint32_t)data.size);
+    } else if (message->kind == MESSAGE_TAKEN) {
+        open_window(process, own, message->word);
+        stream->is_full = false;
+    } else if (message->kind == MESSAGE_END) {
+        own->tcp.has_fin = own->is_ended = true;
+        own->state = own->is_shut ? SOCKET_IDLE : own->state;
+        shm_notify(process->shm, own->description, SHM_ALL_EVENTS);
+    }
+}
+
+/* Returns true if the program can see a change. */
+static bool receive(struct process *process, sq_node from, const struct message *message,
+                    struct sq_buffer data)
+{
+    process->streams->changes++;
+    if (message->kind == MESSAGE_OPEN) {
+        return on_open(process, from, message);
+    }
+    const uint32_t socket = find_socket(process, message->to);
+    struct stream *stream = stream_of(process, socket);
+    const bool is_known = socket != 0 && (stream->peer_id == 0 || message->from == 0 ||
+                                          stream->peer_id == message->from);
+    if (!is_known) { /* a socket that was closed still accepts FIN and window updates */
+        if (message->kind == MESSAGE_DATA || message->kind == MESSAGE_OPENED ||
+            message->kind == MESSAGE_PROBE) {
+            send_reset(process, from, message->from);
+        }
+        return false;
+    }
+    if (message->kind == MESSAGE_RESET) {
+        fail(process, socket, ECONNRESET);
+        return true;
+    }
+    if (stream->peer_id != 0 || message->kind == MESSAGE_OPENED) {
+        stream->active_ns = kernel_now(process->env);
+        stream->probes = 0;
+    }
+    if (message->kind == MESSAGE_PROBE) {
+        send_once(process, from,
+                  (struct message){.kind = MESSAGE_ALIVE, .from = stream->id, .to = message->from});
+    }
+    if (message->kind > MESSAGE_RESET || message->number < stream->received) {
+        return false;
+    }
+    if (message->number > stream->received) { /* a datagram was lost */
+        reset(process, socket, message->from);
+    } else {
+        on_numbered(process, socket, message, data);
+    }
+    return true;
+}
+
+/* Delivers the messages that this node has sent to itself. */
+static bool deliver_local(struct process *process)
+{
+    struct streams *streams = process->streams;
+    bool has_work = false;
+    while (streams->local_count > 0) {
+        const struct message message = streams->local[0].message;
+        const struct sq_buffer data = streams->local[0].data;
+        memmove(streams->local, streams->local + 1,
+                --streams->local_count * sizeof(streams->local[0]));
+        has_work = receive(process, process->env->self, &message, data) || has_work;
+    }
+    return has_work;
+}
+
+/* ---------------------------------------------------------------------------- from the program */
+
+/* Gives up the connection of a socket. `state` is the one that it had last. */
+static void close_stream(struct process *process, uint32_t socket, uint32_t state, bool resets)
+{
+    struct stream *stream = stream_of(process, socket);
+    const struct stream old = *stream;
+    if (old.kind == STREAM_NODE && old.peer_id == 0) {
+        kernel_abort(old.tcp);
+    } else if (old.kind == STREAM_NODE) {
+        if (state == SOCKET_OPEN && (resets || !socket_at(process, socket)->is_shut)) {
+            send_kind(process, stream, resets ? MESSAGE_RESET : MESSAGE_END);
+        }
+        kernel_close(old.tcp);
+    }
+    stream->kind = STREAM_NONE;
+    if (old.kind == STREAM_CLIENT) {
+        connection_closed(process, old.client);
+    }
+}
+
+/* Resets the connection of a socket, or those in its accept queue. */
+static void on_disconnect(struct process *process, uint32_t socket)
+{
+    struct shm_socket *own = socket_at(process, socket);
+    const uint32_t state = own->state;
+    own->state = SOCKET_IDLE;
+    close_stream(process, socket, state, true);
+    for (uint32_t i = shm_backlog_pop(process->shm, own); i != 0;
+         i = shm_backlog_pop(process->shm, own)) {
+        close_stream(process, i, socket_at(process, i)->state, true);
+        shm_socket_free(process->shm, i);
+        deliver_local(process);
+    }
+}
+
+static void on_send(struct process *process, uint32_t socket, uint32_t word, struct sq_buffer data)
+{
+    struct shm_socket *own = socket_at(process, socket);
+    struct stream *stream = stream_of(process, socket);
+    if (stream->kind == STREAM_CLIENT) {
+        open_window(process, own, stream->is_unread ? 0 : (uint32_t)data.size);
+        connection_received(process, stream->client, data.data, data.size);
+    } else if (stream->kind == STREAM_NODE) {
+        send_next(process, stream, (struct message){.kind = MESSAGE_DATA, .word = word}, data);
+        stream->active_ns = kernel_now(process->env);
+        stream->full_ns = stream->is_full ? stream->full_ns : stream->active_ns;
+        stream->is_full = own->tcp.window == 0;
+        stream_timer_run(process, socket);
+    }
+}
+
+static void on_connect(struct process *process, uint32_t socket)
+{
+    const struct shm_tcp *tcp = &socket_at(process, socket)->tcp;
+    start_stream(process, socket,
+                 tcp->is_local ? process->env->self : tcp->peer_address - SHM_NODES);
+    stream_send_request(process, socket);
+    deliver_local(process);
+    stream_timer_run(process, socket);
+}
+
+void stream_record(struct process *process, const struct shm_record *record, const void *data)
+{
+    const uint32_t socket = record->socket;
+    if (socket == CONSOLE) {
+        protocol_console_received(process, data, record->size);
+        return;
+    }
+    struct stream *stream = stream_of(process, socket);
+    switch ((enum shm_net_record)record->kind) {
+    case RECORD_CONNECT:
+        on_connect(process, socket);
+        break;
+    case RECORD_LISTEN:
+        break;
+    case RECORD_SEND:
+        on_send(process, socket, record->word, (struct sq_buffer){data, record->size});
+        break;
+    case RECORD_TAKEN:
+    case RECORD_END:
+        if (stream->kind == STREAM_NODE) {
+            const uint32_t kind = record->kind == RECORD_END ? MESSAGE_END : MESSAGE_TAKEN;
+            send_next(process, stream, (struct message){.kind = kind, .word = record->word},
+                      (struct sq_buffer){NULL, 0});
+        }
+        break;
+    case RECORD_OPTIONS:
+        stream_timer_run(process, socket);
+        break;
+    case RECORD_DISCONNECT:
+        on_disconnect(process, socket);
+        break;
+    case RECORD_CLOSE:
+        SHM_ASSERT(socket_at(process, socket)->state == SOCKET_CLOSED);
+        close_stream(process, socket, record->word, shm_close_resets(socket_at(process, socket)));
+        shm_socket_free(process->shm, socket);
+        break;
+    }
+    deliver_local(process);
+}
+
+/* ----------------------------------------------------------------------------- from the engine */
+
+static bool on_message(struct sq_env *env, sq_node from, const void *data, size_t size)
+{
+    struct message message;
+    SHM_ASSERT(size >= sizeof(message));
+    SHM_ASSERT(process_of(env)->shm->holder == SHM_THREADS);
+    memcpy(&message, data, sizeof(message));
+    return receive(
+        process_of(env), from, &message,
+        (struct sq_buffer){(const char *)data + sizeof(message), size - sizeof(message)});
+}
+
+/* A connection request that times out is left to its own timer. */
+static bool on_broken(struct sq_env *env, uint64_t tag, enum sq_status how)
+{
+    struct process *process = process_of(env);
+    const uint32_t socket = find_socket(process, tag);
+    if (socket == 0 || (how == SQ_E_TIMEOUT && stream_of(process, socket)->peer_id == 0)) {
+        return false;
+    }
+    fail(process, socket, how == SQ_E_TIMEOUT ? ETIMEDOUT : ECONNRESET);
+    return true;
+}
+
+static bool on_timer(struct sq_env *env)
+{
+    struct process *process = process_of(env);
+    bool has_work = false;
+    for (uint32_t i = 1; i < process->streams->end; i++) {
+        has_work = stream_timer_run(process, i) || has_work;
+        has_work = deliver_local(process) || has_work;
+    }
+    return has_work;
+}
+
+static struct kept_port *kept_ports(const struct process *process)
+{
+    return kernel_memory(process->env, KEPT_PORTS * sizeof(struct kept_port));
+}
+
+/* Remembers a port of a listener that is in TIME_WAIT, for the next process. */
+static void keep_port(const struct process *process, const struct shm_socket *socket)
+{
+    const int64_t now_ns = kernel_now(process->env);
+    struct kept_port *kept = kept_ports(process);
+    struct shm_time_wait wait = shm_time_wait_of(socket, now_ns);
+    if (socket->state == SOCKET_LISTENING) {
+        wait = process->shm->net.time_wait[socket->tcp.port];
+        wait.until_ns +=
+            wait.until_ns > process->shm->now_ns ? now_ns - process->shm->now_ns : -wait.until_ns;
+    }
+    for (uint32_t i = 0; i < KEPT_PORTS && wait.until_ns != 0; i++) {
+        if (kept[i].port == socket->tcp.port || kept[i].wait.until_ns <= now_ns) {
+            kept[i] = wait.until_ns > kept[i].wait.until_ns
+                          ? (struct kept_port){socket->tcp.port, wait}
+                          : kept[i];
+            return;
+        }
+    }
+}
+
+/* A connection that nobody has accepted is reset, like one with unread data. */
+static void on_process_exit(struct sq_env *env)
+{
+    struct process *process = process_of(env);
+    for (uint32_t i = 1; process->shm != NULL && i <= process->shm->net.socket_end; i++) {
+        const struct shm_socket *socket = socket_at(process, i);
+        const struct stream *stream = stream_of(process, i);
+        if (socket->state == SOCKET_FREE || socket->family != AF_INET) {
+            continue;
+        }
+        if (socket->description != 0 &&
+            (socket->tcp.is_accepted || socket->state == SOCKET_LISTENING)) {
+            keep_port(process, socket);
+        }
+        if (stream->kind == STREAM_NODE && stream->peer != env->self) {
+            close_stream(process, i, socket->state,
+                         shm_close_resets(socket) || socket->description == 0);
+        }
+    }
+}
+
+static void wake(struct sq_env *env, void *unused)
+{
+    (void)unused;
+    run_until_idle(process_of(env));
+}
+
+void stream_begin(struct process *process)
+{
+    static const struct kernel_ops ops = {on_message, on_broken, on_timer, on_process_exit, wake};
+    struct sq_env *env = process->env;
+    const struct kept_port *kept = kept_ports(process);
+    const int64_t now_ns = kernel_now(env);
+    process->streams = env->mem->alloc(env, sizeof(*process->streams));
+    memset(process->streams, 0, offsetof(struct streams, stream));
+    for (uint32_t i = 0; i < KEPT_PORTS; i++) {
+        if (kept[i].wait.until_ns > now_ns) {
+            struct shm_time_wait *wait = &process->shm->net.time_wait[kept[i].port];
+            *wait = kept[i].wait;
+            wait->until_ns += env->clock->monotonic(env) - now_ns;
+        }
+    }
+    kernel_attach(env, &ops);
+}
+
+/* --------------------------------------------------------------------------------------- trace */
+
+void stream_describe(const void *data, size_t size, char *text, size_t room)
+{
+    static const char *const words[] = {"connects to port", "accepted", "data",  "window update of",
+                                        "end of data",      "reset",    "probe", "probe response"};
+    struct message message;
+    if (size > 0 && *(const char *)data == '{') { /* a line of JSON */
+        (void)snprintf(text, room, "%.*s", (int)(size < 160 ? size : 160), (const char *)data);
+        return;
+    }
+    if (size < sizeof(message)) {
+        return;
+    }
+    memcpy(&message, data, sizeof(message));
+    if (message.kind == MESSAGE_OPEN) {
+        (void)snprintf(text, room, "%s %u", words[message.kind], message.word & (SHM_PORTS - 1));
+    } else if (message.kind == MESSAGE_TAKEN) {
+        (void)snprintf(text, room, "%s %u bytes", words[message.kind], message.word);
+    } else if (message.kind == MESSAGE_DATA) {
+        char shown[41];
+        size_t count = 0;
+        for (const char *at = (const char *)data + sizeof(message);
+             count < sizeof(shown) - 1 && count < size - sizeof(message); count++) {
+            shown[count] = (char)(at[count] >= ' ' && at[count] <= '~' ? at[count] : '.');
+        }
+        shown[count] = '\0';
+        (void)snprintf(text, room, "data, %s", shown);
+    } else if (message.kind <= MESSAGE_ALIVE) {
+        (void)snprintf(text, room, "%s", words[message.kind]);
+    }
+}

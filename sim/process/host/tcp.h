@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What stream.c, which exchanges the messages of TCP connections, shares with stream_timer.c. */
+#ifndef SQUALL_MODELS_PROCESS_STREAM_H
+#define SQUALL_MODELS_PROCESS_STREAM_H
+
+#include "sim/process/host/process.h"
+#include "sim/host/kernel.h"
+
+enum stream_kind {
+    STREAM_NONE,
+    STREAM_NODE,   /* to another node or to this one */
+    STREAM_CLIENT, /* to a simulated client */
+};
+
+/* The connection of one of the program's sockets. */
+struct stream {
+    enum stream_kind kind;
+    sq_node peer;
+    uint64_t id;      /* of this end, unique across all boots of the node */
+    uint64_t peer_id; /* 0: not known yet */
+    uint32_t sent;    /* numbered messages sent by this end */
+    uint32_t received;
+    uint32_t probes;   /* unanswered probes, or retries of the connection request */
+    bool is_full;      /* the peer's receive buffer is */
+    bool is_unread;    /* the simulated client has stopped reading */
+    int64_t active_ns; /* the last message of the peer, data of this end, or the connect call */
+    int64_t probe_ns;  /* the last probe or connection request */
+    int64_t full_ns;   /* since when is_full is set */
+    struct tcp *tcp;   /* NULL: the peer is this node, or the link carries datagrams */
+    struct connection *client;
+};
+
+/* The stream of a socket. */
+struct stream *stream_of(struct process *process, uint32_t socket);
+/* A counter that grows when a connection with a program starts, fails or receives a message. */
+uint64_t stream_activity(const struct process *process);
+/* Sends the connection request of a socket, for the first time or again. */
+void stream_send_request(struct process *process, uint32_t socket);
+/* Asks the peer whether it still has the connection. */
+void stream_send_probe(struct process *process, uint32_t socket);
+/* Ends the connection with ETIMEDOUT. With `resets`, it also sends a reset. */
+void stream_time_out(struct process *process, uint32_t socket, bool resets);
+
+/* The simulated client resets its connection. connection_closed is not called. */
+void stream_reset_client(struct process *process, uint32_t socket);
+/* The simulated client stops or resumes reading. While it does not read, it still receives the data
+ * that the window allows. It may resume only while the program is idle. */
+void stream_set_client_reading(struct process *process, uint32_t socket, bool is_reading);
+
+/* Runs the timers of a socket that are due, and schedules the next one. True: it has timed out. */
+bool stream_timer_run(struct process *process, uint32_t socket);
+
+#endif

@@ -1,0 +1,358 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Chooses the addresses of mappings. The loader and the library both contain this file. */
+#include "sim/process/loader/space.h"
+
+#include "sim/process/shm/shm_layout.h"
+#include "sim/process/loader/call.h"
+
+#include <errno.h>
+#include <sys/mman.h>
+
+#define ADDRESS_MIN   0x10000 /* vm.mmap_min_addr, which does not bind root */
+#define LOW_START     0x40000000
+#define LOW_END       0x80000000               /* of MAP_32BIT */
+#define GROWTH_BYTES  (UINT64_C(8) << 20)      /* that stay free below a MAP_GROWSDOWN mapping */
+#define IGNORED_FLAGS (MAP_LOCKED | MAP_STACK) /* their effects depend on the host */
+
+static uint64_t page_end(uint64_t address)
+{
+    return (address + PAGE_BYTES - 1) & ~(uint64_t)(PAGE_BYTES - 1);
+}
+
+static struct space_range range_of(long start, long size)
+{
+    return (struct space_range){(uint64_t)start, (uint64_t)start + page_end((uint64_t)size)};
+}
+
+static uint64_t size_of(struct space_range range)
+{
+    return range.end - range.start;
+}
+
+static bool is_valid_size(long size)
+{
+    return (uint64_t)size <= USER_END;
+}
+
+static bool overlaps(struct space_range range, uint64_t start, uint64_t end)
+{
+    return range.start < end && start < range.end;
+}
+
+/* ---------------------------------------------------------------------------------- the ranges */
+
+/* The index of the first range that ends after the address. */
+static uint32_t first_after(const struct space *space, uint64_t address)
+{
+    uint32_t low = 0;
+    uint32_t high = space->count;
+    while (low < high) {
+        const uint32_t middle = low + (high - low) / 2;
+        if (space->range[middle].end > address) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+/* Turns `removed` entries from `at` on into `added` entries, which the caller fills. */
+static void splice(struct space *space, uint32_t at, uint32_t removed, uint32_t added)
+{
+    const uint32_t later = space->count - at - removed;
+    for (uint32_t i = 0; i < later && removed != added; i++) {
+        const uint32_t moved = added < removed ? i : later - 1 - i;
+        space->range[at + added + moved] = space->range[at + removed + moved];
+    }
+    space->count = space->count - removed + added;
+}
+
+static void mark_used(struct space *space, struct space_range range)
+{
+    const uint32_t first = first_after(space, range.start - 1);
+    uint32_t last = first;
+    for (; last < space->count && space->range[last].start <= range.end; last++) {
+        const struct space_range old = space->range[last];
+        range.start = old.start < range.start ? old.start : range.start;
+        range.end = old.end > range.end ? old.end : range.end;
+    }
+    splice(space, first, last - first, 1);
+    space->range[first] = range;
+}
+
+static void mark_free(struct space *space, struct space_range range)
+{
+    const uint32_t first = first_after(space, range.start);
+    uint32_t last = first;
+    while (last < space->count && space->range[last].start < range.end) {
+        last++;
+    }
+    if (last == first || size_of(range) == 0) {
+        return;
+    }
+    const struct space_range below = {space->range[first].start, range.start};
+    const struct space_range above = {range.end, space->range[last - 1].end};
+    const uint32_t has_below = below.start < below.end;
+    const uint32_t has_above = above.start < above.end;
+    splice(space, first, last - first, has_below + has_above);
+    if (has_below) {
+        space->range[first] = below;
+    }
+    if (has_above) {
+        space->range[first + has_below] = above;
+    }
+}
+
+/* No call adds more than three entries. */
+static bool has_entries(const struct space *space)
+{
+    return space->count + 3 <= SPACE_RANGES;
+}
+
+static uint64_t used_bytes(const struct space *space, struct space_range within)
+{
+    uint64_t bytes = 0;
+    for (uint32_t i = first_after(space, within.start);
+         i < space->count && space->range[i].start < within.end; i++) {
+        const struct space_range used = space->range[i];
+        bytes += (used.end < within.end ? used.end : within.end) -
+                 (used.start > within.start ? used.start : within.start);
+    }
+    return bytes;
+}
+
+/* True if the program's limit allows so many more bytes. */
+static bool allows(const struct space *space, uint64_t bytes)
+{
+    return space->limit_bytes >= USER_END ||
+           bytes + used_bytes(space, (struct space_range){0, OWN_START}) +
+                   used_bytes(space, (struct space_range){OWN_END, USER_END}) <=
+               space->limit_bytes;
+}
+
+/* True if the range is free, and neither squall nor the kernel may need it. */
+static bool is_available(const struct space *space, struct space_range range)
+{
+    const uint32_t next = first_after(space, range.start);
+    return range.start >= ADDRESS_MIN && range.start < range.end && range.end <= KERNEL_START &&
+           !overlaps(range, MAPPINGS_END, OWN_END) &&
+           (next == space->count || space->range[next].start >= range.end);
+}
+
+/* The highest free addresses within a range; 0: it has no room. */
+static uint64_t find_room(const struct space *space, struct space_range within, uint64_t size)
+{
+    uint64_t end = within.end;
+    uint32_t i = first_after(space, end);
+    if (i < space->count && space->range[i].start < end) {
+        end = space->range[i].start;
+    }
+    for (; i > 0 && end - space->range[i - 1].end < size; i--) {
+        end = space->range[i - 1].start;
+    }
+    return end >= within.start + size ? end - size : 0;
+}
+
+/* The highest free addresses of the program's part, apart from those of the heap. */
+static uint64_t find_program_room(const struct space *space, uint64_t size)
+{
+    const uint64_t start = find_room(space, (struct space_range){HEAP_END, MAPPINGS_END}, size);
+    return start != 0 ? start
+                      : find_room(space, (struct space_range){MAPPINGS_START, HEAP_ADDRESS}, size);
+}
+
+static long checked(struct space *space, long result, uint64_t bytes)
+{
+    if (result == -ENOMEM) {
+        space->refused_bytes = bytes > 0 ? bytes : PAGE_BYTES;
+    }
+    return result;
+}
+
+void space_init(struct space *space)
+{
+    space->heap_end = HEAP_ADDRESS;
+    space->limit_bytes = UINT64_MAX;
+}
+
+/* ---------------------------------------------------------------------------------------- mmap */
+
+bool space_is_linker_cache(const long *arg)
+{
+    return arg[0] == 0 && arg[2] == PROT_READ && arg[3] == MAP_PRIVATE;
+}
+
+/* The address for a mapping that is not fixed; 0: there is no room. */
+static uint64_t place(const struct space *space, enum space_part part, const long *arg)
+{
+    const struct space_range hint = range_of(arg[0] & -PAGE_BYTES, arg[1]);
+    const uint64_t size = size_of(hint);
+    const bool is_low = (arg[3] & MAP_32BIT) != 0;
+    if (is_available(space, hint) && (!is_low || hint.end <= LOW_END)) {
+        return hint.start;
+    }
+    if (is_low) {
+        return find_room(space, (struct space_range){LOW_START, LOW_END}, size);
+    }
+    if ((arg[3] & MAP_GROWSDOWN) != 0) { /* it and the one above it keep room to grow */
+        const uint64_t start = find_room(space, (struct space_range){MAPPINGS_END, STACK_START},
+                                         size + 2 * GROWTH_BYTES);
+        return start != 0 ? start + GROWTH_BYTES : 0;
+    }
+    return part == SPACE_OWN
+               ? find_room(space, (struct space_range){OWN_MAPPINGS_START, OWN_END}, size)
+               : find_program_room(space, size);
+}
+
+/* Refuses what some hosts would refuse, so that all of them give one result. */
+static long check_map(const long *arg)
+{
+    const long type = arg[3] & MAP_TYPE;
+    const bool is_anonymous = (arg[3] & MAP_ANONYMOUS) != 0;
+    const bool commits = (arg[3] & MAP_NORESERVE) == 0 &&
+                         (type == MAP_PRIVATE ? (arg[2] & PROT_WRITE) != 0 : is_anonymous);
+    if (arg[1] == 0 || type == 0) { /* the kernel first checks the descriptor, and then fails */
+        return REAL(SYS_mmap, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
+    }
+    if (type > MAP_SHARED_VALIDATE) {
+        return -EINVAL;
+    }
+    if ((arg[3] & MAP_HUGETLB) != 0) {
+        return is_anonymous ? -ENOMEM : -EINVAL;
+    }
+    return !is_valid_size(arg[1]) || (commits && (uint64_t)arg[1] > SPACE_COMMIT_BYTES) ? -ENOMEM
+                                                                                        : 0;
+}
+
+static long check_fixed(struct space_range range)
+{
+    return range.start % PAGE_BYTES != 0                    ? -EINVAL
+           : range.start > USER_END || range.end > USER_END ? -ENOMEM
+           : range.start < ADDRESS_MIN                      ? -EPERM
+                                                            : 0;
+}
+
+long space_map(struct space *space, enum space_part part, const long *arg)
+{
+    const bool is_fixed = (arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0;
+    long error = check_map(arg);
+    if (error != 0) {
+        return error;
+    }
+    const struct space_range range =
+        range_of(is_fixed ? arg[0] : (long)place(space, part, arg), arg[1]);
+    error = is_fixed ? check_fixed(range) : range.start == 0 ? -ENOMEM : 0;
+    if (error != 0) {
+        return error;
+    }
+    if (!has_entries(space) ||
+        (part == SPACE_PROGRAM && !allows(space, size_of(range) - used_bytes(space, range)))) {
+        return -ENOMEM;
+    }
+    /* MAP_SHARED_VALIDATE rejects MAP_FIXED_NOREPLACE. */
+    const long fixing =
+        (arg[3] & MAP_TYPE) == MAP_SHARED_VALIDATE ? MAP_FIXED : MAP_FIXED_NOREPLACE;
+    const long flags = (arg[3] & ~IGNORED_FLAGS) | MAP_NORESERVE | (is_fixed ? 0 : fixing);
+    long result = REAL(SYS_mmap, (long)range.start, arg[1], arg[2], flags, arg[4], arg[5]);
+    result = result == -EEXIST && !is_fixed ? -ENOMEM : result; /* a mapping of the kernel */
+    if (result >= 0) {
+        mark_used(space, range);
+    }
+    return checked(space, result, size_of(range));
+}
+
+long space_unmap(struct space *space, const long *arg)
+{
+    if (!has_entries(space)) {
+        return -ENOMEM;
+    }
+    const long result = REAL(SYS_munmap, arg[0], arg[1]);
+    if (result == 0) {
+        mark_free(space, range_of(arg[0], arg[1]));
+    }
+    return checked(space, result, 0);
+}
+
+/* --------------------------------------------------------------------------------- mremap, brk */
+
+/* Where a mapping will be; 0: it has no room. */
+static uint64_t place_again(const struct space *space, const long *arg)
+{
+    const struct space_range old = range_of(arg[0], arg[1]);
+    const struct space_range grown = range_of(arg[0], arg[2]);
+    const bool is_copy = size_of(old) == 0 || (arg[3] & MREMAP_DONTUNMAP) != 0;
+    const bool is_stack = overlaps(old, MAPPINGS_END, STACK_END);
+    if (!is_copy &&
+        (grown.end <= old.end ||
+         (!is_stack && is_available(space, (struct space_range){old.end, grown.end})))) {
+        return old.start;
+    }
+    return (arg[3] & MREMAP_MAYMOVE) != 0 ? find_program_room(space, size_of(grown)) : 0;
+}
+
+static long check_remap(const struct space *space, const long *arg)
+{
+    const long moving = MREMAP_FIXED | MREMAP_DONTUNMAP;
+    if ((arg[3] & ~(MREMAP_MAYMOVE | moving)) != 0 || arg[0] % PAGE_BYTES != 0 || arg[2] == 0 ||
+        ((arg[3] & moving) != 0 && (arg[3] & MREMAP_MAYMOVE) == 0) || !is_valid_size(arg[2]) ||
+        !is_valid_size(arg[1])) {
+        return -EINVAL;
+    }
+    /* A stack grows without a call, so only the kernel knows its start. */
+    const struct space_range page = range_of(arg[0], PAGE_BYTES);
+    if (overlaps(page, MAPPINGS_END, STACK_END)) {
+        uint8_t state = 0;
+        return REAL(SYS_mincore, arg[0], PAGE_BYTES, ARG(&state)) == 0 ? 0 : -EFAULT;
+    }
+    return used_bytes(space, page) == 0 ? -EFAULT : 0;
+}
+
+long space_remap(struct space *space, const long *arg)
+{
+    const long error = check_remap(space, arg);
+    if (error != 0) {
+        return error;
+    }
+    const bool is_fixed = (arg[3] & MREMAP_FIXED) != 0;
+    const struct space_range old = range_of(arg[0], (arg[3] & MREMAP_DONTUNMAP) != 0 ? 0 : arg[1]);
+    const struct space_range new =
+        range_of(is_fixed ? arg[4] : (long)place_again(space, arg), arg[2]);
+    const uint64_t growth = size_of(new) > size_of(old) ? size_of(new) - size_of(old) : 0;
+    if (is_fixed && check_fixed(new) != 0) {
+        return -EINVAL;
+    }
+    if (new.start == 0 || !has_entries(space) || (growth > 0 && !allows(space, growth))) {
+        return -ENOMEM;
+    }
+    const long flags = is_fixed || new.start != old.start ? arg[3] | MREMAP_FIXED : 0;
+    const long result = REAL(SYS_mremap, arg[0], arg[1], arg[2], flags, (long)new.start);
+    if (result >= 0) {
+        mark_free(space, old);
+        mark_used(space, new);
+    }
+    return checked(space, result, growth);
+}
+
+long space_break(struct space *space, const long *arg)
+{
+    const uint64_t wanted = (uint64_t)arg[0];
+    if (wanted < HEAP_ADDRESS || wanted > space->heap_end + SPACE_COMMIT_BYTES) {
+        return (long)space->heap_end;
+    }
+    const long old_end = (long)page_end(space->heap_end);
+    const long growth = (long)page_end(wanted) - old_end;
+    long result = 0;
+    if (growth < 0) {
+        result = space_unmap(space, (const long[]){old_end + growth, -growth});
+    } else if (growth > 0 && !is_available(space, range_of(old_end, growth))) {
+        result = -ENOMEM;
+    } else if (growth > 0) {
+        result = space_map(space, SPACE_PROGRAM,
+                           (const long[]){old_end, growth, PROT_READ | PROT_WRITE,
+                                          MAP_PRIVATE | MAP_ANONYMOUS, -1, 0});
+    }
+    space->heap_end = result >= 0 ? wanted : space->heap_end;
+    return (long)space->heap_end;
+}

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Builds the main thread's stack, as execve(2) does, but at a fixed address and with the same
+ * auxiliary vector on every kernel. */
+#include "sim/process/loader/loader.h"
+
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+/* Some programs derive randomness from stack addresses. Rounding the size of the arguments gives
+ * them the same addresses wherever squall and the program are installed. */
+#define STRIDE_BYTES       16384
+#define SPARE_BYTES        (128 << 10) /* below the stack pointer, as in Linux */
+#define SPARE_BYTES_MAX    (1L << 30)
+#define SIGNAL_STACK_BYTES 12288 /* a signal frame with the registers of any CPU */
+#define PLATFORM           "x86_64"
+#define TICKS_PER_S        100
+
+static uint64_t kernel_value(uint64_t type)
+{
+    const Elf64_auxv_t *entry = initial.vector;
+    while (entry->a_type != AT_NULL && entry->a_type != type) {
+        entry++;
+    }
+    return entry->a_type == type ? entry->a_un.a_val : 0;
+}
+
+/* If the host's limit would stop the stack from growing to the program's limit, all of it is mapped
+ * from the start. */
+static long spare_bytes(void)
+{
+    const uint64_t wanted = RESIDENT->handoff.stack_limit;
+    struct rlimit real = {0, 0};
+    REAL(SYS_getrlimit, RLIMIT_STACK, ARG(&real));
+    return real.rlim_cur >= wanted    ? SPARE_BYTES
+           : wanted < SPARE_BYTES_MAX ? (long)wanted & -PAGE_BYTES
+                                      : SPARE_BYTES_MAX;
+}
+
+/* What follows the lists of arguments and variables. */
+struct tail {
+    Elf64_auxv_t vector[VECTOR_ENTRIES];
+    uint64_t random[2];
+    char platform[sizeof(PLATFORM)];
+    char marker[sizeof(RESIDENT_VARIABLE)];
+    char strings[];
+};
+
+/* The vDSO stays hidden from the dynamic linker, because libc would read the host's clocks and
+ * entropy through it. The library fills in its own one. */
+static void fill_vector(struct tail *tail, const struct image *program, uint64_t linker_base,
+                        const char *name)
+{
+    const Elf64_auxv_t vector[VECTOR_ENTRIES] = {
+        {AT_SYSINFO_EHDR, {0}},
+        {AT_MINSIGSTKSZ, {SIGNAL_STACK_BYTES}},
+        {AT_HWCAP, {kernel_value(AT_HWCAP)}},
+        {AT_PAGESZ, {PAGE_BYTES}},
+        {AT_CLKTCK, {TICKS_PER_S}},
+        {AT_PHDR, {program->segments}},
+        {AT_PHENT, {sizeof(Elf64_Phdr)}},
+        {AT_PHNUM, {program->segment_count}},
+        {AT_BASE, {linker_base}},
+        {AT_FLAGS, {0}},
+        {AT_ENTRY, {program->entry}},
+        {AT_UID, {SHM_USER}},
+        {AT_EUID, {SHM_USER}},
+        {AT_GID, {SHM_USER}},
+        {AT_EGID, {SHM_USER}},
+        {AT_SECURE, {0}},
+        {AT_RANDOM, {(uintptr_t)tail->random}},
+        {AT_HWCAP2, {kernel_value(AT_HWCAP2)}},
+        {AT_EXECFN, {(uintptr_t)name}},
+        {AT_PLATFORM, {(uintptr_t)tail->platform}},
+        {AT_NULL, {0}},
+    };
+    memcpy(tail->vector, vector, sizeof(vector));
+    memcpy(tail->random, RESIDENT->handoff.random, sizeof(tail->random));
+    memcpy(tail->platform, PLATFORM, sizeof(PLATFORM));
+    memcpy(tail->marker, RESIDENT_VARIABLE, sizeof(RESIDENT_VARIABLE));
+}
+
+const Elf64_auxv_t *stack_build(const struct image *program, uint64_t linker_base)
+{
+    struct resident *resident = RESIDENT;
+    char *const strings = initial.words[0]; /* the kernel stores all of them in a row */
+    const char *name = handoff_name(initial.variable);
+    const size_t strings_size = (size_t)(initial.variable - strings);
+    const size_t name_size = text_length(name) + 1;
+    const size_t pointers = (size_t)((char **)initial.vector - initial.words);
+    const size_t size =
+        (1 + pointers) * sizeof(long) + sizeof(struct tail) + strings_size + name_size;
+    const long start = STACK_END - (long)(size / STRIDE_BYTES + 1) * STRIDE_BYTES;
+    const long spare = spare_bytes();
+    loader_map(
+        SPACE_PROGRAM,
+        (const long[]){start - spare, STACK_END - start + spare,
+                       PROT_READ | PROT_WRITE | (program->has_executable_stack ? PROT_EXEC : 0),
+                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_GROWSDOWN | MAP_FIXED_NOREPLACE, -1, 0});
+    long *stack = POINTER(long, start);
+    char **lists = (char **)(stack + 1);
+    struct tail *tail = (struct tail *)(lists + pointers);
+    stack[0] = initial.variables - initial.words - 1;
+    for (size_t i = 0; i < pointers; i++) {
+        lists[i] = initial.words[i] != NULL ? tail->strings + (initial.words[i] - strings) : NULL;
+    }
+    lists[pointers - 2] = tail->marker;
+    memcpy(tail->strings, strings, strings_size);
+    fill_vector(tail, program, linker_base, memcpy(tail->strings + strings_size, name, name_size));
+    resident->stack = stack;
+    resident->strings = tail->strings;
+    resident->kernel_strings = strings;
+    resident->strings_size = (size_t)(initial.preloads - sizeof("LD_PRELOAD") - strings);
+    return tail->vector;
+}

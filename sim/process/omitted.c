@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Replaces sim/process in a build that omits it. No node can have this model, because the
+ * catalog refuses its name. Stored results of programs are still read with it. */
+#include "models/models.h"
+
+#include <stdlib.h>
+
+static void take_signal(struct sq_env *env, const char *name, int64_t value)
+{
+    (void)env, (void)name, (void)value;
+    abort();
+}
+
+/* Version 0 marks a placeholder, whose options are not validated. */
+const struct sq_model model_process = {
+    .abi_version = 0,
+    .size = sizeof(struct sq_model),
+    .name = "process",
+    .version = "",
+    .description = "placeholder for a model that is not available",
+    .signal = take_signal,
+};
+
+const char *models_check_program_options(const struct sq_value *values)
+{
+    (void)values;
+    return NULL;
+}
+
+void models_list_programs(const struct sq_value *values,
+                          void (*on_program)(void *context, const struct models_program *program),
+                          void *context)
+{
+    (void)values, (void)on_program, (void)context;
+}
+
+void models_print_system_calls(FILE *out)
+{
+    (void)out;
+    abort();
+}
+
+bool models_meter_begin(struct sq_env *env)
+{
+    (void)env;
+    abort();
+}
+
+void models_meter_release(struct sq_env *env, void *count)
+{
+    (void)env, (void)count;
+    abort();
+}
+
+const struct meter_totals *models_meter_read(const struct sq_env *env)
+{
+    (void)env;
+    abort();
+}

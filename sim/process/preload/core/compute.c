@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Charges the CPU costs of a program to its threads. shm_compute.h explains them. */
+#include "sim/process/preload/core/kernel.h"
+
+#define SLICE_NS 3000000 /* CPU time after which a thread lets others run */
+
+void compute_add(enum program_cost cost, int64_t count)
+{
+    if (shm->compute.has_costs) {
+        const int64_t ns = shm->compute.cost_ns[cost] * count;
+        thread_self()->owed_ns += cost == COST_KIB ? ns / COST_KIB_BYTES : ns;
+        shm->meter.totals.count[cost] += count;
+    }
+}
+
+long compute_transfer(long result)
+{
+    compute_add(COST_KIB, result > 0 ? result : 0);
+    return result;
+}
+
+/* The queue does not record where messages end, so they count as being of equal size. */
+void compute_requests(struct shm_socket *socket, size_t size)
+{
+    if (shm->compute.has_costs && size > 0) {
+        const uint32_t count = (uint32_t)(socket->messages * size / (size + shm_unread(socket)));
+        socket->messages -= count;
+        compute_add(COST_REQUEST, count);
+        meter_requests(count);
+    }
+}
+
+int64_t compute_end_call(void)
+{
+    struct shm_thread *thread = thread_self();
+    const int64_t before_ns = thread->owed_ns;
+    compute_add(COST_CALL, is_clock_call() ? 0 : 1);
+    if (thread->owed_ns < before_ns + COMPUTE_CALL_MIN_NS) {
+        thread->owed_ns = before_ns + COMPUTE_CALL_MIN_NS;
+    }
+    compute_add(COST_WAKEUP, thread->has_waited ? 1 : 0);
+    thread->has_waited = false;
+    const int64_t ns = thread->owed_ns - thread->counted_ns;
+    thread->counted_ns = thread->owed_ns;
+    return ns;
+}
+
+void compute_pay(void)
+{
+    struct shm_thread *thread = thread_self();
+    struct shm_compute *compute = &shm->compute;
+    if (thread->owed_ns < COMPUTE_PAYMENT_NS) {
+        return;
+    }
+    const bool ends_slice = thread->cpu_ns % SLICE_NS < thread->owed_ns;
+    outbox_add(&(struct shm_record){.kind = RECORD_COMPUTE, .socket = (uint32_t)self}, NULL);
+    SHM_ASSERT(!compute->is_full);
+    thread->is_computing = true;
+    compute->is_full = ++compute->threads == shm->files.cpus;
+    scheduler_delay(SHM_NEVER - shm->now_ns);
+    thread->counted_ns = 0;
+    if (ends_slice) {
+        scheduler_yield();
+    }
+}

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Runs the handler of a system call, and adds the call to the digest and the trace. */
+#include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/kernel.h"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define HISTORY_FACTOR 0x9e3779b97f4a7c15
+
+uint64_t syscall_entries;
+
+void syscall_uncounted(void)
+{
+    private_self()->is_uncounted = true;
+}
+
+long syscall_wrote(const struct iovec *parts, long result)
+{
+    for (long rest = result; rest > 0; parts++) {
+        const size_t size = parts->iov_len < (size_t)rest ? parts->iov_len : (size_t)rest;
+        shm->history = (shm->history ^ XXH3_64bits(parts->iov_base, size)) * HISTORY_FACTOR;
+        rest -= (long)size;
+    }
+    return result;
+}
+
+/* The data that a call read or wrote, or its path. `size` is 0 if it has neither. */
+static const char *text_of(long number, const long *arg, long result, size_t *size)
+{
+    const char *name = NULL;
+    switch (number) {
+    case SYS_open:
+    case SYS_creat:
+    case SYS_execve:
+    case SYS_unlink:
+    case SYS_rename:
+        name = POINTER(const char, arg[0]);
+        break;
+    case SYS_openat:
+    case SYS_unlinkat:
+    case SYS_renameat:
+        name = POINTER(const char, arg[1]);
+        break;
+    case SYS_read:
+    case SYS_write:
+    case SYS_pread64:
+    case SYS_pwrite64:
+    case SYS_recvfrom:
+    case SYS_sendto:
+        *size = result > 0 ? (size_t)result : 0;
+        return POINTER(const char, arg[1]);
+    default:
+        break;
+    }
+    *size = name != NULL ? strlen(name) : 0;
+    return name;
+}
+
+/* The arguments are the number of the call, its arguments, and its struct shm_call. */
+static long copy_text(const long *arg)
+{
+    struct shm_call *traced = POINTER(struct shm_call, arg[2]);
+    size_t size = 0;
+    const char *text = text_of(arg[0], POINTER(const long, arg[1]), traced->result, &size);
+    size = size < sizeof(traced->text) ? size : sizeof(traced->text);
+    if (size > 0) {
+        memcpy(traced->text, text, size);
+    }
+    traced->size = (uint32_t)size;
+    return 0;
+}
+
+void syscall_trace(long number, const long *arg, long result)
+{
+    if (shm->is_tracing == 0) {
+        return;
+    }
+    struct shm_call traced = {.arg = {arg[0], arg[1], arg[2]},
+                              .result = result == RESTART_CALL ? -EINTR : result};
+    trap_guarded(copy_text, (const long[]){number, ARG(arg), ARG(&traced)});
+    outbox_add(&(struct shm_record){.kind = RECORD_CALL,
+                                    .socket = (uint32_t)number,
+                                    .size = sizeof(traced)},
+               &traced);
+}
+
+static long run_handler(long number, const long *arg)
+{
+    syscall_handler *handler =
+        number >= 0 && number < SYSCALL_COUNT ? syscall_handlers[number] : NULL;
+    if (handler == NULL) {
+        return outbox_refuse(REFUSAL_UNSUPPORTED, "", ENOSYS);
+    }
+    const uint32_t mark = fd_call_begin();
+    const long result = trap_guarded(handler, arg);
+    fd_call_end(mark);
+    if (result != TRAP_FAULT) {
+        return result;
+    }
+    shm->call = (uint32_t)number;
+    return outbox_refuse(REFUSAL_ADDRESS, "", EFAULT);
+}
+
+long syscall_run(long number, const struct syscall_args *args)
+{
+    struct thread_private *own = private_self();
+    shm->running = 0;
+    shm->call = (uint32_t)number;
+    own->is_uncounted = false;
+    syscall_entries++;
+    const bool is_metered = shm->meter.is_on;
+    const bool is_program_time = is_metered && !meter_stop();
+    const long result = run_handler(number, args->arg);
+    syscall_trace(number, args->arg, result);
+    if (!own->is_uncounted) {
+        const uint64_t word = (uint64_t)number << 48 ^ (uint64_t)result;
+        shm->history = (shm->history ^ word) * HISTORY_FACTOR;
+        shm->call = (uint32_t)number; /* other threads have run if the call blocked */
+        /* Another thread must not take the signal that has interrupted this call. */
+        scheduler_account(result != -EINTR && result != RESTART_CALL && !is_program_time);
+    }
+    if (is_metered && !is_program_time) {
+        meter_resume();
+    }
+    return result;
+}
+
+/* Sets `has_result` if a signal must be delivered. */
+static long run_interposed(long number, const struct syscall_args *args)
+{
+    private_self()->context = NULL; /* this call has overwritten it */
+    const long result = syscall_run(number, args);
+    private_self()->result = result;
+    private_self()->has_result = signal_finish_call(result);
+    return result;
+}
+
+long syscall_dispatch(long number, const struct syscall_args *args)
+{
+    if (shm == NULL || syscall_handlers[number] == NULL) {
+        return real_syscall(number, args);
+    }
+    const long result = trap_call(number, args, run_interposed);
+    if (private_self()->has_result) { /* a signal handler needs the registers from a trap */
+        return trap_syscall(number, args);
+    }
+    shm->running = (uint32_t)self + 1;
+    return result;
+}

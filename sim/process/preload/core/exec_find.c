@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The checks of execve(2) that come before the old program is given up. */
+#include "sim/process/shm/shm_handoff.h"
+#include "sim/process/preload/core/exec.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+/* Returns a descriptor or -errno. */
+static long open_program(const char *name, long flags, struct stat *status)
+{
+    long error = sys_newfstatat((const long[]){AT_FDCWD, ARG(name), ARG(status), flags});
+    if (error == 0 && !S_ISREG(status->st_mode)) {
+        return S_ISLNK(status->st_mode) ? -ELOOP : -EACCES;
+    }
+    error = error != 0 ? error : sys_faccessat2((const long[]){AT_FDCWD, ARG(name), X_OK, 0});
+    return error != 0 ? error
+                      : sys_openat((const long[]){AT_FDCWD, ARG(name), O_RDONLY | O_CLOEXEC, 0});
+}
+
+static long read_at(long file, void *data, size_t size, uint64_t offset)
+{
+    return fd_peek(file) != NULL ? fd_read(file, data, size, (int64_t)offset)
+                                 : REAL(SYS_pread64, file, ARG(data), (long)size, (long)offset);
+}
+
+/* Adds the words of "#!INTERPRETER [ARGUMENT]". Returns the interpreter, or NULL. */
+static const char *read_script_line(char line[EXEC_LINE], struct exec_target *target)
+{
+    char *end = line + strcspn(line, "\n");
+    const bool is_cut = end == line + EXEC_LINE - 1;
+    char *interpreter = line + 2 + strspn(line + 2, " \t");
+    char *blank = interpreter + strcspn(interpreter, " \t\n");
+    if (blank == interpreter || (is_cut && blank == end)) {
+        return NULL;
+    }
+    while (end[-1] == ' ' || end[-1] == '\t') {
+        end--;
+    }
+    *end = '\0';
+    if (blank < end) {
+        target->words[target->word_count++] = blank + strspn(blank, " \t");
+        *blank = '\0';
+    }
+    target->words[target->word_count++] = interpreter;
+    return interpreter;
+}
+
+/* The loader takes the dynamic linker from the host. */
+static long check_linker(long file, const Elf64_Phdr *segment)
+{
+    char path[PROGRAM_PATH];
+    if (segment->p_filesz < 2 || segment->p_filesz >= sizeof(path) ||
+        read_at(file, path, segment->p_filesz, segment->p_offset) != (long)segment->p_filesz ||
+        path[segment->p_filesz - 1] != '\0') {
+        return -ENOEXEC;
+    }
+    if (path[0] != '/') {
+        return -ENOENT;
+    }
+    host_report_input(path, false);
+    return REAL(SYS_faccessat, AT_FDCWD, ARG(path), X_OK);
+}
+
+static long check_elf(long file, const char *name, const struct stat *status)
+{
+    Elf64_Ehdr header;
+    Elf64_Phdr segments[PROGRAM_SEGMENTS];
+    if (read_at(file, &header, sizeof(header), 0) != sizeof(header) ||
+        memcmp(header.e_ident, ELFMAG, SELFMAG) != 0) {
+        return -ENOEXEC;
+    }
+    if (header.e_ident[EI_CLASS] != ELFCLASS64 || header.e_machine != EM_X86_64 ||
+        (status->st_mode & (S_ISUID | S_ISGID)) != 0) {
+        shm->call = SYS_execve;
+        return outbox_refuse(REFUSAL_PROGRAM, name, EACCES);
+    }
+    const size_t size = header.e_phnum * sizeof(*segments);
+    if ((header.e_type != ET_EXEC && header.e_type != ET_DYN) || size > sizeof(segments) ||
+        header.e_phentsize != sizeof(*segments) || header.e_phoff > INT64_MAX ||
+        read_at(file, segments, size, header.e_phoff) != (long)size) {
+        return -ENOEXEC;
+    }
+    long error = 0;
+    bool has_contents = false;
+    for (uint32_t i = 0; i < header.e_phnum && error == 0; i++) {
+        const Elf64_Phdr *segment = &segments[i];
+        const uint64_t file_size = (uint64_t)status->st_size;
+        if (segment->p_type == PT_INTERP) {
+            error = check_linker(file, segment);
+        } else if (segment->p_type == PT_LOAD && segment->p_filesz > 0) {
+            has_contents = true;
+            error =
+                segment->p_offset > file_size || segment->p_filesz > file_size - segment->p_offset
+                    ? -ENOEXEC
+                    : 0;
+        }
+    }
+    return has_contents || error != 0 ? error : -ENOEXEC;
+}
+
+/* The loader cannot read the simulated disk, so it gets a copy. Returns it or -errno. */
+static long copy_node_file(long file)
+{
+    char data[SHM_CHUNK];
+    const long copy = host_checked(REAL(SYS_memfd_create, ARG("program"), MFD_CLOEXEC));
+    long size = copy;
+    for (uint64_t at = 0; size >= 0 && (size = read_at(file, data, sizeof(data), at)) > 0;
+         at += (uint64_t)size) {
+        size = host_checked(REAL(SYS_write, copy, ARG(data), size));
+    }
+    if (size < 0) {
+        REAL(SYS_close, copy);
+    }
+    return size < 0 ? size : copy;
+}
+
+/* Returns a real descriptor with the contents of the file, or -errno. */
+static long hand_over(long file, char path[FS_PATH_SIZE])
+{
+    const struct shm_description *description = fd_peek(file);
+    if (description == NULL) {
+        host_path_of(file, path);
+        if (!path_begins(path, "/memfd:")) {
+            host_report_input(path, false);
+        }
+        return REAL(SYS_fcntl, file, F_DUPFD_CLOEXEC, 0);
+    }
+    const long size = description->kind == FD_DISK ? path_name(description->object, path) : -EACCES;
+    if (size == -ENOENT) { /* fexecve(3) of a deleted file */
+        path[0] = '\0';
+    }
+    return size < 0 && size != -ENOENT ? size : copy_node_file(file);
+}
+
+long exec_find(const char *name, long flags, struct exec_target *target)
+{
+    target->word_count = 0;
+    for (uint32_t depth = 0; depth <= EXEC_SCRIPTS; depth++) {
+        struct stat status;
+        char *line = memset(target->lines[depth], 0, EXEC_LINE);
+        const long file = open_program(name, depth == 0 ? flags : 0, &status);
+        if (file < 0) {
+            return file;
+        }
+        long result = read_at(file, line, EXEC_LINE - 1, 0);
+        if (result < 0 || !path_begins(line, "#!")) {
+            result = result < 0 ? result : check_elf(file, name, &status);
+            target->file = result < 0 ? result : hand_over(file, target->path);
+            fd_close(file);
+            return target->file < 0 ? target->file : 0;
+        }
+        fd_close(file);
+        if (depth == EXEC_SCRIPTS) {
+            break;
+        }
+        if (depth == 0) {
+            target->words[target->word_count++] = name;
+        }
+        name = read_script_line(line, target);
+        if (name == NULL) {
+            return -ENOEXEC;
+        }
+    }
+    return -ELOOP;
+}

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The interfaces between traps, dispatch, threads and signals. Handlers for files and descriptors
+ * need only preload.h. */
+#ifndef SQUALL_PRELOAD_KERNEL_H
+#define SQUALL_PRELOAD_KERNEL_H
+
+#include "sim/process/loader/resident.h"
+#include "sim/process/shm/shm_signal.h"
+#include "sim/process/preload/core/preload.h"
+
+#include <elf.h>
+#include <ucontext.h>
+
+#define STACK_BYTES  (1L << 18)
+#define STACK_STRIDE (2 * STACK_BYTES) /* the gap is a guard */
+
+/* The state of a thread that refers to the memory of its process. */
+struct thread_private {
+    ucontext_t *context; /* the registers of the program at the last trap */
+    void **recovery;     /* where a fault in trap_guarded continues; NULL: outside of it */
+    long result;         /* of an interposed call that traps only to receive a signal */
+    bool has_result;
+    bool is_uncounted;
+    bool has_stack;
+    void *suspended; /* its stack pointer while another thread of the process has the real thread */
+};
+extern struct thread_private thread_privates[SHM_THREADS];
+
+static inline struct thread_private *private_self(void)
+{
+    return &thread_privates[self];
+}
+
+static inline struct shm_process *own_process(void)
+{
+    return &shm->process[process_self()];
+}
+
+/* --------------------------------------------------------------------------------------- trap.c */
+
+/* Installs the signal handlers of the library for the thread in this slot. False: it failed. */
+bool trap_begin(uint32_t slot);
+/* The stack on which they run for a thread. */
+static inline stack_t trap_stack(uint32_t slot)
+{
+    return (stack_t){.ss_sp = POINTER(void, STACKS_ADDRESS + slot * STACK_STRIDE),
+                     .ss_size = STACK_BYTES};
+}
+/* Makes a system call outside the stub, so that the filter traps it. */
+long trap_syscall(long number, const struct syscall_args *args);
+/* Calls a function on the calling thread's stack for traps. It leaves nothing on the program's
+ * stack and in the scratch registers, because the program may write such leftovers to files. */
+long trap_call(long number, const struct syscall_args *args,
+               long (*function)(long, const struct syscall_args *));
+/* Calls a handler. Returns TRAP_FAULT if it accessed an invalid address. */
+long trap_guarded(syscall_handler *handler, const long *arg);
+#define TRAP_FAULT (-513)
+
+struct trap_clone {
+    uint32_t slot;
+    bool is_thread;
+    bool shares_memory; /* a thread, or a child of vfork(2) */
+    bool has_tls;
+    long tls;
+    long stack;     /* of the program; 0: that of the caller */
+    long child_tid; /* the new thread stores its tid here; 0: nowhere */
+};
+/* Creates a thread or a real process. At its first turn, it returns 0 from the caller's trapped
+ * system call. Returns the real pid of a process, 0 for a thread, or -errno. */
+long trap_clone(const struct trap_clone *request);
+
+/* ------------------------------------------------------------------------------------- patch.c */
+
+/* Allow patching the code of the program, or of a library that is never unloaded. */
+void patch_add_program(const Elf64_auxv_t *vector);
+void patch_add_object(uintptr_t base, const Elf64_Phdr *headers, size_t count);
+/* Call it before handling a trapped call. It may patch the site of the call. */
+void patch_count_trap(long number, const ucontext_t *context);
+/* The top of the stack on which patched calls run. A thread sets it whenever it gets the turn. */
+extern uintptr_t patch_stack;
+static inline void patch_use_stack(uint32_t slot)
+{
+    patch_stack = (uintptr_t)trap_stack(slot).ss_sp + STACK_BYTES;
+}
+
+/* ----------------------------------------------------------------------------------- context.c */
+
+/* The segment bases, which point to thread-local storage. */
+struct context_bases {
+    long fs;
+    long gs;
+};
+
+void context_begin(const Elf64_auxv_t *vector);
+struct context_bases context_bases(void);
+/* Makes the first switch to a new thread jump to the address at `entry`, on that stack, with the
+ * value of the switch in eax. The thread then calls context_enter. */
+void context_prepare(uint32_t slot, void *entry);
+void context_enter(uint32_t slot, struct context_bases bases);
+/* Suspends a thread, and resumes another one of its process, whose own call returns `value`. */
+uint32_t context_switch(uint32_t from, uint32_t to, uint32_t value);
+/* Changes the real mask of SHM_SAMPLE_SIGNAL. `how` is SIG_BLOCK or SIG_UNBLOCK. */
+void context_mask_samples(int how);
+
+/* ---------------------------------------------------------------------------------- dispatch.c */
+
+/* Runs the handler of a call, and accounts for it. It may return RESTART_CALL. */
+long syscall_run(long number, const struct syscall_args *args);
+/* Adds a call to the detailed trace, if there is one. For handlers that do not return. */
+void syscall_trace(long number, const long *arg, long result);
+/* The number of syscall_run calls in this process. */
+extern uint64_t syscall_entries;
+
+/* --------------------------------------------------------------------------------- scheduler.c */
+
+/* Waits for the first turn of a new process. */
+void scheduler_enter(uint32_t slot);
+/* Passes the turn to `next`, and returns when the calling thread, in `slot`, has it. */
+void scheduler_pass(uint32_t slot, uint32_t next);
+/* Ends a counted call: charges its CPU time, and lets others run if it is their turn. */
+void scheduler_account(bool may_switch);
+/* Sleeps. No signal interrupts it. */
+void scheduler_delay(int64_t ns);
+/* Gives a thread that the caller has just woken a chance to run first. */
+void scheduler_preempt(void);
+/* Takes a sample of a long-running thread. `state` is a hash of its registers. True: the thread
+ * was spinning, and has slept. */
+bool scheduler_sample(uint64_t state);
+/* Passes the turn on from a process whose slots are free. */
+void scheduler_leave(bool to_squall);
+/* The same for one thread. `sibling` is another thread of its process. */
+_Noreturn void scheduler_leave_thread(uint32_t sibling);
+
+/* ----------------------------------------------------------------------------------- compute.c */
+
+/* Runtimes read the clock in tight loops, and on Linux that is no system call. */
+static inline bool is_clock_call(void)
+{
+    return shm->call == SYS_clock_gettime || shm->call == SYS_gettimeofday || shm->call == SYS_time;
+}
+
+/* Charges the call itself, and returns the thread's costs since its previous call. */
+int64_t compute_end_call(void);
+/* Waits until the simulated CPU has spent the thread's costs, unless they are still small. */
+void compute_pay(void);
+
+/* ------------------------------------------------------------------------------------ memory.c */
+
+/* As mmap(2), with a real descriptor. */
+long memory_map(enum space_part part, const long *arg);
+/* Handles a call that only changes anonymous memory or unmaps. False: it is another call. */
+bool memory_handle(long number, const long *arg, long *result);
+
+/* ------------------------------------------------------------------------------------- meter.c */
+
+/* Stops timing the program's code, because it makes a system call. False: the call counts as the
+ * program's code, and must not pass the turn. */
+bool meter_stop(void);
+void meter_resume(void);
+/* The real CPU time of the calling process; 0 if the meter is off. */
+int64_t meter_clock(void);
+/* Counts the time since meter_clock returned `before_ns` toward the start of a new process. */
+void meter_fork(struct shm_process *child, int64_t before_ns);
+/* The calling process has read this many requests. */
+void meter_requests(uint32_t count);
+
+/* ------------------------------------------------------------------------ signal.c and frame.c */
+
+/* True if a handler must run, or the process must end, before the thread continues. */
+bool signal_interrupts(void);
+/* Call it with the result of a system call. False: signal_deliver has nothing to do. */
+bool signal_finish_call(long result);
+/* Applies the pending signals to the registers with which the program continues. `restart` is the
+ * number of a call that returned RESTART_CALL, or -1. */
+void signal_deliver(ucontext_t *context, long restart);
+/* Delivers the signal of a faulting instruction, which cannot be blocked or ignored. */
+void signal_fault(ucontext_t *context, const siginfo_t *info);
+void signal_set_mask(uint64_t mask);
+/* Gives every signal that is not ignored its default action. */
+void signal_clear_handlers(struct shm_process *process);
+/* A signal from the calling process for any thread of a process. */
+struct shm_signal signal_from_self(uint32_t process, int number, int code);
+
+/* The part of ucontext_t that the kernel uses. */
+struct frame_context {
+    unsigned long flags;
+    void *link;
+    stack_t stack;
+    mcontext_t machine;
+    uint64_t mask;
+};
+/* Copies a context. Its floating-point state goes directly below `top`. Returns the lowest address
+ * that it used. */
+uintptr_t frame_copy(struct frame_context *copy, const ucontext_t *context, uintptr_t top);
+/* Continues the program after a trapped call, at less cost than rt_sigreturn(2). It restores only
+ * registers, and returns if it cannot. */
+void frame_return(const ucontext_t *context);
+/* Saves the context on the program's stack, and makes it enter the signal's handler. `mask`
+ * applies when the handler returns. False: the stack is invalid or full. */
+bool frame_push(ucontext_t *context, const siginfo_t *info, uint64_t mask);
+
+/* -------------------------------------------------------------------------------------- others */
+
+/* Prepares the main thread of a new program. */
+void task_begin(void);
+/* Lets /proc/PID/cmdline show a title that the process has written over its arguments. */
+void task_publish_title(void);
+/* Frees the slot of a thread whose process goes on, with the signals that were sent to it alone. */
+void task_free_thread(uint32_t slot);
+/* Ends the calling process. `event` is CLD_EXITED or CLD_KILLED. */
+_Noreturn void task_end(int event, int status);
+/* The index of the process with this pid, or with a thread of this tid. 0 means the caller.
+ * SHM_PROCESSES: there is none. */
+uint32_t task_find_process(long id);
+/* The slot of the thread with this tid. 0 means the caller. SHM_THREADS: there is none. */
+uint32_t task_find_thread(long tid);
+
+/* Releases the robust mutexes of a thread of this process, and wakes a thread that joins it. */
+void futex_exit(const struct shm_thread *thread);
+/* Deletes the timers of a process, or disarms those that signal one thread. */
+void timer_exit_process(uint32_t process);
+void timer_exit_thread(uint32_t slot);
+/* Deletes the timers of timer_create(2). Those of setitimer(2) outlive execve(2). */
+void timer_exec(uint32_t process);
+/* Sets the resource limits of the first process. */
+void limits_begin(void);
+
+enum clock_kind {
+    CLOCK_IS_INVALID,
+    CLOCK_IS_MONOTONIC,
+    CLOCK_IS_DATE,
+    CLOCK_IS_CPU,
+};
+/* Classifies a clockid_t, and reads it. */
+enum clock_kind time_read(long clock, int64_t *ns);
+
+static inline struct timespec time_split(int64_t ns)
+{
+    return (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
+}
+
+/* True if glibc's dynamic linker has made the current call. */
+bool host_is_linker_call(void);
+
+/* Puts squall's vDSO into the auxiliary vector. */
+void vdso_install(Elf64_auxv_t *vector);
+/* The program's auxiliary vector. */
+extern const Elf64_auxv_t *auxv_vector;
+
+#endif

@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The system calls that change the address space. loader/space.h chooses the addresses. These calls
+ * take no virtual time, and do not count toward the end of a thread's turn. */
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/fs/system_file.h"
+
+#include <sys/mman.h>
+#include <sys/resource.h>
+
+static struct space *begin_call(void)
+{
+    struct space *space = &RESIDENT->space;
+    space->limit_bytes = own_process()->limit[RLIMIT_AS].soft;
+    return space;
+}
+
+/* The kernel enforces RLIMIT_DATA, which the program may have set below the host's value. */
+static bool has_own_data_limit(void)
+{
+    const uint64_t own = own_process()->limit[RLIMIT_DATA].soft;
+    struct shm_limit real = {0, 0};
+    return own != RLIM_INFINITY && REAL(SYS_getrlimit, RLIMIT_DATA, ARG(&real)) == 0 &&
+           real.soft == own;
+}
+
+/* An inaccessible mapping does not count as data, so only the host can refuse it. */
+static bool has_address_space(uint64_t bytes)
+{
+    const long address = REAL(SYS_mmap, 0, (long)bytes, PROT_NONE,
+                              MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    return address >= 0 && REAL(SYS_munmap, address, (long)bytes) == 0;
+}
+
+static long end_call(long result)
+{
+    struct space *space = &RESIDENT->space;
+    if (space->refused_bytes != 0 &&
+        !(has_own_data_limit() && has_address_space(space->refused_bytes))) {
+        host_checked(-ENOMEM);
+    }
+    space->refused_bytes = 0;
+    return result;
+}
+
+/* True if the program would replace squall's mappings. */
+static bool is_own(long address, long size)
+{
+    return (uint64_t)address < OWN_END && (uint64_t)size <= USER_END && address + size > OWN_START;
+}
+
+long memory_map(enum space_part part, const long *arg)
+{
+    if ((arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0 && is_own(arg[0], arg[1])) {
+        return (arg[3] & MAP_FIXED_NOREPLACE) != 0 ? -EEXIST : -ENOMEM;
+    }
+    return end_call(space_map(begin_call(), part, arg));
+}
+
+long sys_munmap(const long *arg)
+{
+    return end_call(space_unmap(begin_call(), arg));
+}
+
+/* Sets the address to 0 if it is in a private, writable mapping. */
+static bool find_private(const struct file_mapping *mapping, void *context)
+{
+    uint64_t *address = context;
+    const char *access = strchr(mapping->line, ' ') + 1;
+    if (*address >= mapping->end) {
+        return true;
+    }
+    *address = *address >= mapping->start && access[1] == 'w' && access[3] == 'p' ? 0 : *address;
+    return false;
+}
+
+static bool commits_too_much(const long *arg)
+{
+    uint64_t address = (uint64_t)arg[0];
+    if (arg[2] <= arg[1] || (uint64_t)arg[2] - (uint64_t)arg[1] <= SPACE_COMMIT_BYTES) {
+        return false;
+    }
+    file_visit_mappings(process_self(), find_private, &address);
+    return address == 0;
+}
+
+long sys_mremap(const long *arg)
+{
+    if (((arg[3] & MREMAP_FIXED) != 0 && is_own(arg[4], arg[2])) || commits_too_much(arg)) {
+        return -ENOMEM;
+    }
+    return end_call(space_remap(begin_call(), arg));
+}
+
+long sys_brk(const long *arg)
+{
+    return end_call(space_break(begin_call(), arg));
+}
+
+bool memory_handle(long number, const long *arg, long *result)
+{
+    if (number == SYS_mmap && (arg[3] & MAP_ANONYMOUS) != 0) {
+        *result = memory_map(SPACE_PROGRAM, arg);
+    } else if (number == SYS_munmap || number == SYS_mremap || number == SYS_brk) {
+        *result = syscall_handlers[number](arg);
+    } else {
+        return false;
+    }
+    return true;
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Appends records to the outbox (shm.h), and reports refused calls and host errors. */
+#include "sim/process/preload/core/preload.h"
+
+void outbox_add(const struct shm_record *record, const void *data)
+{
+    const uint32_t size = (uint32_t)sizeof(*record) + ((record->size + 7) & ~7U);
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(size <= SHM_OUTBOX);
+    if (shm->outbox_size + size > SHM_OUTBOX) {
+        scheduler_flush_outbox();
+    }
+    SHM_ASSERT(shm->outbox_size + size <= SHM_OUTBOX);
+    uint8_t *at = shm->outbox + shm->outbox_size;
+    memcpy(at, record, sizeof(*record));
+    if (record->size > 0) {
+        memcpy(at + sizeof(*record), data, record->size);
+    }
+    shm->outbox_size += size;
+    if (record->kind != RECORD_CALL && record->kind != RECORD_STEP) {
+        shm->horizon_ns = 0; /* the output may cause an earlier event */
+    }
+}
+
+long outbox_refuse(enum shm_refusal reason, const char *argument, int error)
+{
+    outbox_add(&(struct shm_record){.kind = RECORD_REFUSED,
+                                    .socket = shm->call,
+                                    .size = (uint32_t)strnlen(argument, SHM_NAME - 1),
+                                    .word = (uint32_t)reason},
+               argument);
+    return -error;
+}
+
+long host_checked(long result)
+{
+    const bool is_shortage = result == -ENOSPC || result == -EDQUOT || result == -EROFS ||
+                             result == -EIO || result == -ENFILE || result == -ENOMEM ||
+                             result == -EFBIG;
+    if (is_shortage && shm != NULL) {
+        shm->host_errno = (int32_t)-result;
+    }
+    return result;
+}

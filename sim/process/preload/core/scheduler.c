@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The library's side of the scheduler, which shm.h explains. Threads block here for futexes,
+ * deadlines, signals, descriptors and the disk. */
+#include "sim/process/preload/core/fd.h"
+#include "sim/process/preload/core/kernel.h"
+
+#include <linux/futex.h>
+
+/* A thread yields after this many calls. Otherwise threads that nothing waits for, such as a
+ * JVM's compiler threads, would starve. */
+#define CALLS_IN_A_ROW 64
+#define BUSY_CALLS     200 /* calls at one instant, after which the caller sleeps */
+#define CALL_NS        500 /* the CPU time of one call, and the sleep that it adds */
+#define IDLE_MAX       3   /* empty polls allowed before virtual time advances */
+#define IDLE_NS        1000000
+#define SAMPLES        32     /* samples that identify a spin loop */
+#define SAMPLE_NS      200000 /* minimum real CPU time between samples */
+#define STATES_MAX     16     /* distinct register states of a spin loop */
+#define SPINS_SHORT    100    /* sleeps of IDLE_NS in one loop; each later one is twice as long */
+#define SPINS_MAX      116
+
+struct shm *shm;
+
+static void give(uint32_t next)
+{
+    shm_turn *turn = next == SHM_THREADS ? &shm->squall : shm_turn_of(shm, next);
+    shm->holder = next;
+    if (shm_give(turn)) {
+        REAL(SYS_futex, ARG(turn), FUTEX_WAKE, 1);
+    }
+}
+
+static void await_turn(shm_turn *turn)
+{
+    while (!shm_take(turn)) {
+        REAL(SYS_futex, ARG(turn), FUTEX_WAIT, TURN_AWAITED);
+    }
+    SHM_ASSERT(has_turn() && shm_turn_of(shm, shm->holder) == turn);
+}
+
+void scheduler_enter(uint32_t slot)
+{
+    await_turn(shm_turn_of(shm, slot));
+    SHM_ASSERT(shm->holder == slot);
+}
+
+void scheduler_pass(uint32_t slot, uint32_t next)
+{
+    shm_turn *const turn = shm_turn_of(shm, slot);
+    while (next != slot) {
+        SHM_ASSERT(next == SHM_THREADS || shm->thread[next].state != THREAD_FREE);
+        if (next != SHM_THREADS && shm_turn_of(shm, next) == turn) {
+            next = context_switch(slot, next, next);
+        } else {
+            task_publish_title();
+            give(next);
+            await_turn(turn);
+            next = shm->holder;
+        }
+    }
+    shm->holder = slot;
+    patch_use_stack(slot);
+    SHM_ASSERT(thread_self()->state != THREAD_FREE);
+}
+
+static void switch_to(uint32_t next)
+{
+    SHM_ASSERT(has_turn());
+    SHM_ASSERT(next == SHM_THREADS || shm_can_run(shm, &shm->thread[next]));
+    scheduler_pass((uint32_t)self, next);
+}
+
+/* Does for an idle node what squall would do at its next timer. False: squall has to do it. */
+static bool run_ahead(void)
+{
+    const struct shm_record record = {.kind = RECORD_STEP, .size = sizeof(struct shm_step)};
+    if (shm->horizon_ns == 0 || shm->compute.is_full || shm->outbox_size > SHM_OUTBOX / 2) {
+        return false;
+    }
+    const struct shm_step step = {shm_next_time(shm), shm->calls, shm->history};
+    if (step.timer_ns <= shm->now_ns || step.timer_ns >= shm->horizon_ns) {
+        return false;
+    }
+    outbox_add(&record, &step);
+    shm_advance(shm, step.timer_ns + shm->timer_delay_ns);
+    if (shm->timer_ns <= shm->now_ns) {
+        shm_timers_update(shm);
+    }
+    return true;
+}
+
+void scheduler_yield(void)
+{
+    uint32_t next = shm_pick(shm);
+    while (next == SHM_THREADS && run_ahead()) {
+        next = shm_pick(shm);
+    }
+    switch_to(next);
+}
+
+void scheduler_flush_outbox(void)
+{
+    SHM_ASSERT(shm->reporting == 0);
+    shm->reporting = (uint32_t)self + 1;
+    switch_to(SHM_THREADS);
+}
+
+void scheduler_leave(bool to_squall)
+{
+    SHM_ASSERT(thread_self()->state == THREAD_FREE);
+    give(to_squall ? SHM_THREADS : shm_pick(shm));
+}
+
+/* The sibling passes the turn on, because the stack of a free slot may be reused at any time. */
+void scheduler_leave_thread(uint32_t sibling)
+{
+    SHM_ASSERT(thread_self()->state == THREAD_FREE);
+    context_switch((uint32_t)self, sibling, shm_pick(shm));
+    __builtin_trap();
+}
+
+/* ------------------------------------------------------------------------------------ blocking */
+
+static void block(enum shm_thread_state state)
+{
+    struct shm_thread *thread = thread_self();
+    SHM_ASSERT(thread->state == THREAD_READY);
+    thread->state = state;
+    scheduler_yield();
+    thread->state = THREAD_READY;
+}
+
+long scheduler_wait(int64_t until_ns, uint64_t has_seen)
+{
+    struct shm_thread *thread = thread_self();
+    const int64_t event_ns = has_seen == NO_DESCRIPTORS ? SHM_NEVER : timerfd_next();
+    thread->until_ns = until_ns < event_ns ? until_ns : event_ns;
+    thread->has_seen = has_seen;
+    if (thread->awaits_disk == 0 && signal_interrupts()) {
+        return -EINTR;
+    }
+    thread->has_waited = thread->has_waited || thread->awaits_disk == 0;
+    do {
+        block(THREAD_BLOCKED);
+        if (signal_interrupts()) {
+            return -EINTR;
+        }
+    } while (!shm_is_due(shm, thread)); /* another thread has taken the signal */
+    return 0;
+}
+
+void scheduler_delay(int64_t ns)
+{
+    thread_self()->until_ns = shm->now_ns + ns;
+    block(THREAD_DELAYED);
+}
+
+long scheduler_sleep(int64_t until_ns)
+{
+    long result = 0;
+    do {
+        thread_self()->was_woken = 0;
+        result = scheduler_wait(until_ns, NO_DESCRIPTORS);
+    } while (result == 0 && shm->now_ns < until_ns);
+    return result;
+}
+
+void scheduler_idle(void)
+{
+    if (++shm->polls > IDLE_MAX) {
+        scheduler_wait(shm->now_ns + IDLE_NS, shm->events);
+    } else {
+        scheduler_yield();
+    }
+}
+
+/* Linux often runs a woken thread at once. Without this, a thread that releases and retakes a lock
+ * in a loop starves the waiters, as with Ruby's global lock. Only busy nodes pay for the switch. */
+void scheduler_preempt(void)
+{
+    if (shm->busy_calls > CALLS_IN_A_ROW) {
+        scheduler_yield();
+    }
+}
+
+long sys_yield(const long *arg)
+{
+    (void)arg;
+    thread_self()->was_woken = 0;
+    scheduler_idle();
+    return 0;
+}
+
+/* ---------------------------------------------------------------------------------- busy loops */
+
+/* The time for which the thread-stall fault delays the current call's return; 0: none. */
+static int64_t draw_stall(void)
+{
+    struct shm_stalls *stalls = &shm->stalls;
+    if (stalls->probability == 0 || is_clock_call()) {
+        return 0;
+    }
+    stalls->calls++;
+    if (shm_random(&stalls->rng) >> 32 >= stalls->probability) {
+        return 0;
+    }
+    stalls->stalled++;
+    return 1 + (int64_t)(shm_random(&stalls->rng) % (uint64_t)stalls->max_ns);
+}
+
+/* Virtual time stops while threads run. Once a node has made BUSY_CALLS at one instant, each
+ * thread that makes another one sleeps, so the node becomes idle and the simulation continues.
+ * With CPU costs, threads wait for the simulated CPU instead. */
+void scheduler_account(bool may_switch)
+{
+    struct shm_thread *thread = thread_self();
+    struct shm_process *process = own_process();
+    const bool has_costs = shm->compute.has_costs;
+    const int64_t cpu_ns = has_costs ? compute_end_call() : CALL_NS;
+    thread->cpu_ns += cpu_ns;
+    process->cpu_ns += cpu_ns;
+    if (process->cpu_ns >= process->cpu_timer_ns) {
+        shm_timers_update(shm);
+    }
+    shm->calls++;
+    shm->busy_calls++;
+    const int64_t stall_ns = may_switch ? draw_stall() : 0;
+    const bool ends_turn = shm->calls % CALLS_IN_A_ROW == 0;
+    if (has_costs && may_switch) {
+        compute_pay();
+    }
+    if (stall_ns > 0) {
+        scheduler_delay(stall_ns);
+    } else if (shm->busy_calls > BUSY_CALLS && may_switch && !has_costs) {
+        scheduler_delay((int64_t)BUSY_CALLS * CALL_NS);
+    } else if ((ends_turn && may_switch) || thread->is_stopped) {
+        scheduler_yield();
+    }
+}
+
+/* A thread that polls memory shows the same few register states in every sample. A thread that
+ * computes rarely repeats one. Returns the number of earlier sleeps in this loop, or -1. */
+static int count_spins(uint64_t state)
+{
+    static struct {
+        uint64_t states[STATES_MAX];
+        uint32_t count;
+        uint32_t samples;
+        int spins;
+        uint64_t entries;
+        int64_t used_ns;
+    } seen;
+    struct timespec used = {0, 0};
+    REAL(SYS_clock_gettime, CLOCK_PROCESS_CPUTIME_ID, ARG(&used));
+    const int64_t used_ns = time_add(0, &used);
+    if (used_ns >= seen.used_ns && used_ns - seen.used_ns < SAMPLE_NS) {
+        return -1;
+    }
+    seen.used_ns = used_ns;
+    if (seen.entries != syscall_entries) {
+        seen.count = seen.samples = 0;
+        seen.spins = 0;
+        seen.entries = syscall_entries;
+    }
+    uint32_t i = 0;
+    while (i < seen.count && seen.states[i] != state) {
+        i++;
+    }
+    if (i == STATES_MAX) {
+        seen.count = seen.samples = 0;
+        return -1;
+    }
+    seen.states[i] = state;
+    seen.count = i < seen.count ? seen.count : i + 1;
+    if (++seen.samples < SAMPLES || seen.spins == SPINS_MAX) {
+        return -1;
+    }
+    seen.count = seen.samples = 0;
+    return seen.spins++;
+}
+
+bool scheduler_sample(uint64_t state)
+{
+    const int spins = count_spins(state);
+    if (spins < 0) {
+        return false;
+    }
+    const int64_t sleep_ns = (int64_t)IDLE_NS << (spins > SPINS_SHORT ? spins - SPINS_SHORT : 0);
+    const bool only_timer_helps = shm->threads == 1 && shm->timer_ns != SHM_NEVER;
+    shm->running = 0;
+    context_mask_samples(SIG_UNBLOCK); /* other threads run before the signal handler returns */
+    scheduler_sleep(only_timer_helps ? shm->timer_ns : shm->now_ns + sleep_ns);
+    return true;
+}

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The simulated machine as programs query it: one NUMA node and a fixed memory size. */
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/fs/system_file.h"
+
+#include <sys/resource.h>
+#include <sys/sysinfo.h>
+#include <sys/times.h>
+#include <sys/utsname.h>
+
+long sys_getcpu(const long *arg)
+{
+    for (int i = 0; i < 2; i++) {
+        if (arg[i] != 0) {
+            *POINTER(uint32_t, arg[i]) = 0;
+        }
+    }
+    return 0;
+}
+
+long sys_get_mempolicy(const long *arg)
+{
+    const long has_node = arg[3] & 4; /* MPOL_F_MEMS_ALLOWED */
+    if (arg[0] != 0) {
+        *POINTER(int, arg[0]) = 0;
+    }
+    if (arg[1] != 0 && arg[2] > 1) {
+        memset(POINTER(void, arg[1]), 0, ((size_t)arg[2] + 62) / 64 * sizeof(long));
+        *POINTER(long, arg[1]) = has_node != 0;
+    }
+    return 0;
+}
+
+/* The host decides which pages are resident, so all of them appear to be. */
+long sys_mincore(const long *arg)
+{
+    const long result = REAL(SYS_mincore, arg[0], arg[1], arg[2]);
+    if (result == 0) {
+        memset(POINTER(void, arg[2]), 1, ((size_t)arg[1] + PAGE_BYTES - 1) / PAGE_BYTES);
+    }
+    return result;
+}
+
+/* The CPU has no memory protection keys. */
+long sys_pkey(const long *arg)
+{
+    (void)arg;
+    return shm->call == SYS_pkey_alloc ? -ENOSPC : -EINVAL;
+}
+
+long sys_personality(const long *arg)
+{
+    return (uint32_t)arg[0] == UINT32_MAX || (uint32_t)arg[0] == 0
+               ? 0
+               : outbox_refuse(REFUSAL_UNSUPPORTED, "a change", EINVAL);
+}
+
+long sys_sysinfo(const long *arg)
+{
+    struct sysinfo *info = memset(POINTER(void, arg[0]), 0, sizeof(*info));
+    info->uptime = shm->now_ns / NS_PER_S;
+    info->totalram = SYSTEM_MEMORY;
+    info->freeram = SYSTEM_MEMORY / 2;
+    info->procs = 1;
+    info->mem_unit = 1;
+    return 0;
+}
+
+long sys_uname(const long *arg)
+{
+    struct utsname *name = POINTER(struct utsname, arg[0]);
+    const char *own = system_host_name();
+    memset(name, 0, sizeof(*name));
+    memcpy(name->sysname, "Linux", 6);
+    memcpy(name->nodename, own, strnlen(own, sizeof(name->nodename) - 1));
+    memcpy(name->release, SYSTEM_RELEASE, sizeof(SYSTEM_RELEASE));
+    memcpy(name->version, "#1 SMP", 7);
+    memcpy(name->machine, "x86_64", 7);
+    return 0;
+}
+
+long sys_times(const long *arg)
+{
+    if (arg[0] != 0) {
+        *POINTER(struct tms, arg[0]) =
+            (struct tms){.tms_utime = own_process()->cpu_ns / SYSTEM_TICK_NS,
+                         .tms_cutime = own_process()->children_cpu_ns / SYSTEM_TICK_NS};
+    }
+    return shm->now_ns / SYSTEM_TICK_NS;
+}
+
+long sys_getrusage(const long *arg)
+{
+    const int64_t cpu_ns[] = {own_process()->children_cpu_ns, own_process()->cpu_ns,
+                              thread_self()->cpu_ns};
+    const int who = (int)arg[0];
+    if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) {
+        return -EINVAL;
+    }
+    const struct timespec used = time_split(cpu_ns[who - RUSAGE_CHILDREN]);
+    *POINTER(struct rusage, arg[1]) =
+        (struct rusage){.ru_utime = {used.tv_sec, used.tv_nsec / NS_PER_US}};
+    return 0;
+}

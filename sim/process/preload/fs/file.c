@@ -1,0 +1,474 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Open files of the node: open(2), reads, writes, syncs and locks. The `object` of a description
+ * is its number in the file system, which keeps the file offset. Its `offset` is a copy of that, or
+ * OFFSET_UNKNOWN. The copy saves a switch to squall when a program only asks for the offset. */
+#include "sim/process/loader/resident.h"
+#include "sim/process/preload/fs/file.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#define LARGE_FILE 0100000 /* the kernel's O_LARGEFILE, which F_GETFL reports; libc's is 0 */
+#define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+
+#define OFFSET_UNKNOWN (-1)
+
+/* The `state` of a description counts the calls that may move its file offset. */
+enum { MOVES_BEGUN, MOVES_ENDED };
+
+/* ------------------------------------------------------------------------------------ requests */
+
+static void copy_path(char *to, const char *from)
+{
+    if (from != NULL) {
+        const size_t length = strnlen(from, FS_PATH_SIZE - 1);
+        memcpy(to, from, length);
+        to[length] = '\0';
+    }
+}
+
+long file_call(const struct fs_call *call)
+{
+    struct shm_disk *disk = &shm->files.disk[self];
+    const uint32_t number = shm->call;
+    disk->call = *call;
+    copy_path(disk->path, call->path);
+    copy_path(disk->other_path, call->other_path);
+    outbox_add(&(struct shm_record){.kind = RECORD_DISK, .socket = (uint32_t)self}, NULL);
+    if (fs_may_block(call->op)) {
+        thread_self()->awaits_disk = 1;
+        while (thread_self()->awaits_disk != 0) {
+            scheduler_wait(0, NO_DESCRIPTORS);
+        }
+        /* Other calls usually end in the page cache. */
+        thread_self()->has_waited = thread_self()->has_waited || call->op == FS_SYNC;
+    } else {
+        scheduler_flush_outbox();
+    }
+    shm->call = number;
+    return disk->result;
+}
+
+static void wake_lock_waiters(void)
+{
+    if (shm->files.has_lock_waiters != 0) {
+        fd_notify_kind(FD_DISK, 0);
+        fd_notify_kind(FD_PIPE, 0);
+    }
+}
+
+void file_notify(enum fs_op op, uint32_t file, uint32_t process)
+{
+    outbox_add(&(struct shm_record){.kind = RECORD_DISK_NOTICE,
+                                    .word = op,
+                                    .socket = file,
+                                    .address = (uint32_t)task_pid(process),
+                                    .port = (uint32_t)self},
+               NULL);
+    wake_lock_waiters();
+}
+
+struct shm_description *file_get(long file)
+{
+    const struct shm_description *description = fd_peek(file);
+    return description != NULL && file_number(description) != FS_ROOT ? fd_get(file) : NULL;
+}
+
+/* --------------------------------------------------------------------------------- file offset */
+
+/* `edge` is MOVES_BEGUN or MOVES_ENDED. */
+static void count_move(struct shm_description *description, int edge)
+{
+    if (description->kind == FD_DISK) {
+        description->state[edge]++;
+        description->offset = OFFSET_UNKNOWN;
+    }
+}
+
+static int64_t predict_offset(const struct fs_call *call, int64_t before, long result)
+{
+    if (call->op == FS_SEEK) {
+        return result >= 0 ? result : OFFSET_UNKNOWN;
+    }
+    const bool is_plain =
+        call->op != FS_LIST && (call->flags & O_APPEND) == 0 && result == call->size;
+    return is_plain && before != OFFSET_UNKNOWN ? before + result : OFFSET_UNKNOWN;
+}
+
+long file_call_moving(struct shm_description *description, const struct fs_call *call)
+{
+    SHM_ASSERT(description->kind == FD_DISK);
+    if ((call->op == FS_READ || call->op == FS_WRITE) && call->offset != FS_AT_POSITION) {
+        return file_call(call);
+    }
+    const int64_t before = description->offset;
+    const uint64_t ended = description->state[MOVES_ENDED];
+    count_move(description, MOVES_BEGUN);
+    const long result = file_call(call);
+    count_move(description, MOVES_ENDED);
+    if (description->state[MOVES_BEGUN] == ended + 1) { /* no other call has overlapped it */
+        description->offset = predict_offset(call, before, result);
+    }
+    return result;
+}
+
+static long seek_file(struct shm_description *description, int64_t offset, int whence)
+{
+    if (whence == SEEK_CUR && offset == 0 && description->offset != OFFSET_UNKNOWN) {
+        return description->offset;
+    }
+    const struct fs_call call = {
+        .op = FS_SEEK, .file = description->object, .flags = (uint32_t)whence, .offset = offset};
+    return file_call_moving(description, &call);
+}
+
+/* ------------------------------------------------------------------------------ read and write */
+
+static int64_t offset_after(const struct fd_io *io, size_t done)
+{
+    return io->offset == FD_AT_OFFSET ? FS_AT_POSITION : io->offset + (int64_t)done;
+}
+
+static long read_file(struct shm_description *description, const struct fd_io *io)
+{
+    size_t done = 0;
+    long got = 0;
+    do {
+        const size_t size = io->size - done < SHM_CHUNK ? io->size - done : SHM_CHUNK;
+        const struct fs_call call = {.op = FS_READ,
+                                     .file = description->object,
+                                     .flags = description->flags & O_DIRECT,
+                                     .offset = offset_after(io, done),
+                                     .size = (int64_t)size};
+        got = file_call_moving(description, &call);
+        done += got > 0 ? fd_io_scatter(io, done, file_data(), (size_t)got) : 0;
+    } while (got == SHM_CHUNK && done < io->size);
+    return done > 0 ? (long)done : got;
+}
+
+/* Hands the data of one write to squall. */
+static void send_data(const struct fd_io *io, size_t skip, uint32_t size)
+{
+    for (uint32_t at = 0; at < size; at += SHM_CHUNK) {
+        const uint32_t part = size - at < SHM_CHUNK ? size - at : SHM_CHUNK;
+        fd_io_gather(io, skip + at, file_data(), part);
+        if (size > SHM_CHUNK) {
+            outbox_add(&(struct shm_record){.kind = RECORD_DISK_STAGE,
+                                            .socket = (uint32_t)self,
+                                            .size = part,
+                                            .word = size,
+                                            .address = at},
+                       file_data());
+        }
+    }
+}
+
+static long write_file(struct shm_description *description, const struct fd_io *io)
+{
+    const uint32_t flags = (description->flags & (O_APPEND | O_DSYNC)) |
+                           ((io->flags & RWF_APPEND) != 0 ? O_APPEND : 0) |
+                           ((io->flags & (RWF_DSYNC | RWF_SYNC)) != 0 ? O_DSYNC : 0);
+    size_t done = 0;
+    long wrote = 0;
+    do {
+        const size_t size = io->size - done < SHM_STAGE_MAX ? io->size - done : SHM_STAGE_MAX;
+        send_data(io, done, (uint32_t)size);
+        const struct fs_call call = {.op = FS_WRITE,
+                                     .file = description->object,
+                                     .flags = flags,
+                                     .offset = offset_after(io, done),
+                                     .size = (int64_t)size};
+        wrote = file_call_moving(description, &call);
+        done += wrote > 0 ? (size_t)wrote : 0;
+    } while (wrote == SHM_STAGE_MAX && done < io->size);
+    return done > 0 ? (long)done : wrote;
+}
+
+static long stat_file(struct shm_description *description, struct stat *status)
+{
+    const long error = file_call(&(struct fs_call){.op = FS_STAT, .file = description->object});
+    memcpy(status, file_data(), sizeof(*status));
+    return error;
+}
+
+static long ioctl_file(struct shm_description *description, const long *arg)
+{
+    struct stat status;
+    if ((uint32_t)arg[1] != FIONREAD || stat_file(description, &status) != 0 ||
+        !S_ISREG(status.st_mode)) {
+        return FD_UNHANDLED;
+    }
+    *POINTER(int, arg[2]) = (int)(status.st_size - seek_file(description, 0, SEEK_CUR));
+    return 0;
+}
+
+long sys_copy_file_range(const long *arg)
+{
+    struct shm_description *from = file_get(arg[0]);
+    struct shm_description *to = file_get(arg[2]);
+    int64_t *from_offset = POINTER(int64_t, arg[1]);
+    int64_t *to_offset = POINTER(int64_t, arg[3]);
+    if (!fd_is_open(arg[0]) || !fd_is_open(arg[2]) ||
+        (from != NULL && (from->flags & O_PATH) != 0) ||
+        (to != NULL && (to->flags & O_PATH) != 0)) {
+        return -EBADF;
+    }
+    if ((uint32_t)arg[5] != 0 || (from_offset != NULL && *from_offset < 0) ||
+        (to_offset != NULL && *to_offset < 0)) {
+        return -EINVAL;
+    }
+    if (from == NULL || to == NULL) {
+        return fd_peek(arg[0]) == NULL || fd_peek(arg[2]) == NULL ? -EXDEV : -EINVAL;
+    }
+    const struct fs_call call = {.op = FS_COPY,
+                                 .file = file_number(from),
+                                 .other_file = file_number(to),
+                                 .flags = to->flags & (O_APPEND | O_DSYNC),
+                                 .offset = from_offset != NULL ? *from_offset : FS_AT_POSITION,
+                                 .other_offset = to_offset != NULL ? *to_offset : FS_AT_POSITION,
+                                 .size = arg[4] < 0 ? INT64_MAX : arg[4]};
+    count_move(from, MOVES_BEGUN);
+    count_move(to, MOVES_BEGUN);
+    const long copied = file_call(&call);
+    count_move(from, MOVES_ENDED);
+    count_move(to, MOVES_ENDED);
+    if (copied > 0 && from_offset != NULL) {
+        *from_offset += copied;
+    }
+    if (copied > 0 && to_offset != NULL) {
+        *to_offset += copied;
+    }
+    return copied;
+}
+
+/* --------------------------------------------------------------------------------------- locks */
+
+/* `range` is the argument of FS_LOCK, or NULL. */
+static long lock(struct shm_description *description, const struct fs_call *call,
+                 const struct flock *range, bool waits)
+{
+    for (;;) {
+        if (range != NULL) {
+            memcpy(file_data(), range, sizeof(*range));
+        }
+        const long result = file_call(call);
+        if (result != -EAGAIN || !waits) {
+            wake_lock_waiters();
+            return result;
+        }
+        shm->files.has_lock_waiters = 1;
+        const long error = fd_wait(description, SHM_NEVER);
+        if (error != 0) {
+            file_notify(FS_STOP_WAITING, FS_ROOT, process_self());
+            return error;
+        }
+    }
+}
+
+long file_control(struct shm_description *description, const long *arg)
+{
+    const int command = (int)arg[1];
+    const bool is_query = command == F_GETLK || command == F_OFD_GETLK;
+    const bool waits = command == F_SETLKW || command == F_OFD_SETLKW;
+    if ((!is_query && !waits && command != F_SETLK && command != F_OFD_SETLK) ||
+        file_number(description) == FS_ROOT) {
+        return FD_UNHANDLED;
+    }
+    const struct flock range = *POINTER(const struct flock, arg[2]);
+    const struct fs_call call = {.op = FS_LOCK,
+                                 .file = file_number(description),
+                                 .flags = (uint32_t)command,
+                                 .process = task_pid(process_self()),
+                                 .thread = (uint64_t)self};
+    shm->files.has_record_locks = 1;
+    const long error = lock(description, &call, &range, waits);
+    if (error == 0 && is_query) {
+        memcpy(POINTER(struct flock, arg[2]), file_data(), sizeof(range));
+    }
+    return error;
+}
+
+/* Other programs of the host must not see or affect locks on its files. */
+long sys_flock(const long *arg)
+{
+    struct shm_description *description = file_get(arg[0]);
+    if (description == NULL) {
+        return fd_is_open(arg[0]) ? 0 : -EBADF;
+    }
+    const struct fs_call call = {
+        .op = FS_FLOCK, .file = file_number(description), .flags = (uint32_t)arg[1]};
+    return lock(description, &call, NULL, (arg[1] & LOCK_NB) == 0);
+}
+
+void file_flush(struct shm_description *description, uint32_t process)
+{
+    if (shm->files.has_record_locks != 0 && file_number(description) != FS_ROOT) {
+        file_notify(FS_UNLOCK, file_number(description), process);
+    }
+}
+
+static void close_file(struct shm_description *description)
+{
+    file_notify(FS_CLOSE, description->object, process_self());
+}
+
+const struct fd_ops disk_file_ops = {.read = read_file,
+                                     .write = write_file,
+                                     .seek = seek_file,
+                                     .stat = stat_file,
+                                     .ioctl = ioctl_file,
+                                     .fcntl = file_control,
+                                     .flush = file_flush,
+                                     .close = close_file};
+
+/* ---------------------------------------------------------------------------------------- open */
+
+static long open_outside(struct path *path, long flags)
+{
+    static const struct {
+        const char *path;
+        enum fd_kind kind;
+    } devices[] = {{"/dev/null", FD_EMPTY},
+                   {"/dev/zero", FD_ZERO},
+                   {"/dev/random", FD_RANDOM},
+                   {"/dev/urandom", FD_RANDOM}};
+    if (path->place == PATH_DESCRIPTOR) {
+        return fd_install(fd_peek(path->descriptor), (flags & O_CLOEXEC) != 0);
+    }
+    for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++) {
+        if (strcmp(path->text, devices[i].path) == 0) {
+            return fd_open(
+                &(struct shm_description){.kind = devices[i].kind, .flags = (uint32_t)flags});
+        }
+    }
+    if (strcmp(path->text, "/dev/sdk.jsonl") == 0) { /* sim/host/assertions.h */
+        return fd_open(
+            &(struct shm_description){.kind = FD_LOG, .flags = (uint32_t)flags, .state = {0, 1}});
+    }
+    return strcmp(path->text, "/dev/tty") == 0 ? -ENXIO : host_open(path, flags);
+}
+
+/* In a hosted program (loader/loader.h), libc.c cannot replace std::random_device. */
+static void check_library(const char *name, long file)
+{
+    if (RESIDENT->handoff.is_hosted && file >= 0 && strstr(name, "/libstdc++.so") != NULL) {
+        outbox_refuse(REFUSAL_ENTROPY, "", 0);
+    }
+}
+
+static long open_at(const long *arg)
+{
+    const uint32_t flags = (uint32_t)arg[2];
+    struct path path;
+    const long error = path_at(&path, arg[0], POINTER(const char, arg[1]), 0);
+    const struct fs_call call = {.op = FS_OPEN, .flags = flags, .mode = path_mode(arg[3])};
+    const long number = error != 0 ? error : path_call(&path, call);
+    if (number < 0) {
+        return number == FS_OUTSIDE ? open_outside(&path, flags) : number;
+    }
+    const struct stat *status = file_data();
+    if (S_ISFIFO(status->st_mode) && (flags & O_PATH) == 0) {
+        return pipe_open_fifo(status, (uint32_t)number, flags | LARGE_FILE);
+    }
+    const uint32_t kept = (flags & O_PATH) != 0 ? flags & PATH_FLAGS : flags | LARGE_FILE;
+    const long file = fd_open(&(struct shm_description){
+        .kind = FD_DISK, .flags = kept, .object = (uint32_t)number, .offset = OFFSET_UNKNOWN});
+    if (file < 0) {
+        file_notify(FS_CLOSE, (uint32_t)number, process_self());
+    }
+    return file;
+}
+
+long sys_openat(const long *arg)
+{
+    const long file = open_at(arg);
+    check_library(POINTER(const char, arg[1]), file);
+    return file;
+}
+
+long sys_open(const long *arg)
+{
+    return sys_openat((const long[]){AT_FDCWD, arg[0], arg[1], arg[2]});
+}
+
+long sys_creat(const long *arg)
+{
+    return sys_openat((const long[]){AT_FDCWD, arg[0], O_CREAT | O_WRONLY | O_TRUNC, arg[1]});
+}
+
+/* ------------------------------------------------------------------------------ syncs and sizes */
+
+long sys_fsync(const long *arg)
+{
+    const struct shm_description *description = fd_get(arg[0]);
+    if (description == NULL || description->kind == FD_LOG) {
+        return fd_is_open(arg[0]) ? 0 : -EBADF;
+    }
+    return description->kind == FD_DISK
+               ? file_call(&(struct fs_call){.op = FS_SYNC, .file = description->object})
+               : -EINVAL;
+}
+
+long sys_sync(const long *arg)
+{
+    (void)arg;
+    file_call(&(struct fs_call){.op = FS_SYNC_ALL});
+    return 0;
+}
+
+long sys_syncfs(const long *arg)
+{
+    const struct shm_description *description = file_get(arg[0]);
+    if (description == NULL) {
+        return fd_is_open(arg[0]) ? 0 : -EBADF;
+    }
+    return (description->flags & O_PATH) != 0 ? -EBADF
+                                              : file_call(&(struct fs_call){.op = FS_SYNC_ALL});
+}
+
+long sys_fadvise(const long *arg)
+{
+    const struct shm_description *description = fd_get(arg[0]);
+    if (description != NULL && file_number(description) != FS_ROOT) {
+        return file_call(&(struct fs_call){.op = FS_ADVISE,
+                                           .file = file_number(description),
+                                           .flags = (uint32_t)arg[3],
+                                           .offset = arg[1],
+                                           .size = arg[2]});
+    }
+    return !fd_is_open(arg[0])                                   ? -EBADF
+           : description != NULL && description->kind == FD_PIPE ? -ESPIPE
+           : arg[2] < 0                                          ? -EINVAL
+                                                                 : flag_check(FLAGS_ADVICE, arg[3]);
+}
+
+/* The only writable files without a description are those of memfd_create(2). */
+static long resize(long number, const long *arg, struct fs_call call)
+{
+    const struct shm_description *description = fd_get(arg[0]);
+    if (description == NULL) {
+        return host_checked(REAL(number, arg[0], arg[1], arg[2], arg[3]));
+    }
+    if (description->kind == FD_LOG && description->state[1] != 0) {
+        return 0; /* Go's SDK truncates the file of assertions, and gives up if that fails */
+    }
+    call.file = file_number(description);
+    return call.file != FS_ROOT ? file_call(&call) : number == SYS_ftruncate ? -EINVAL : -ESPIPE;
+}
+
+long sys_ftruncate(const long *arg)
+{
+    return resize(SYS_ftruncate, arg, (struct fs_call){.op = FS_TRUNCATE, .size = arg[1]});
+}
+
+long sys_fallocate(const long *arg)
+{
+    const struct fs_call call = {
+        .op = FS_ALLOCATE, .flags = (uint32_t)arg[1], .offset = arg[2], .size = arg[3]};
+    const long result = resize(SYS_fallocate, arg, call);
+    return result == -EOPNOTSUPP ? outbox_refuse(REFUSAL_UNSUPPORTED, "this mode", EOPNOTSUPP)
+                                 : result;
+}

@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Files of the host. A program may read them, and squall records which ones it depends on. Their
+ * owners, times, inode numbers and order in a directory differ between machines, so they are
+ * replaced. */
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/fs/system_file.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/statfs.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#define HOST_DEVICE   0x802 /* /dev/sda2 */
+#define BLOCK_BYTES   4096
+#define LISTING_BYTES (64L << 20) /* address space for the entries of one directory */
+#define ENTRY_MIN     24          /* bytes of the shortest entry */
+
+void host_report_input(const char *path, bool is_listed)
+{
+    if (!path_begins(path, "/proc/") && !path_begins(path, "/sys/") &&
+        !path_begins(path, "/dev/")) {
+        outbox_add(&(struct shm_record){.kind = RECORD_INPUT,
+                                        .size = (uint32_t)strlen(path) + 1,
+                                        .word = is_listed ? 1 : 0},
+                   path);
+    }
+}
+
+long host_path_of(long descriptor, char name[FS_PATH_SIZE])
+{
+    char link[48] = "/proc/self/cwd";
+    if ((int)descriptor != AT_FDCWD) {
+        path_append_number(stpcpy(link, "/proc/self/fd/"), (uint32_t)descriptor);
+    }
+    const long length = REAL(SYS_readlinkat, AT_FDCWD, ARG(link), ARG(name), FS_PATH_SIZE - 1);
+    name[length > 0 ? length : 0] = '\0';
+    return length == -ENOENT ? -EBADF : length;
+}
+
+/* Python tries to write its caches wherever it runs, and does without them. */
+long host_refuse_change(enum shm_refusal reason, const struct path *path, int error)
+{
+    if (path->text != NULL && python_is_cache(path->text)) {
+        syscall_uncounted();
+        return -error;
+    }
+    return outbox_refuse(reason, path->given, error);
+}
+
+/* Devices have their numbers in Linux, whatever path leads to them. */
+static enum fd_kind kind_of_device(const struct stat *status)
+{
+    const dev_t device = S_ISCHR(status->st_mode) ? status->st_rdev : 0;
+    return device == makedev(1, 3)                              ? FD_EMPTY
+           : device == makedev(1, 5)                            ? FD_ZERO
+           : device == makedev(1, 8) || device == makedev(1, 9) ? FD_RANDOM
+                                                                : FD_FREE;
+}
+
+/* True for a file of the real /proc or /sys that a symbolic link has led to. */
+static bool is_of_kernel(const struct path *path, long file, const struct stat *status)
+{
+    struct statfs system;
+    return major(status->st_dev) == 0 && !path_begins(path->text, "/proc/") &&
+           REAL(SYS_fstatfs, file, ARG(&system)) == 0 &&
+           (system.f_type == PROC_SUPER_MAGIC || system.f_type == SYSFS_MAGIC);
+}
+
+static long open_readable(const struct path *path, long flags)
+{
+    struct stat status;
+    const long file = host_checked(REAL(SYS_openat, AT_FDCWD, ARG(path->text), flags));
+    const bool has_content =
+        file >= 0 && (flags & O_PATH) == 0 && REAL(SYS_fstat, file, ARG(&status)) == 0;
+    if (has_content && kind_of_device(&status) != FD_FREE) {
+        return fd_adopt(file, &(struct shm_description){.kind = kind_of_device(&status),
+                                                        .flags = (uint32_t)flags});
+    }
+    if (has_content && is_of_kernel(path, file, &status)) {
+        REAL(SYS_close, file);
+        return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
+    }
+    host_report_input(path->text, has_content && S_ISDIR(status.st_mode));
+    if (has_content) {
+        python_redate(path->text, file, flags);
+    }
+    return file;
+}
+
+long host_open(struct path *path, long flags)
+{
+    const long system = system_open(path, flags);
+    if (system == SYSTEM_NOT_MINE && (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0) {
+        return host_refuse_change(REFUSAL_WRITE, path, EACCES);
+    }
+    syscall_uncounted();
+    return system != SYSTEM_NOT_MINE      ? system
+           : python_is_hidden(path->text) ? -ENOENT
+                                          : open_readable(path, flags);
+}
+
+/* ---------------------------------------------------------------------------------------- stat */
+
+/* Numbers the files in the order in which the node first sees them, until the table is full. Each
+ * class of sizes has its own numbers, so one more file in a listing changes few others. */
+static uint64_t number_of(const struct stat *status)
+{
+    const uint64_t device = status->st_dev;
+    const uint64_t inode = status->st_ino;
+    const uint64_t class =
+        S_ISDIR(status->st_mode) ? 0 : (uint64_t)status->st_size % SHM_HOST_CLASSES;
+    uint64_t state = inode ^ device << 40;
+    for (uint64_t at = shm_random(&state);; at++) {
+        struct shm_host_inode *entry = &shm->files.host_inode[at % SHM_HOST_INODES];
+        if (entry->number == 0 && shm->files.host_inodes >= SHM_HOST_INODES / 8 * 7) {
+            return inode + (uint64_t)SHM_HOST_INODES * SHM_HOST_CLASSES;
+        }
+        if (entry->number == 0) {
+            const uint64_t earlier = shm->files.host_class_size[class]++;
+            *entry = (struct shm_host_inode){device, inode, 2 + class + earlier * SHM_HOST_CLASSES};
+            shm->files.host_inodes++;
+        }
+        if (entry->device == device && entry->inode == inode) {
+            return entry->number;
+        }
+    }
+}
+
+bool host_is_linker_call(void)
+{
+    const ucontext_t *context = private_self()->context;
+    const uint64_t caller = context != NULL ? (uint64_t)context->uc_mcontext.gregs[REG_RIP] : 0;
+    return caller >= RESIDENT->linker.start && caller < RESIDENT->linker.end;
+}
+
+static void normalize(struct stat *status)
+{
+    if (host_is_linker_call()) {
+        resident_number_file(status);
+    } else {
+        status->st_ino = number_of(status);
+        status->st_dev = HOST_DEVICE;
+    }
+    if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) {
+        status->st_mode &= ~(mode_t)(S_IWGRP | S_IWOTH); /* they depend on the user's umask */
+    }
+    if (S_ISDIR(status->st_mode)) {
+        status->st_size = BLOCK_BYTES;
+    }
+    status->st_nlink = 1; /* for a directory, it means "unknown", as on btrfs */
+    status->st_atim = status->st_ctim = status->st_mtim = (struct timespec){HOST_DATE, 0};
+    status->st_uid = status->st_gid = 0;
+    status->st_blksize = BLOCK_BYTES;
+    status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
+}
+
+long host_stat(struct path *path, long flags, struct stat *status)
+{
+    long error = path->text != NULL ? system_stat(path, flags, status) : SYSTEM_NOT_MINE;
+    syscall_uncounted();
+    if (error != SYSTEM_NOT_MINE) {
+        return error;
+    }
+    if (path->text == NULL) {
+        error = REAL(SYS_newfstatat, path->descriptor, ARG(""), ARG(status), AT_EMPTY_PATH);
+    } else if (python_is_hidden(path->text)) {
+        error = -ENOENT;
+    } else {
+        error = REAL(SYS_newfstatat, AT_FDCWD, ARG(path->text), ARG(status),
+                     flags & AT_SYMLINK_NOFOLLOW);
+        host_report_input(path->text, false);
+    }
+    if (error == 0) {
+        normalize(status);
+    }
+    return error;
+}
+
+/* ------------------------------------------------------------------------------------- listing */
+
+/* All entries of a directory. */
+struct listing {
+    char *data;
+    uint32_t *order; /* offsets in `data` */
+    uint32_t count;
+};
+
+static struct dirent64 *entry_at(const struct listing *listing, uint32_t offset)
+{
+    return (struct dirent64 *)(void *)(listing->data + offset);
+}
+
+static long read_listing(long descriptor, struct listing *listing)
+{
+    long size = 0;
+    long got = REAL(SYS_lseek, descriptor, 0, SEEK_SET);
+    while (got >= 0 && (got = REAL(SYS_getdents64, descriptor, ARG(listing->data + size),
+                                   LISTING_BYTES - size)) > 0) {
+        size += got;
+    }
+    for (uint32_t at = 0; at < size; at += entry_at(listing, at)->d_reclen) {
+        listing->order[listing->count++] = at;
+    }
+    return got;
+}
+
+/* Shell sort, because qsort(3) may allocate. */
+static void sort_listing(const struct listing *listing)
+{
+    uint32_t *order = listing->order;
+    for (uint32_t gap = listing->count / 2; gap > 0; gap = gap == 2 ? 1 : gap * 5 / 11) {
+        for (uint32_t i = gap; i < listing->count; i++) {
+            const uint32_t moved = order[i];
+            const char *name = entry_at(listing, moved)->d_name;
+            uint32_t at = i;
+            for (; at >= gap && strcmp(entry_at(listing, order[at - gap])->d_name, name) > 0;
+                 at -= gap) {
+                order[at] = order[at - gap];
+            }
+            order[at] = moved;
+        }
+    }
+}
+
+/* Some file systems report no types, and overlayfs reports other inode numbers than stat(2). */
+static void describe_entry(long descriptor, struct dirent64 *entry)
+{
+    struct stat status;
+    if (REAL(SYS_newfstatat, descriptor, ARG(entry->d_name), ARG(&status), AT_SYMLINK_NOFOLLOW) ==
+        0) {
+        entry->d_ino = number_of(&status);
+        entry->d_type = (uint8_t)IFTODT(status.st_mode);
+    } else {
+        entry->d_ino = 1; /* number_of starts at 2 */
+    }
+}
+
+/* The position of the real descriptor is the number of entries that were returned. */
+static long list_sorted(long descriptor, struct listing *listing, char *data, size_t size)
+{
+    int64_t next = REAL(SYS_lseek, descriptor, 0, SEEK_CUR);
+    const long error = read_listing(descriptor, listing);
+    size_t used = 0;
+    if (next < listing->count) {
+        sort_listing(listing);
+    }
+    for (; error == 0 && next >= 0 && next < listing->count; next++) {
+        struct dirent64 *entry = entry_at(listing, listing->order[next]);
+        if (used + entry->d_reclen > size) {
+            break;
+        }
+        describe_entry(descriptor, entry);
+        entry->d_off = next + 1;
+        memcpy(data + used, entry, entry->d_reclen);
+        used += entry->d_reclen;
+    }
+    REAL(SYS_lseek, descriptor, next, SEEK_SET);
+    return error != 0 ? error : used == 0 && next < listing->count ? -EINVAL : (long)used;
+}
+
+long host_list(long descriptor, char *data, size_t size)
+{
+    const long entries = LISTING_BYTES / ENTRY_MIN;
+    const long bytes = LISTING_BYTES + entries * (long)sizeof(uint32_t);
+    /* A private mapping would count toward the program's RLIMIT_DATA. */
+    const long memory =
+        memory_map(SPACE_OWN, (const long[]){0, bytes, PROT_READ | PROT_WRITE,
+                                             MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0});
+    if (memory < 0) {
+        return memory;
+    }
+    struct listing listing = {.data = POINTER(char, memory),
+                              .order = POINTER(uint32_t, memory + LISTING_BYTES)};
+    const long result = list_sorted(descriptor, &listing, data, size);
+    sys_munmap((const long[]){memory, bytes});
+    syscall_uncounted();
+    return result;
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Python's caches of compiled modules (PEP 3147). Python uses a cache only if its header has the
+ * modification time of the source file, and all files of the host appear to have one date.
+ * Installed modules would therefore be compiled at every start, so the header gets that date too.
+ * Other caches exist only if somebody ran the program natively, so they are hidden. */
+#include "sim/process/preload/fs/file.h"
+
+#include <fcntl.h>
+
+#define CACHE_DIRECTORY "/__pycache__"
+
+struct cache_header {
+    uint32_t magic;
+    uint32_t flags; /* not 0: a hash of the source follows instead */
+    uint32_t modified_s;
+    uint32_t size;
+};
+
+/* Where CACHE_DIRECTORY begins if the path is that directory or an entry of it, else NULL. */
+static const char *find_directory(const char *path)
+{
+    const char *directory = strstr(path, CACHE_DIRECTORY);
+    const char *name = directory != NULL ? directory + strlen(CACHE_DIRECTORY) : NULL;
+    return name != NULL && (name[0] == '\0' || (name[0] == '/' && strchr(name + 1, '/') == NULL))
+               ? directory
+               : NULL;
+}
+
+bool python_is_cache(const char *path)
+{
+    return find_directory(path) != NULL;
+}
+
+bool python_is_hidden(const char *path)
+{
+    const char *suffix = strrchr(path, '.');
+    return suffix != NULL && strcmp(suffix, ".pyc") == 0 && python_is_cache(path) &&
+           !path_begins(path, "/usr/") && strstr(path, "/lib/python") == NULL &&
+           strstr(path, "/lib64/python") == NULL && strstr(path, "-packages/") == NULL;
+}
+
+/* DIRECTORY/__pycache__/NAME.TAG.pyc belongs to DIRECTORY/NAME.py. */
+static bool is_current(const char *path, const struct cache_header *header)
+{
+    char source[FS_PATH_SIZE];
+    struct stat status;
+    const char *directory = find_directory(path);
+    const char *name = directory + strlen(CACHE_DIRECTORY);
+    char *end = mempcpy(source, path, (size_t)(directory - path));
+    stpcpy(mempcpy(end, name, strcspn(name, ".")), ".py");
+    return REAL(SYS_stat, ARG(source), ARG(&status)) == 0 &&
+           (uint32_t)status.st_mtim.tv_sec == header->modified_s;
+}
+
+void python_redate(const char *path, long file, long flags)
+{
+    struct cache_header header;
+    if (!python_is_cache(path) ||
+        REAL(SYS_pread64, file, ARG(&header), sizeof(header), 0) != sizeof(header) ||
+        header.flags != 0 || !is_current(path, &header)) {
+        return;
+    }
+    const long copy = host_checked(REAL(SYS_memfd_create, ARG("cache"), 0));
+    if (copy >= 0) {
+        int64_t offset = 0;
+        while (host_checked(REAL(SYS_sendfile, copy, file, ARG(&offset), INT32_MAX)) > 0) {
+        }
+        header.modified_s = HOST_DATE;
+        REAL(SYS_pwrite64, copy, ARG(&header), sizeof(header), 0);
+        REAL(SYS_lseek, copy, 0, SEEK_SET);
+        REAL(SYS_dup3, copy, file, flags & O_CLOEXEC);
+        REAL(SYS_close, copy);
+    }
+}

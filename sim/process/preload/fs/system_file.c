@@ -1,0 +1,474 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Looks up, lists and reads the system files of system_table.c. The real descriptor of an open file
+ * is a memfd. Each read from offset 0 generates the content into it again, as /proc does. */
+#include "sim/process/preload/fs/system_file.h"
+#include "sim/process/preload/core/kernel.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#define NAME_SIZE      128 /* a longer path is no system file */
+#define DESCRIPTOR_GAP 64  /* a listing ends after so many closed descriptors */
+#define NUMBER_MAX     100000000
+#define NUMBER_BITS    32 /* a position in a directory is a row and a number */
+
+/* A file or directory: the first `length` bytes of the path of a row, with its numbers. */
+struct entry {
+    uint16_t row;
+    uint16_t length;
+    int32_t pid;
+    int32_t number;
+};
+
+_Static_assert(sizeof(struct entry) <= sizeof(((struct shm_description *)0)->state),
+               "a description holds its entry");
+
+static bool is_directory(const struct entry *entry)
+{
+    return system_rows[entry->row].path[entry->length] != '\0';
+}
+
+static bool is_wildcard(char character)
+{
+    return character == ANY_PROCESS || character == ANY_THREAD || character == ANY_CPU ||
+           character == ANY_DESCRIPTOR;
+}
+
+static struct entry entry_of(const struct shm_description *description)
+{
+    struct entry entry;
+    memcpy(&entry, description->state, sizeof(entry));
+    return entry;
+}
+
+char *system_real_directory(uint32_t process, char *name)
+{
+    if (process == process_self()) {
+        return stpcpy(name, "/proc/self/");
+    }
+    const uint64_t pid = (uint64_t)shm->process[process].real_pid;
+    return stpcpy(path_append_number(stpcpy(name, "/proc/"), pid), "/");
+}
+
+/* ----------------------------------------------------------------------------------- wildcards */
+
+static bool has_descriptor(uint32_t process, int32_t file)
+{
+    char name[NAME_SIZE];
+    if (shm->process[process].state != PROCESS_LIVE || file >= SHM_FILES) {
+        return false;
+    }
+    path_append_number(stpcpy(system_real_directory(process, name), "fd/"), (uint64_t)file);
+    return shm->net.fd.descriptor[process][file].description != 0 ||
+           REAL(SYS_readlinkat, AT_FDCWD, ARG(name), ARG(name), 1) > 0;
+}
+
+static int32_t next_descriptor(uint32_t process, int32_t first)
+{
+    const int32_t end = (int32_t)shm->net.fd.descriptor_end[process];
+    for (int32_t file = first; file < (first > end ? first : end) + DESCRIPTOR_GAP; file++) {
+        if (has_descriptor(process, file)) {
+            return file;
+        }
+    }
+    return -1;
+}
+
+/* The lowest value of a wildcard from `first` on, or -1. */
+static int32_t next_value(char wildcard, const struct entry *entry, int32_t first)
+{
+    const uint32_t process = task_find_process(entry->pid);
+    int32_t next = -1;
+    if (wildcard == ANY_CPU) {
+        return first < (int32_t)shm->files.cpus ? first : -1;
+    }
+    if (wildcard == ANY_DESCRIPTOR) {
+        return process != SHM_PROCESSES ? next_descriptor(process, first) : -1;
+    }
+    for (uint32_t i = 0; i < (wildcard == ANY_PROCESS ? SHM_PROCESSES : shm->threads); i++) {
+        const bool exists = wildcard == ANY_PROCESS ? shm->process[i].state != PROCESS_FREE
+                                                    : shm->thread[i].state != THREAD_FREE &&
+                                                          shm->thread[i].process == process;
+        const int32_t id = wildcard == ANY_PROCESS ? shm->process[i].pid : shm->thread[i].tid;
+        if (exists && id == first) {
+            return id;
+        }
+        next = exists && id > first && (next < 0 || id < next) ? id : next;
+    }
+    return next;
+}
+
+/* Writes a part of the path of the entry's row, with its numbers. Returns the end. */
+static char *expand(const struct entry *entry, size_t start, char *name)
+{
+    const char *pattern = system_rows[entry->row].path;
+    for (size_t i = start; i < entry->length; i++) {
+        if (is_wildcard(pattern[i])) {
+            const int32_t value = pattern[i] == ANY_PROCESS ? entry->pid : entry->number;
+            name = path_append_number(name, (uint64_t)value);
+        } else {
+            *name++ = pattern[i];
+        }
+    }
+    *name = '\0';
+    return name;
+}
+
+long system_path(const struct shm_description *description, char name[FS_PATH_SIZE])
+{
+    const struct entry entry = entry_of(description);
+    return expand(&entry, 0, name) - name;
+}
+
+/* -------------------------------------------------------------------------------------- lookup */
+
+/* Removes `.`, `..` and repeated slashes. A path that is too long is cut. */
+static void simplify(const char *text, char name[NAME_SIZE])
+{
+    size_t length = 0;
+    for (text += strspn(text, "/"); *text != '\0'; text += strspn(text, "/")) {
+        const size_t size = strcspn(text, "/");
+        if (length + size + 2 > NAME_SIZE) {
+            break;
+        }
+        if (size == 2 && text[0] == '.' && text[1] == '.') {
+            while (length > 0 && name[--length] != '/') {
+            }
+        } else if (size != 1 || text[0] != '.') {
+            name[length] = '/';
+            memcpy(name + length + 1, text, size);
+            length += size + 1;
+        }
+        text += size;
+    }
+    name[length] = '\0';
+}
+
+/* Reads the value of a wildcard into the entry. Returns what follows it, or NULL. */
+static const char *read_value(char wildcard, const char *at, struct entry *entry)
+{
+    int32_t *value = wildcard == ANY_PROCESS ? &entry->pid : &entry->number;
+    const char *start = at;
+    if (wildcard == ANY_PROCESS && (path_begins(at, "self") || path_begins(at, "thread-self"))) {
+        *value = own_process()->pid;
+        return strchr(at, 'f') + 1;
+    }
+    for (*value = 0; *at >= '0' && *at <= '9' && *value < NUMBER_MAX; at++) {
+        *value = *value * 10 + (*at - '0');
+    }
+    return at > start ? at : NULL;
+}
+
+/* Compares whole components until the name or the row's path ends. Returns the rest of the name,
+ * or NULL if they differ. */
+static const char *match(const char *at, struct entry *entry)
+{
+    const char *pattern = system_rows[entry->row].path;
+    for (; at != NULL && *at != '\0' && pattern[entry->length] != '\0'; entry->length++) {
+        const char expected = pattern[entry->length];
+        at = is_wildcard(expected) ? read_value(expected, at, entry)
+             : *at == expected     ? at + 1
+                                   : NULL;
+    }
+    const char next = pattern[entry->length];
+    return at != NULL && (*at == '\0' || *at == '/') && (next == '\0' || next == '/') ? at : NULL;
+}
+
+static bool values_exist(const struct entry *entry)
+{
+    const char *pattern = system_rows[entry->row].path;
+    for (size_t i = 0; i < entry->length; i++) {
+        const int32_t value = pattern[i] == ANY_PROCESS ? entry->pid : entry->number;
+        if (is_wildcard(pattern[i]) && next_value(pattern[i], entry, value) != value) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Makes the path lead to the real process. */
+static long redirect(struct path *path, const struct entry *entry)
+{
+    const uint32_t process = task_find_process(entry->pid);
+    if (shm->process[process].state != PROCESS_LIVE) {
+        return -ENOENT;
+    }
+    if (process != process_self()) {
+        expand(entry, strlen("/proc/#/"), system_real_directory(process, path->buffer));
+        path->text = path->buffer;
+    }
+    task_publish_title();
+    return SYSTEM_NOT_MINE;
+}
+
+/* Returns 0, -errno or SYSTEM_NOT_MINE. The length of the entry is 0 if no row has the path. */
+static long look_up(struct path *path, struct entry *entry)
+{
+    char name[NAME_SIZE] = "";
+    simplify(path->text, name);
+    if (strcmp(name, "/dev/fd") == 0) {
+        stpcpy(name, "/proc/self/fd");
+    }
+    const bool is_kernel = (path_begins(name, "/proc") && (name[5] == '/' || name[5] == '\0')) ||
+                           (path_begins(name, "/sys") && (name[4] == '/' || name[4] == '\0'));
+    for (uint16_t row = 0;
+         system_rows[row].path != NULL && (is_kernel || path_begins(name, "/etc/")); row++) {
+        *entry = (struct entry){.row = row};
+        const char *rest = match(name, entry);
+        const enum system_type type = system_rows[row].type;
+        if (rest == NULL || (type == SYSTEM_ABSENT && is_directory(entry))) {
+            continue;
+        }
+        if (type == SYSTEM_ABSENT || !values_exist(entry)) {
+            return -ENOENT;
+        }
+        if (is_directory(entry) || type == SYSTEM_FILE) {
+            return rest[0] == '\0' ? 0 : -ENOTDIR;
+        }
+        return redirect(path, entry);
+    }
+    *entry = (struct entry){0};
+    return is_kernel ? -ENOENT : SYSTEM_NOT_MINE;
+}
+
+/* ------------------------------------------------------------------------------------ contents */
+
+static void flush(struct system_text *text)
+{
+    if (text->file >= 0) {
+        host_checked(REAL(SYS_pwrite64, text->file, ARG(text->buffer), (long)text->buffered,
+                          (long)(text->size - text->buffered)));
+    }
+    text->buffered = 0;
+}
+
+void system_append(struct system_text *text, const char *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (text->buffered == sizeof(text->buffer)) {
+            flush(text);
+        }
+        text->buffer[text->buffered++] = data[i];
+        text->size++;
+    }
+}
+
+/* Returns the size, or -ESRCH if the file's process is gone. */
+static long generate(const struct entry *entry, long file)
+{
+    const struct system_row *row = &system_rows[entry->row];
+    struct system_text text = {
+        .process = task_find_process(entry->pid), .number = entry->number, .file = file};
+    if (!values_exist(entry)) {
+        return -ESRCH;
+    }
+    if (row->content != NULL) {
+        system_append(&text, row->content, strlen(row->content));
+    } else {
+        row->write(&text);
+    }
+    flush(&text);
+    return (long)text.size;
+}
+
+/* `object` is the size of the content in the memfd plus 1, or 0 before the first read. */
+static long read_system(struct shm_description *description, const struct fd_io *io)
+{
+    const struct entry entry = entry_of(description);
+    const int64_t offset = io->offset == FD_AT_OFFSET ? description->offset : io->offset;
+    if (is_directory(&entry)) {
+        return -EISDIR;
+    }
+    if (offset == 0 || description->object == 0) {
+        const long size = generate(&entry, io->file);
+        if (size < 0) {
+            return size;
+        }
+        if (size + 1 < description->object) {
+            REAL(SYS_ftruncate, io->file, size);
+        }
+        description->object = (uint32_t)size + 1;
+    }
+    if (strcmp(system_rows[entry.row].path, "/proc/#/maps") == 0) {
+        syscall_uncounted(); /* it holds paths of the host */
+    }
+    const long got = REAL(SYS_preadv, io->file, ARG(io->parts), io->count, offset);
+    description->offset += got > 0 && io->offset == FD_AT_OFFSET ? got : 0;
+    return got;
+}
+
+static uint64_t inode_of(const struct entry *entry)
+{
+    uint64_t state = (uint64_t)entry->row << 56 ^ (uint64_t)entry->length << 48 ^
+                     (uint64_t)entry->pid << 24 ^ (uint64_t)entry->number;
+    return shm_random(&state) >> 33 | 1;
+}
+
+/* As in Linux, the files of /proc appear empty. */
+static void fill_status(const struct entry *entry, struct stat *status)
+{
+    const struct timespec boot = {shm->date_ns / NS_PER_S, 0};
+    const bool has_size = path_begins(system_rows[entry->row].path, "/etc/");
+    *status = (struct stat){.st_dev = SYSTEM_DEVICE,
+                            .st_ino = inode_of(entry),
+                            .st_nlink = 1,
+                            .st_mode = is_directory(entry) ? S_IFDIR | 0555 : S_IFREG | 0444,
+                            .st_uid = entry->pid != 0 ? SHM_USER : 0,
+                            .st_gid = entry->pid != 0 ? SHM_USER : 0,
+                            .st_size = has_size ? generate(entry, -1) : 0,
+                            .st_blksize = SHM_PAGE,
+                            .st_atim = boot,
+                            .st_mtim = boot,
+                            .st_ctim = boot};
+}
+
+static long stat_system(struct shm_description *description, struct stat *status)
+{
+    const struct entry entry = entry_of(description);
+    fill_status(&entry, status);
+    return 0;
+}
+
+static long seek_system(struct shm_description *description, int64_t offset, int whence)
+{
+    struct stat status;
+    stat_system(description, &status);
+    const int64_t base = whence == SEEK_CUR   ? description->offset
+                         : whence == SEEK_END ? status.st_size
+                                              : 0;
+    if (whence > SEEK_END || __builtin_add_overflow(base, offset, &offset) || offset < 0) {
+        return -EINVAL;
+    }
+    description->offset = offset;
+    return offset;
+}
+
+const struct fd_ops system_file_ops = {
+    .read = read_system, .seek = seek_system, .stat = stat_system};
+
+/* ------------------------------------------------------------------------------- calls on paths */
+
+long system_open(struct path *path, long flags)
+{
+    struct entry entry;
+    const long error = look_up(path, &entry);
+    if (error == -ENOENT && entry.length == 0) {
+        return outbox_refuse(REFUSAL_HIDDEN, path->text, ENOENT);
+    }
+    if (error != 0 || ((flags & O_DIRECTORY) != 0 && !is_directory(&entry))) {
+        return error != 0 ? error : -ENOTDIR;
+    }
+    if ((flags & (O_ACCMODE | O_TRUNC)) != 0) {
+        return outbox_refuse(REFUSAL_WRITE, path->given, EACCES);
+    }
+    struct shm_description initial = {.kind = FD_SYSTEM, .flags = (uint32_t)flags};
+    const long closes = (flags & O_CLOEXEC) != 0 ? MFD_CLOEXEC : 0;
+    memcpy(initial.state, &entry, sizeof(entry));
+    return fd_adopt(host_checked(REAL(SYS_memfd_create, ARG("system"), closes)), &initial);
+}
+
+long system_stat(struct path *path, long flags, struct stat *status)
+{
+    struct entry entry;
+    const bool is_link =
+        (flags & AT_SYMLINK_NOFOLLOW) != 0 && strcmp(path->text, "/proc/self") == 0;
+    const long error = look_up(path, &entry);
+    if (error == 0) {
+        fill_status(&entry, status);
+        status->st_mode = is_link ? S_IFLNK | 0777 : status->st_mode;
+    }
+    return error;
+}
+
+long system_readlink(struct path *path)
+{
+    struct entry entry;
+    const long error = look_up(path, &entry);
+    if (error != SYSTEM_NOT_MINE || entry.length == 0) {
+        return error == 0 ? -EINVAL : error;
+    }
+    const uint32_t process = task_find_process(entry.pid);
+    const char *pattern = system_rows[entry.row].path;
+    const struct shm_directory *directory = &shm->files.directory[process];
+    if (strcmp(pattern, "/proc/#/cwd") == 0 && directory->is_on_host == 0) {
+        const long size = path_name(directory->file, path->buffer);
+        return size < 0 ? size : size - 1;
+    }
+    const uint32_t index = pattern[entry.length - 1] == ANY_DESCRIPTOR
+                               ? shm->net.fd.descriptor[process][entry.number].description
+                               : 0;
+    return index != 0 ? file_link_target(&shm->net.fd.description[index], path->buffer) : error;
+}
+
+/* ------------------------------------------------------------------------------------- listing */
+
+/* True if the row is the first of those that share a name in the directory. */
+static bool find_child(const struct entry *directory, uint16_t row, struct entry *child)
+{
+    const char *path = system_rows[row].path;
+    const size_t start = directory->length;
+    if (strncmp(path, system_rows[directory->row].path, start + 1) != 0 ||
+        system_rows[row].type == SYSTEM_ABSENT) {
+        return false;
+    }
+    *child = *directory;
+    child->row = row;
+    child->length = (uint16_t)(start + 1 + strcspn(path + start + 1, "/"));
+    return row == 0 || strncmp(path, system_rows[row - 1].path, child->length + 1U) != 0;
+}
+
+/* Returns the size of the record, or 0 if it does not fit. */
+static size_t write_record(const struct entry *child, size_t start, int64_t position, char *data,
+                           size_t room)
+{
+    const size_t head_size = offsetof(struct dirent64, d_name);
+    char name[NAME_SIZE];
+    const size_t length = (size_t)(expand(child, start, name) - name);
+    const struct dirent64 head = {.d_ino = inode_of(child),
+                                  .d_off = position,
+                                  .d_reclen = (uint16_t)((head_size + length + 8) & ~7U),
+                                  .d_type = is_directory(child)                           ? DT_DIR
+                                            : system_rows[child->row].type == SYSTEM_LINK ? DT_LNK
+                                                                                          : DT_REG};
+    if (head.d_reclen > room) {
+        return 0;
+    }
+    memset(data, 0, head.d_reclen);
+    memcpy(data, &head, head_size);
+    memcpy(data + head_size, name, length);
+    return head.d_reclen;
+}
+
+long system_list(struct shm_description *description, char *data, size_t size)
+{
+    const struct entry directory = entry_of(description);
+    size_t used = 0;
+    if (!is_directory(&directory)) {
+        return -ENOTDIR;
+    }
+    for (uint16_t row = 0; system_rows[row].path != NULL; row++) {
+        const int64_t base = (int64_t)row << NUMBER_BITS;
+        struct entry child;
+        while (description->offset < base + NUMBER_MAX && find_child(&directory, row, &child)) {
+            const char last = system_rows[row].path[child.length - 1];
+            int32_t value = description->offset > base ? (int32_t)(description->offset - base) : 0;
+            value = is_wildcard(last) ? next_value(last, &child, value) : value == 0 ? 0 : -1;
+            if (value < 0) {
+                break;
+            }
+            if (is_wildcard(last)) {
+                *(last == ANY_PROCESS ? &child.pid : &child.number) = value;
+            }
+            const size_t added = write_record(&child, directory.length + 1U, base + value + 1,
+                                              data + used, size - used);
+            if (added == 0) {
+                return used > 0 ? (long)used : -EINVAL;
+            }
+            used += added;
+            description->offset = base + value + 1;
+        }
+    }
+    return (long)used;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * System files: /proc, /sys and the files of /etc that describe a machine. Their contents come from
+ * the simulation. system_file.c serves the calls, and system_table.c has the table and the
+ * contents. */
+#ifndef SQUALL_PRELOAD_SYSTEM_FILE_H
+#define SQUALL_PRELOAD_SYSTEM_FILE_H
+
+#include "sim/process/preload/fs/file.h"
+
+#define SYSTEM_MEMORY   (INT64_C(4) << 30) /* bytes; half of them are free */
+#define SYSTEM_TICK_NS  (NS_PER_S / 100)
+#define SYSTEM_RELEASE  "6.1.0"
+#define SYSTEM_DEVICE   0x16
+#define SYSTEM_NOT_MINE (-4097L)
+
+/* The content of a file while it is generated. */
+struct system_text {
+    uint32_t process; /* index, for a file below /proc/PID */
+    int32_t number;   /* the thread id, CPU or descriptor in its path */
+    long file;        /* a memfd; -1: only count the bytes */
+    size_t size;
+    size_t buffered;
+    char buffer[2048];
+};
+
+enum system_type {
+    SYSTEM_FILE,
+    SYSTEM_HOST,   /* the same entry of the real process serves it */
+    SYSTEM_LINK,   /* the same, for a symbolic link */
+    SYSTEM_ABSENT, /* a small Linux system may lack it too, so a lookup is not reported */
+};
+
+/* Directories are implied by the paths. A wildcard ends its component, and stands for a number. */
+#define ANY_PROCESS    '#'
+#define ANY_THREAD     '%'
+#define ANY_CPU        '@'
+#define ANY_DESCRIPTOR '&'
+
+struct system_row {
+    const char *path;
+    enum system_type type;
+    const char *content; /* or NULL, and: */
+    void (*write)(struct system_text *text);
+};
+
+/* Sorted, so that the rows of a directory are adjacent. A row without a path ends it. */
+extern const struct system_row system_rows[];
+
+void system_append(struct system_text *text, const char *data, size_t size);
+/* Writes /proc/PID/ with the real pid of a process, and returns the address of its NUL. */
+char *system_real_directory(uint32_t process, char *name);
+/* The name of this node. */
+const char *system_host_name(void);
+
+/* These take a PATH_HOST with a text. SYSTEM_NOT_MINE: the host serves the path, whose text may
+ * have changed. */
+long system_open(struct path *path, long flags);
+long system_stat(struct path *path, long flags, struct stat *status);
+/* Writes the target to the buffer of the path, and returns its length. */
+long system_readlink(struct path *path);
+
+/* These take a description of the kind FD_SYSTEM. The first returns the length of the path. */
+long system_path(const struct shm_description *description, char name[FS_PATH_SIZE]);
+long system_list(struct shm_description *description, char *data, size_t size);
+
+#endif

@@ -1,0 +1,498 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The table of system files, and their contents in the formats of proc(5). They describe the same
+ * machine as the system calls do (sysinfo.c). Memory use is not simulated, so it has fixed values.
+ */
+#include "sim/process/preload/core/kernel.h"
+#include "sim/process/preload/fs/system_file.h"
+
+#include <fcntl.h>
+#include <sys/resource.h>
+
+#define PROCESS_KIB  65536 /* the virtual size of every process */
+#define RESIDENT_KIB 16384
+#define PAGE_KIB     (PAGE_BYTES / 1024)
+
+/* Appends the format, with the next number for each % in it. */
+#define PUT(text, format, ...) put_numbers(text, format, (const int64_t[]){__VA_ARGS__})
+
+static void put(struct system_text *text, const char *string)
+{
+    system_append(text, string, strlen(string));
+}
+
+static void put_numbers(struct system_text *text, const char *format, const int64_t *numbers)
+{
+    for (; *format != '\0'; format++) {
+        char digits[24] = {*format};
+        if (*format == '%') {
+            const uint64_t number = (uint64_t)*numbers;
+            digits[0] = '-';
+            path_append_number(digits + (*numbers < 0), *numbers < 0 ? 0 - number : number);
+            numbers++;
+        }
+        put(text, digits);
+    }
+}
+
+static void put_hex(struct system_text *text, uint64_t value, int digits)
+{
+    while (digits-- > 0) {
+        system_append(text, &"0123456789abcdef"[value >> digits * 4 & 15], 1);
+    }
+}
+
+/* Appends spaces up to this size of the file. */
+static void pad(struct system_text *text, size_t size)
+{
+    while (text->size < size) {
+        put(text, " ");
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- /etc */
+
+const char *system_host_name(void)
+{
+    const char *name = shm->names;
+    for (uint32_t i = 0; i < shm->address - shm->first && i < shm->nodes; i++) {
+        name += strlen(name) + 1;
+    }
+    return name;
+}
+
+static void write_host_name(struct system_text *text)
+{
+    put(text, system_host_name());
+    put(text, "\n");
+}
+
+static void write_hosts(struct system_text *text)
+{
+    const char *name = shm->names;
+    put(text, "127.0.0.1\tlocalhost\n");
+    for (uint32_t i = 0; i < shm->nodes; i++, name += strlen(name) + 1) {
+        const uint32_t address = shm->first + i;
+        if (name[0] != '\0') {
+            PUT(text, "%.%.%.%\t", address >> 24, address >> 16 & 255, address >> 8 & 255,
+                address & 255);
+            put(text, name);
+            put(text, "\n");
+        }
+    }
+}
+
+/* UTC in version 2 of tzfile(5): two equal blocks with one type and no transitions, and a rule. */
+static void write_time_zone(struct system_text *text)
+{
+    static const char block[54] = {
+        'T', 'Z', 'i', 'f', '2', [39] = 1, [43] = 4, [50] = 'U', 'T', 'C'};
+    system_append(text, block, sizeof(block));
+    system_append(text, block, sizeof(block));
+    put(text, "\nUTC0\n");
+}
+
+static void write_machine_id(struct system_text *text)
+{
+    uint64_t state = shm->address;
+    put_hex(text, shm_random(&state), 16);
+    put_hex(text, shm_random(&state), 16);
+    put(text, "\n");
+}
+
+/* --------------------------------------------------------------------------------- the machine */
+
+static void put_uuid(struct system_text *text, uint64_t state)
+{
+    static const char form[] = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n";
+    for (const char *at = form; *at != '\0'; at++) {
+        if (*at == 'x') {
+            put_hex(text, shm_random(&state), 1);
+        } else {
+            system_append(text, at, 1);
+        }
+    }
+}
+
+static void write_boot_id(struct system_text *text)
+{
+    put_uuid(text, shm->files.boot_id);
+}
+
+static void write_uuid(struct system_text *text)
+{
+    put_uuid(text, shm_random(&shm->entropy));
+}
+
+static void write_cpus(struct system_text *text)
+{
+    PUT(text, shm->files.cpus > 1 ? "0-%\n" : "%\n", shm->files.cpus - 1);
+}
+
+static void write_number(struct system_text *text)
+{
+    PUT(text, "%\n", text->number);
+}
+
+/* Only the features of every x86-64 CPU are listed. */
+static void write_cpuinfo(struct system_text *text)
+{
+    const int64_t cpus = shm->files.cpus;
+    for (int64_t cpu = 0; cpu < cpus; cpu++) {
+        PUT(text,
+            "processor\t: %\nvendor_id\t: squall\ncpu family\t: 6\nmodel\t\t: 1\n"
+            "model name\t: Simulated CPU\nstepping\t: 1\ncpu MHz\t\t: 1000.000\n"
+            "cache size\t: 1024 KB\nphysical id\t: 0\nsiblings\t: %\ncore id\t\t: %\n"
+            "cpu cores\t: %\nfpu\t\t: yes\n"
+            "flags\t\t: fpu tsc cx8 cmov clflush mmx fxsr sse sse2 syscall nx lm constant_tsc\n"
+            "bogomips\t: 2000.00\nclflush size\t: 64\ncache_alignment\t: 64\n\n",
+            cpu, cpus, cpu, cpus);
+    }
+}
+
+static void write_meminfo(struct system_text *text)
+{
+    const int64_t total = SYSTEM_MEMORY / 1024;
+    PUT(text,
+        "MemTotal:        % kB\nMemFree:         % kB\nMemAvailable:    % kB\n"
+        "Buffers:               0 kB\nCached:                0 kB\nSwapCached:            0 kB\n"
+        "Active:          % kB\nInactive:              0 kB\nSwapTotal:             0 kB\n"
+        "SwapFree:              0 kB\nDirty:                 0 kB\nShmem:                 0 kB\n"
+        "Slab:                  0 kB\nSReclaimable:          0 kB\nHugePages_Total:       0\n"
+        "HugePages_Free:        0\nHugepagesize:       2048 kB\n",
+        total, total / 2, total / 2, total / 2);
+}
+
+/* The threads of a process, or of all if it is SHM_PROCESSES. */
+static int64_t count_threads(uint32_t process)
+{
+    int64_t count = 0;
+    for (uint32_t slot = 0; slot < shm->threads; slot++) {
+        count += shm->thread[slot].state != THREAD_FREE &&
+                 (process == SHM_PROCESSES || shm->thread[slot].process == process);
+    }
+    return count;
+}
+
+/* Computation takes no virtual time, so the CPUs are always idle. */
+static void write_machine_stat(struct system_text *text)
+{
+    const int64_t ticks = shm->now_ns / SYSTEM_TICK_NS;
+    PUT(text, "cpu  0 0 0 % 0 0 0 0 0 0\n", ticks * shm->files.cpus);
+    for (int64_t cpu = 0; cpu < shm->files.cpus; cpu++) {
+        PUT(text, "cpu% 0 0 0 % 0 0 0 0 0 0\n", cpu, ticks);
+    }
+    PUT(text,
+        "intr 0\nctxt 0\nbtime %\nprocesses %\nprocs_running 1\nprocs_blocked 0\n"
+        "softirq 0 0 0 0 0 0 0 0 0 0 0\n",
+        shm->date_ns / NS_PER_S, shm->last_id);
+}
+
+static void write_uptime(struct system_text *text)
+{
+    const int64_t up = shm->now_ns / SYSTEM_TICK_NS;
+    const int64_t idle = up * shm->files.cpus;
+    PUT(text, "%.%% %.%%\n", up / 100, up / 10 % 10, up % 10, idle / 100, idle / 10 % 10,
+        idle % 10);
+}
+
+static void write_loadavg(struct system_text *text)
+{
+    PUT(text, "0.00 0.00 0.00 1/% %\n", count_threads(SHM_PROCESSES), shm->last_id);
+}
+
+static const char mounts[] = "/dev/sda2 / ext4 ro 0 0\n"
+                             "proc /proc proc ro 0 0\n"
+                             "sysfs /sys sysfs ro 0 0\n"
+                             "/dev/sda1 " HOME " ext4 rw,noatime 0 0\n"
+                             "tmpfs /tmp tmpfs rw,noatime 0 0\n"
+                             "tmpfs /dev/shm tmpfs rw,noatime 0 0\n";
+
+static const char mountinfo[] = "1 1 8:2 / / ro - ext4 /dev/sda2 ro\n"
+                                "2 1 0:22 / /proc ro - proc proc ro\n"
+                                "3 1 0:22 / /sys ro - sysfs sysfs ro\n"
+                                "4 1 8:1 / " HOME " rw,noatime - ext4 /dev/sda1 rw\n"
+                                "5 1 0:33 / /tmp rw,noatime - tmpfs tmpfs rw\n"
+                                "6 1 0:34 / /dev/shm rw,noatime - tmpfs tmpfs rw\n";
+
+/* Traffic is not counted. */
+static const char interfaces[] =
+    "Inter-|   Receive                                                |  Transmit\n"
+    " face |bytes    packets errs drop fifo frame compressed multicast|"
+    "bytes    packets errs drop fifo colls carrier compressed\n"
+    "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"
+    "  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
+
+/* ----------------------------------------------------------------------------------- processes */
+
+/* The file's thread, or NULL for a file of the whole process. */
+static const struct shm_thread *thread_of(const struct system_text *text)
+{
+    SHM_ASSERT(shm != NULL);
+    return text->number != 0 ? &shm->thread[task_find_thread(text->number)] : NULL;
+}
+
+static void put_command(struct system_text *text)
+{
+    const struct shm_process *process = &shm->process[text->process];
+    if (process->state == PROCESS_LIVE) {
+        put(text, thread_of(text) != NULL ? thread_of(text)->name : process->name);
+    }
+}
+
+static void write_command(struct system_text *text)
+{
+    put_command(text);
+    put(text, "\n");
+}
+
+static const char *state_of(const struct system_text *text)
+{
+    const struct shm_process *process = &shm->process[text->process];
+    const bool is_caller = thread_of(text) != NULL ? thread_of(text) == thread_self()
+                                                   : text->process == process_self();
+    return process->state == PROCESS_ZOMBIE ? "Z (zombie)"
+           : process->is_stopped != 0       ? "T (stopped)"
+           : is_caller                      ? "R (running)"
+                                            : "S (sleeping)";
+}
+
+static int64_t parent_of(const struct shm_process *process)
+{
+    return process->parent < SHM_PROCESSES ? shm->process[process->parent].pid : 1;
+}
+
+static void write_stat(struct system_text *text)
+{
+    const struct shm_process *process = &shm->process[text->process];
+    const struct shm_thread *thread = thread_of(text);
+    PUT(text, "% (", thread != NULL ? thread->tid : process->pid);
+    put_command(text);
+    put(text, ") ");
+    system_append(text, state_of(text), 1);
+    PUT(text, " % % % 0 -1 4194304 0 0 0 0 % 0 % 0 % % % 0 % % % 18446744073709551615",
+        parent_of(process), process->group, process->session,
+        (thread != NULL ? thread->cpu_ns : process->cpu_ns) / SYSTEM_TICK_NS,
+        process->children_cpu_ns / SYSTEM_TICK_NS, 20 + process->nice, process->nice,
+        count_threads(text->process), process->start_ns / SYSTEM_TICK_NS,
+        PROCESS_KIB * INT64_C(1024), RESIDENT_KIB / PAGE_KIB);
+    PUT(text, " 0 0 0 0 0 0 0 0 0 0 0 0 % 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n", process->exit_signal);
+}
+
+static void write_statm(struct system_text *text)
+{
+    PUT(text, "% % 0 0 0 % 0\n", PROCESS_KIB / PAGE_KIB, RESIDENT_KIB / PAGE_KIB,
+        RESIDENT_KIB / PAGE_KIB);
+}
+
+static void put_signals(struct system_text *text)
+{
+    uint64_t blocked = thread_of(text) != NULL ? thread_of(text)->blocked : 0;
+    uint64_t ignored = 0;
+    uint64_t caught = 0;
+    const struct shm_process *process = &shm->process[text->process];
+    if (thread_of(text) == NULL && task_find_thread(process->pid) != SHM_THREADS) {
+        blocked = shm->thread[task_find_thread(process->pid)].blocked;
+    }
+    for (int signal = 1; signal <= SHM_SIGNAL_MAX; signal++) {
+        ignored |= process->action[signal].handler == 1 ? SIGNAL_BIT(signal) : 0;
+        caught |= process->action[signal].handler > 1 ? SIGNAL_BIT(signal) : 0;
+    }
+    put(text, "SigBlk:\t");
+    put_hex(text, blocked, 16);
+    put(text, "\nSigIgn:\t");
+    put_hex(text, ignored, 16);
+    put(text, "\nSigCgt:\t");
+    put_hex(text, caught, 16);
+    put(text, "\n");
+}
+
+static void write_status(struct system_text *text)
+{
+    const struct shm_process *process = &shm->process[text->process];
+    put(text, "Name:\t");
+    put_command(text);
+    put(text, "\nUmask:\t");
+    const uint32_t mask = shm->files.directory[text->process].umask;
+    PUT(text, "0%%%\nState:\t", mask >> 6 & 7, mask >> 3 & 7, mask & 7);
+    put(text, state_of(text));
+    PUT(text, "\nTgid:\t%\nPid:\t%\nPPid:\t%\nTracerPid:\t0\n", process->pid,
+        text->number != 0 ? text->number : process->pid, parent_of(process));
+    put(text, "Uid:\t65534\t65534\t65534\t65534\nGid:\t65534\t65534\t65534\t65534\nGroups:\t\n");
+    PUT(text, "VmPeak:\t% kB\nVmSize:\t% kB\nVmHWM:\t% kB\nVmRSS:\t% kB\nVmSwap:\t0 kB\n",
+        PROCESS_KIB, PROCESS_KIB, RESIDENT_KIB, RESIDENT_KIB);
+    put_signals(text);
+    PUT(text, "Threads:\t%\nCapEff:\t0000000000000000\nCpus_allowed_list:\t",
+        count_threads(text->process));
+    write_cpus(text);
+    put(text, "Mems_allowed_list:\t0\nvoluntary_ctxt_switches:\t0\n"
+              "nonvoluntary_ctxt_switches:\t0\n");
+}
+
+static void put_limit(struct system_text *text, uint64_t limit)
+{
+    const size_t start = text->size;
+    PUT(text, limit == RLIM_INFINITY ? "unlimited" : "%", (int64_t)limit);
+    pad(text, start + 21);
+}
+
+static void write_limits(struct system_text *text)
+{
+    static const char *const names[SHM_LIMITS][2] = {
+        {"cpu time", "seconds"},    {"file size", "bytes"},      {"data size", "bytes"},
+        {"stack size", "bytes"},    {"core file size", "bytes"}, {"resident set", "bytes"},
+        {"processes", "processes"}, {"open files", "files"},     {"locked memory", "bytes"},
+        {"address space", "bytes"}, {"file locks", "locks"},     {"pending signals", "signals"},
+        {"msgqueue size", "bytes"}, {"nice priority", ""},       {"realtime priority", ""},
+        {"realtime timeout", "us"}};
+    put(text, "Limit                     Soft Limit           Hard Limit           Units     \n");
+    for (int resource = 0; resource < SHM_LIMITS; resource++) {
+        const size_t start = text->size;
+        put(text, "Max ");
+        put(text, names[resource][0]);
+        pad(text, start + 26);
+        put_limit(text, shm->process[text->process].limit[resource].soft);
+        put_limit(text, shm->process[text->process].limit[resource].hard);
+        put(text, names[resource][1]);
+        put(text, "\n");
+    }
+}
+
+/* The vector of another process is in that one's memory, so its file has only the end marker. */
+static void write_vector(struct system_text *text)
+{
+    const Elf64_auxv_t *entry = auxv_vector;
+    for (; text->process == process_self() && entry->a_type != AT_NULL; entry++) {
+        system_append(text, (const char *)entry, sizeof(*entry));
+    }
+    system_append(text, (const char *)&(Elf64_auxv_t){.a_type = AT_NULL}, sizeof(*entry));
+}
+
+/* Leaves out the mappings of squall and of the kernel, and the host's device and inode numbers. */
+static bool put_mapping(const struct file_mapping *mapping, void *context)
+{
+    struct system_text *text = context;
+    if ((mapping->start < OWN_START || mapping->start >= OWN_END) && mapping->name[0] != '[') {
+        system_append(text, mapping->line, mapping->device_at);
+        put(text, mapping->name[0] == '/' ? "08:02 1 " : "00:00 0 ");
+        put(text, mapping->end == STACK_END        ? "[stack]"
+                  : mapping->start == HEAP_ADDRESS ? "[heap]"
+                                                   : mapping->name);
+        put(text, "\n");
+    }
+    return true;
+}
+
+static void write_maps(struct system_text *text)
+{
+    if (shm->process[text->process].state == PROCESS_LIVE) {
+        file_visit_mappings(text->process, put_mapping, text);
+    }
+}
+
+/* --------------------------------------------------------------------------------------- table */
+
+#define TEXT(path, content)                                                                        \
+    {                                                                                              \
+        path, SYSTEM_FILE, content, NULL                                                           \
+    }
+#define WRITTEN(path, writer)                                                                      \
+    {                                                                                              \
+        path, SYSTEM_FILE, NULL, writer                                                            \
+    }
+#define OTHER(path, type)                                                                          \
+    {                                                                                              \
+        path, type, NULL, NULL                                                                     \
+    }
+#define CPU "/sys/devices/system/cpu"
+
+const struct system_row system_rows[] = {
+    TEXT("/etc/group", "root:x:0:\nnogroup:x:65534:\n"),
+    TEXT("/etc/host.conf", "multi on\n"),
+    WRITTEN("/etc/hostname", write_host_name),
+    WRITTEN("/etc/hosts", write_hosts),
+    WRITTEN("/etc/localtime", write_time_zone),
+    WRITTEN("/etc/machine-id", write_machine_id),
+    TEXT("/etc/mtab", mounts),
+    TEXT("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
+                               "protocols: files\nservices: files\n"),
+    TEXT("/etc/passwd", "root:x:0:0:root:/root:/bin/sh\n"
+                        "nobody:x:65534:65534:nobody:" HOME ":/bin/sh\n"),
+    TEXT("/etc/resolv.conf", "# There is no name server. /etc/hosts lists the nodes.\n"),
+    TEXT("/etc/timezone", "Etc/UTC\n"),
+
+    WRITTEN("/proc/#/auxv", write_vector),
+    TEXT("/proc/#/cgroup", "0::/\n"),
+    OTHER("/proc/#/cmdline", SYSTEM_HOST),
+    WRITTEN("/proc/#/comm", write_command),
+    OTHER("/proc/#/cwd", SYSTEM_LINK),
+    OTHER("/proc/#/exe", SYSTEM_LINK),
+    OTHER("/proc/#/fd/&", SYSTEM_LINK),
+    WRITTEN("/proc/#/limits", write_limits),
+    WRITTEN("/proc/#/maps", write_maps),
+    TEXT("/proc/#/mountinfo", mountinfo),
+    TEXT("/proc/#/mounts", mounts),
+    TEXT("/proc/#/net/dev", interfaces),
+    TEXT("/proc/#/oom_score_adj", "0\n"),
+    WRITTEN("/proc/#/stat", write_stat),
+    WRITTEN("/proc/#/statm", write_statm),
+    WRITTEN("/proc/#/status", write_status),
+    WRITTEN("/proc/#/task/%/comm", write_command),
+    WRITTEN("/proc/#/task/%/stat", write_stat),
+    WRITTEN("/proc/#/task/%/status", write_status),
+    WRITTEN("/proc/cpuinfo", write_cpuinfo),
+    TEXT("/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
+    WRITTEN("/proc/loadavg", write_loadavg),
+    WRITTEN("/proc/meminfo", write_meminfo),
+    TEXT("/proc/mounts", mounts),
+    TEXT("/proc/net/dev", interfaces),
+    WRITTEN("/proc/stat", write_machine_stat),
+    TEXT("/proc/sys/fs/file-max", "32768\n"),
+    TEXT("/proc/sys/fs/nr_open", "4096\n"),
+    TEXT("/proc/sys/kernel/cap_last_cap", "40\n"), /* libcap-ng reads it at startup */
+    WRITTEN("/proc/sys/kernel/hostname", write_host_name),
+    TEXT("/proc/sys/kernel/ngroups_max", "65536\n"),
+    TEXT("/proc/sys/kernel/osrelease", SYSTEM_RELEASE "\n"),
+    TEXT("/proc/sys/kernel/ostype", "Linux\n"),
+    TEXT("/proc/sys/kernel/pid_max", "4194304\n"),
+    WRITTEN("/proc/sys/kernel/random/boot_id", write_boot_id),
+    WRITTEN("/proc/sys/kernel/random/uuid", write_uuid),
+    TEXT("/proc/sys/kernel/threads-max", "256\n"),
+    TEXT("/proc/sys/net/core/somaxconn", "4096\n"),
+    TEXT("/proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n"),
+    TEXT("/proc/sys/vm/max_map_count", "65530\n"),
+    TEXT("/proc/sys/vm/overcommit_memory", "1\n"),
+    TEXT("/proc/sys/vm/swappiness", "60\n"),
+    WRITTEN("/proc/uptime", write_uptime),
+    TEXT("/proc/version", "Linux version " SYSTEM_RELEASE " (squall) #1 SMP\n"),
+
+    TEXT(CPU "/cpu@/online", "1\n"),
+    WRITTEN(CPU "/cpu@/topology/core_cpus_list", write_number),
+    WRITTEN(CPU "/cpu@/topology/core_id", write_number),
+    TEXT(CPU "/cpu@/topology/physical_package_id", "0\n"),
+    WRITTEN(CPU "/cpu@/topology/thread_siblings_list", write_number),
+    WRITTEN(CPU "/online", write_cpus),
+    WRITTEN(CPU "/possible", write_cpus),
+    WRITTEN(CPU "/present", write_cpus),
+
+    /* These depend on options of the kernel, on drivers or on a hypervisor. */
+    OTHER("/proc/#/attr", SYSTEM_ABSENT),
+    OTHER("/proc/#/coredump_filter", SYSTEM_ABSENT),
+    OTHER("/proc/#/cpuset", SYSTEM_ABSENT),
+    OTHER("/proc/#/io", SYSTEM_ABSENT),
+    OTHER("/proc/#/loginuid", SYSTEM_ABSENT),
+    OTHER("/proc/#/ns", SYSTEM_ABSENT),
+    OTHER("/proc/#/numa_maps", SYSTEM_ABSENT),
+    OTHER("/proc/#/smaps", SYSTEM_ABSENT),
+    OTHER("/proc/#/smaps_rollup", SYSTEM_ABSENT),
+    OTHER("/proc/cgroups", SYSTEM_ABSENT),
+    OTHER("/proc/net/if_inet6", SYSTEM_ABSENT),
+    OTHER("/proc/net/ipv6_route", SYSTEM_ABSENT),
+    OTHER("/proc/pressure", SYSTEM_ABSENT),
+    OTHER("/proc/sys/crypto", SYSTEM_ABSENT),
+    OTHER("/proc/sys/net/ipv6", SYSTEM_ABSENT),
+    OTHER("/proc/vz", SYSTEM_ABSENT),
+    OTHER("/proc/xen", SYSTEM_ABSENT),
+    OTHER("/sys", SYSTEM_ABSENT),
+    {NULL, SYSTEM_ABSENT, NULL, NULL},
+};

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Interposed libc functions for descriptors, which are too frequent for a SIGSYS trap, and for
+ * name lookups, which would read host files. */
+#include "sim/process/preload/core/fd.h"
+
+#include <dlfcn.h>
+#include <netdb.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* The dynamic linker finds these symbols before those of libc. */
+ssize_t own_read(int file, void *data, size_t size) AS(read);
+ssize_t own_write(int file, const void *data, size_t size) AS(write);
+ssize_t own_readv(int file, const struct iovec *parts, int count) AS(readv);
+ssize_t own_writev(int file, const struct iovec *parts, int count) AS(writev);
+ssize_t own_recv(int file, void *data, size_t size, int flags) AS(recv);
+ssize_t own_send(int file, const void *data, size_t size, int flags) AS(send);
+int own_close(int file) AS(close);
+int own_accept4(int file, void *address, socklen_t *size, int flags) AS(accept4);
+int own_getpeername(int file, void *address, socklen_t *size) AS(getpeername);
+int own_setsockopt(int file, int level, int name, const void *value, socklen_t size) AS(setsockopt);
+int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout) AS(epoll_wait);
+int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event) AS(epoll_ctl);
+int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
+                    const sigset_t *mask) AS(epoll_pwait);
+int own_poll(struct pollfd *files, nfds_t count, int timeout) AS(poll);
+int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
+              const sigset_t *mask) AS(ppoll);
+int own_getaddrinfo(const char *restrict name, const char *restrict service,
+                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
+    AS(getaddrinfo);
+struct hostent *own_gethostbyname(const char *name) AS(gethostbyname);
+struct hostent *own_gethostbyname2(const char *name, int family) AS(gethostbyname2);
+int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
+                        struct hostent **found, int *why) AS(gethostbyname_r);
+
+ssize_t own_read(int file, void *data, size_t size)
+{
+    return DISPATCH_BLOCKING(SYS_read, file, ARG(data), (long)size);
+}
+
+ssize_t own_write(int file, const void *data, size_t size)
+{
+    return DISPATCH_BLOCKING(SYS_write, file, ARG(data), (long)size);
+}
+
+ssize_t own_readv(int file, const struct iovec *parts, int count)
+{
+    return DISPATCH_BLOCKING(SYS_readv, file, ARG(parts), count);
+}
+
+ssize_t own_writev(int file, const struct iovec *parts, int count)
+{
+    return DISPATCH_BLOCKING(SYS_writev, file, ARG(parts), count);
+}
+
+ssize_t own_recv(int file, void *data, size_t size, int flags)
+{
+    return DISPATCH_BLOCKING(SYS_recvfrom, file, ARG(data), (long)size, flags);
+}
+
+ssize_t own_send(int file, const void *data, size_t size, int flags)
+{
+    return DISPATCH_BLOCKING(SYS_sendto, file, ARG(data), (long)size, flags);
+}
+
+int own_accept4(int file, void *address, socklen_t *size, int flags)
+{
+    return (int)DISPATCH_BLOCKING(SYS_accept4, file, ARG(address), ARG(size), flags);
+}
+
+int own_setsockopt(int file, int level, int name, const void *value, socklen_t size)
+{
+    return (int)DISPATCH(SYS_setsockopt, file, level, name, ARG(value), size);
+}
+
+int own_getpeername(int file, void *address, socklen_t *size)
+{
+    return (int)DISPATCH(SYS_getpeername, file, ARG(address), ARG(size));
+}
+
+int own_close(int file)
+{
+    return (int)DISPATCH(SYS_close, file);
+}
+
+int own_epoll_wait(int epoll, struct epoll_event *events, int room, int timeout)
+{
+    return (int)DISPATCH_BLOCKING(SYS_epoll_wait, epoll, ARG(events), room, timeout);
+}
+
+int own_epoll_ctl(int epoll, int operation, int file, struct epoll_event *event)
+{
+    return (int)DISPATCH(SYS_epoll_ctl, epoll, operation, file, ARG(event));
+}
+
+int own_poll(struct pollfd *files, nfds_t count, int timeout)
+{
+    return (int)DISPATCH_BLOCKING(SYS_poll, ARG(files), (long)count, timeout);
+}
+
+int own_epoll_pwait(int epoll, struct epoll_event *events, int room, int timeout,
+                    const sigset_t *mask)
+{
+    return (int)DISPATCH_BLOCKING(SYS_epoll_pwait, epoll, ARG(events), room, timeout, ARG(mask));
+}
+
+int own_ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout,
+              const sigset_t *mask)
+{
+    struct timespec left = timeout != NULL ? *timeout : (struct timespec){0, 0};
+    return (int)DISPATCH_BLOCKING(SYS_ppoll, ARG(files), (long)count,
+                                  timeout != NULL ? ARG(&left) : 0, ARG(mask));
+}
+
+/* Resolves the names of the nodes, localhost and numeric addresses. */
+int own_getaddrinfo(const char *restrict name, const char *restrict service,
+                    const struct addrinfo *restrict hints, struct addrinfo **restrict result)
+{
+    __typeof__(&own_getaddrinfo) real = REAL_OF(own_getaddrinfo, "getaddrinfo");
+    char address[] = "10.000.000.000";
+    struct addrinfo asked = hints != NULL ? *hints : (struct addrinfo){0};
+    if (shm == NULL || name == NULL) {
+        return real(name, service, hints, result);
+    }
+    asked.ai_flags = (asked.ai_flags | AI_NUMERICHOST) & ~AI_ADDRCONFIG;
+    const char *node = shm->names;
+    for (uint32_t i = 0; i < shm->nodes; i++, node += strlen(node) + 1) {
+        if (node[0] != '\0' && strcmp(name, node) == 0) {
+            const uint32_t number = shm->first + i;
+            snprintf(address, sizeof(address), "10.%u.%u.%u", number >> 16 & 255, number >> 8 & 255,
+                     number & 255);
+            return real(address, service, &asked, result);
+        }
+    }
+    const int error =
+        real(strcmp(name, "localhost") == 0 ? "127.0.0.1" : name, service, &asked, result);
+    if (error == EAI_NONAME) {
+        const bool is_parse = hints != NULL && (hints->ai_flags & AI_NUMERICHOST) != 0;
+        outbox_refuse(is_parse ? REFUSAL_PARSE : REFUSAL_LOOKUP, name, 0);
+    }
+    return error;
+}
+
+/* gethostbyname and its variants query DNS, whose socket is refused. Their failure is reported
+ * as a lookup. */
+static void check_lookup(const char *name, const struct hostent *found)
+{
+    if (found == NULL && shm != NULL) {
+        outbox_refuse(REFUSAL_RESOLVE, name, 0);
+    }
+}
+
+struct hostent *own_gethostbyname(const char *name)
+{
+    struct hostent *found = REAL_OF(own_gethostbyname, "gethostbyname")(name);
+    check_lookup(name, found);
+    return found;
+}
+
+struct hostent *own_gethostbyname2(const char *name, int family)
+{
+    struct hostent *found = REAL_OF(own_gethostbyname2, "gethostbyname2")(name, family);
+    check_lookup(name, found);
+    return found;
+}
+
+int own_gethostbyname_r(const char *name, struct hostent *entry, char *buffer, size_t size,
+                        struct hostent **found, int *why)
+{
+    const int error =
+        REAL_OF(own_gethostbyname_r, "gethostbyname_r")(name, entry, buffer, size, found, why);
+    if (error != ERANGE) { /* the caller tries again with a larger buffer */
+        check_lookup(name, *found);
+    }
+    return error;
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * What socket.c shares with the address families: socket_tcp.c and socket_unix.c. Functions return
+ * a result or -errno. */
+#ifndef SQUALL_PRELOAD_SOCKET_H
+#define SQUALL_PRELOAD_SOCKET_H
+
+#include "sim/process/preload/core/queue.h"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+
+struct socket_address {
+    socklen_t size; /* 0: there is none */
+    union {
+        sa_family_t family;
+        struct sockaddr_in inet;
+        struct sockaddr_un local;
+        struct sockaddr_storage storage;
+    };
+};
+
+/* A send or a receive. */
+struct socket_call {
+    struct fd_io io;
+    uint32_t flags;                 /* MSG_* */
+    int64_t until_ns;               /* for socket_wait */
+    struct socket_address *address; /* the destination, or room for the source; may be NULL */
+    uint8_t *control;               /* ancillary data, or room for it */
+    size_t control_size;
+    size_t control_used;   /* by a receive */
+    uint32_t result_flags; /* of a receive: MSG_TRUNC and MSG_CTRUNC */
+};
+
+struct socket_family {
+    long (*bind)(struct shm_socket *socket, const struct socket_address *address);
+    /* Makes the socket listen, unless it does. */
+    long (*listen)(struct shm_socket *socket);
+    long (*connect)(struct shm_socket *socket, const struct socket_address *address,
+                    int64_t until_ns);
+    long (*name)(const struct shm_socket *socket, bool of_peer, struct socket_address *address);
+    /* `how` is valid. */
+    long (*shutdown)(struct shm_socket *socket, int how);
+    long (*send)(struct shm_socket *socket, const struct socket_call *call);
+    long (*receive)(struct shm_socket *socket, struct socket_call *call);
+    uint32_t (*poll)(const struct shm_socket *socket);
+    /* Bytes for FIONREAD, or for SIOCOUTQ. */
+    long (*queued)(const struct shm_socket *socket, bool is_output);
+    void (*close)(struct shm_socket *socket);
+};
+extern const struct socket_family tcp_family;
+extern const struct socket_family unix_family;
+extern const struct socket_family netlink_family;
+
+static inline struct shm_socket *socket_at(uint32_t index)
+{
+    SHM_ASSERT(index != 0 && index < SHM_SOCKETS);
+    return &shm->net.socket[index];
+}
+
+static inline uint32_t socket_index(const struct shm_socket *socket)
+{
+    return (uint32_t)(socket - shm->net.socket);
+}
+
+/* The socket of a descriptor. NULL: `*error` is set. */
+struct shm_socket *socket_get(long file, long *error);
+/* fd_wait for the description of a socket. */
+long socket_wait(const struct shm_socket *socket, int64_t until_ns);
+/* Returns the pending error as -errno, or 0, and clears it. */
+long socket_take_error(struct shm_socket *socket);
+/* Returns -EPIPE, and raises SIGPIPE unless the call has MSG_NOSIGNAL. */
+long socket_broken_pipe(const struct socket_call *call);
+/* The bytes that a receive from a stream waits for (MSG_WAITALL, SO_RCVLOWAT). */
+size_t socket_receive_target(const struct shm_socket *socket, const struct socket_call *call);
+
+/* Gives a new socket the default options. */
+void socket_options_init(struct shm_socket *socket);
+/* Connects two new Unix sockets. */
+void unix_pair(struct shm_socket *first, struct shm_socket *second);
+/* SO_PEERCRED. */
+struct ucred unix_peer_credentials(const struct shm_socket *socket);
+/* The requests of ioctl(2) about network interfaces. FD_UNHANDLED: it is another request. */
+long interface_ioctl(const long *arg);
+/* Tells squall that an option of a TCP socket has changed. */
+void tcp_options_changed(const struct shm_socket *socket);
+
+#endif

@@ -1,0 +1,346 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * setsockopt(2) and getsockopt(2). syscalls_net.def classifies the options, and this file stores
+ * them with the defaults and limits of Linux. */
+#include "sim/process/preload/net/socket.h"
+
+#include <limits.h>
+#include <netinet/tcp.h>
+
+#define BUFFER_MAX     212992 /* net.core.wmem_max and rmem_max, and the default of a Unix socket */
+#define SEGMENT_SIZE   1448
+#define BOOLEAN        0, 1, CLAMP_BOOLEAN
+#define ANY            INT_MIN, INT_MAX, CLAMP_NONE
+#define RANGE(lo, hi)  lo, hi, CLAMP_NONE
+#define CONGESTION_MAX 16 /* TCP_CA_NAME_MAX */
+
+enum clamp {
+    CLAMP_NONE, /* a value outside the range is invalid */
+    CLAMP_BOOLEAN,
+    CLAMP_BUFFER, /* doubled, and at least the minimum */
+    CLAMP_RANGE,
+};
+
+/* The index of a row is that of its value in shm_socket_options. */
+static const struct integer_option {
+    int level;
+    int name;
+    int initial;
+    int min;
+    int max;
+    enum clamp clamp;
+} integers[] = {
+    [SOCKET_REUSE_ADDRESS] = {SOL_SOCKET, SO_REUSEADDR, 0, BOOLEAN},
+    [SOCKET_REUSE_PORT] = {SOL_SOCKET, SO_REUSEPORT, 0, BOOLEAN},
+    [SOCKET_KEEPALIVE] = {SOL_SOCKET, SO_KEEPALIVE, 0, BOOLEAN},
+    [SOCKET_KEEPALIVE_IDLE_S] = {SOL_TCP, TCP_KEEPIDLE, 7200, RANGE(1, 32767)},
+    [SOCKET_KEEPALIVE_INTERVAL_S] = {SOL_TCP, TCP_KEEPINTVL, 75, RANGE(1, 32767)},
+    [SOCKET_KEEPALIVE_PROBES] = {SOL_TCP, TCP_KEEPCNT, 9, RANGE(1, 127)},
+    [SOCKET_USER_TIMEOUT_MS] = {SOL_TCP, TCP_USER_TIMEOUT, 0, RANGE(0, INT_MAX)},
+    [SOCKET_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 6, RANGE(1, 127)},
+    [SOCKET_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF, BUFFER_MAX, 4608, BUFFER_MAX, CLAMP_BUFFER},
+    [SOCKET_RECEIVE_LOW_WATER] = {SOL_SOCKET, SO_RCVLOWAT, 1, 1, INT_MAX, CLAMP_RANGE},
+    [SOCKET_PASS_CREDENTIALS] = {SOL_SOCKET, SO_PASSCRED, 0, BOOLEAN},
+    [SOCKET_FREE_BIND] = {SOL_IP, IP_FREEBIND, 0, BOOLEAN},
+    {SOL_SOCKET, SO_RCVBUF, BUFFER_MAX, 2304, BUFFER_MAX, CLAMP_BUFFER},
+    {SOL_SOCKET, SO_DEBUG, 0, BOOLEAN},
+    {SOL_SOCKET, SO_DONTROUTE, 0, BOOLEAN},
+    {SOL_SOCKET, SO_BROADCAST, 0, BOOLEAN},
+    {SOL_SOCKET, SO_OOBINLINE, 0, BOOLEAN},
+    {SOL_SOCKET, SO_NO_CHECK, 0, BOOLEAN},
+    {SOL_SOCKET, SO_PRIORITY, 0, ANY},
+    {SOL_SOCKET, SO_MARK, 0, ANY},
+    {SOL_SOCKET, SO_BUSY_POLL, 0, RANGE(0, INT_MAX)},
+    {SOL_SOCKET, SO_INCOMING_CPU, -1, ANY},
+    {SOL_SOCKET, SO_MAX_PACING_RATE, -1, ANY},
+    {SOL_SOCKET, SO_TIMESTAMP, 0, BOOLEAN},
+    {SOL_SOCKET, SO_TIMESTAMPNS, 0, BOOLEAN},
+    {SOL_SOCKET, SO_PASSSEC, 0, BOOLEAN},
+    {SOL_TCP, TCP_NODELAY, 0, BOOLEAN},
+    {SOL_TCP, TCP_CORK, 0, BOOLEAN},
+    {SOL_TCP, TCP_QUICKACK, 1, BOOLEAN},
+    {SOL_TCP, TCP_MAXSEG, SEGMENT_SIZE, RANGE(0, 32767)},
+    {SOL_TCP, TCP_LINGER2, 60, ANY},
+    {SOL_TCP, TCP_DEFER_ACCEPT, 0, ANY},
+    {SOL_TCP, TCP_WINDOW_CLAMP, 0, ANY},
+    {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, 0, RANGE(0, 1)},
+    {SOL_TCP, TCP_FASTOPEN, 0, RANGE(0, INT_MAX)},
+    {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, RANGE(0, 1)},
+    {SOL_TCP, TCP_NOTSENT_LOWAT, 0, ANY},
+    {SOL_TCP, TCP_INQ, 0, RANGE(0, 1)},
+    {SOL_IP, IP_TOS, 0, ANY},
+    {SOL_IP, IP_TTL, 64, RANGE(-1, 255)},
+    {SOL_IP, IP_MINTTL, 0, RANGE(0, 255)},
+    {SOL_IP, IP_MTU_DISCOVER, IP_PMTUDISC_WANT, RANGE(0, IP_PMTUDISC_OMIT)},
+    {SOL_IP, IP_RECVERR, 0, BOOLEAN},
+    {SOL_IP, IP_PKTINFO, 0, BOOLEAN},
+    {SOL_IP, IP_RECVTOS, 0, BOOLEAN},
+    {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, BOOLEAN},
+    {SOL_IP, IP_MULTICAST_ALL, 1, BOOLEAN},
+    {SOL_IP, IP_MULTICAST_LOOP, 1, BOOLEAN},
+};
+#define INTEGER_COUNT (sizeof(integers) / sizeof(integers[0]))
+_Static_assert(INTEGER_COUNT <= SOCKET_OPTIONS, "every option has a value");
+
+void socket_options_init(struct shm_socket *socket)
+{
+    for (size_t i = 0; i < INTEGER_COUNT; i++) {
+        socket->options.value[i] = integers[i].initial;
+    }
+}
+
+/* INTEGER_COUNT: the option is not a stored integer. */
+static size_t find_integer(int level, int name)
+{
+    size_t i = 0;
+    while (i < INTEGER_COUNT && (integers[i].level != level || integers[i].name != name)) {
+        i++;
+    }
+    return i;
+}
+
+/* Returns 0 if the option exists for this socket, else -errno. */
+static long check_option(const struct shm_socket *socket, int level, int name)
+{
+    if (level == SOL_SOCKET) {
+        return flag_check(FLAGS_SOCKET_OPTION, name);
+    }
+    if (socket->family == AF_UNIX) {
+        return -EOPNOTSUPP;
+    }
+    if (level != SOL_TCP && level != SOL_IP) {
+        return -ENOPROTOOPT; /* an IPv4 TCP socket has no other level */
+    }
+    return flag_check(level == SOL_TCP ? FLAGS_TCP_OPTION : FLAGS_IP_OPTION, name);
+}
+
+static int64_t *timeout_of(struct shm_socket *socket, int name)
+{
+    if (name == SO_RCVTIMEO || name == SO_RCVTIMEO_NEW) {
+        return &socket->options.receive_timeout_ns;
+    }
+    return name == SO_SNDTIMEO || name == SO_SNDTIMEO_NEW ? &socket->options.send_timeout_ns : NULL;
+}
+
+/* ---------------------------------------------------------------------------------- setsockopt */
+
+static long set_integer(struct shm_socket *socket, size_t index, int value)
+{
+    const struct integer_option *option = &integers[index];
+    switch (option->clamp) {
+    case CLAMP_NONE:
+        if (value < option->min || value > option->max) {
+            return -EINVAL;
+        }
+        break;
+    case CLAMP_BOOLEAN:
+        value = value != 0;
+        break;
+    case CLAMP_BUFFER:
+        value = 2 * (value < 0 || value > option->max ? option->max : value);
+        value = value < option->min ? option->min : value;
+        break;
+    case CLAMP_RANGE:
+        value = value < 0 ? option->max : value < option->min ? option->min : value;
+        break;
+    }
+    const bool changes = socket->options.value[index] != value;
+    socket->options.value[index] = value;
+    if (changes && socket->family == AF_INET && index >= SOCKET_KEEPALIVE &&
+        index <= SOCKET_SYN_RETRIES) {
+        tcp_options_changed(socket);
+    }
+    if (changes && (index == SOCKET_SEND_BUFFER || index == SOCKET_RECEIVE_LOW_WATER)) {
+        shm_notify(shm, socket->description, SHM_ALL_EVENTS);
+    }
+    return 0;
+}
+
+/* A negative timeout makes calls fail immediately. */
+static long set_timeout(int64_t *timeout_ns, const void *data, size_t size)
+{
+    struct timeval time;
+    if (size < sizeof(time)) {
+        return -EINVAL;
+    }
+    memcpy(&time, data, sizeof(time));
+    if (time.tv_usec < 0 || time.tv_usec >= NS_PER_S / NS_PER_US) {
+        return -EDOM;
+    }
+    const struct timespec exact = {time.tv_sec, time.tv_usec * NS_PER_US};
+    *timeout_ns = time.tv_sec < 0 ? -1 : time_add(0, &exact);
+    *timeout_ns = *timeout_ns == SHM_NEVER ? 0 : *timeout_ns;
+    return 0;
+}
+
+static long set_linger(struct shm_socket *socket, const void *data, size_t size)
+{
+    struct linger linger;
+    if (size < sizeof(linger)) {
+        return -EINVAL;
+    }
+    memcpy(&linger, data, sizeof(linger));
+    socket->options.lingers = linger.l_onoff != 0;
+    socket->options.linger_s = linger.l_onoff != 0 ? linger.l_linger : socket->options.linger_s;
+    return 0;
+}
+
+/* Options that have no effect and no stored value. */
+static bool is_discarded(int level, int name)
+{
+    return level == SOL_SOCKET
+               ? name == SO_BINDTODEVICE || name == SO_SNDBUFFORCE || name == SO_RCVBUFFORCE
+               : name == (level == SOL_TCP ? TCP_CONGESTION : IP_OPTIONS);
+}
+
+long sys_setsockopt(const long *arg)
+{
+    const int level = (int)arg[1];
+    const int name = (int)arg[2];
+    const void *data = POINTER(const void, arg[3]);
+    const size_t size = (uint32_t)arg[4];
+    int value = 0;
+    long error = 0;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL) {
+        return error;
+    }
+    error = (int)arg[4] < 0 ? -EINVAL : check_option(socket, level, name);
+    if (error != 0 || is_discarded(level, name)) {
+        return error;
+    }
+    if (size < (level == SOL_IP ? 1 : sizeof(value)) || data == NULL) {
+        return size < sizeof(value) ? -EINVAL : -EFAULT;
+    }
+    if (level == SOL_SOCKET && timeout_of(socket, name) != NULL) {
+        return set_timeout(timeout_of(socket, name), data, size);
+    }
+    if (level == SOL_SOCKET && name == SO_LINGER) {
+        return set_linger(socket, data, size);
+    }
+    const size_t index = find_integer(level, name);
+    memcpy(&value, data, size < sizeof(value) ? 1 : sizeof(value));
+    return index < INTEGER_COUNT ? set_integer(socket, index, value) : -ENOPROTOOPT;
+}
+
+/* ---------------------------------------------------------------------------------- getsockopt */
+
+union option_value {
+    int integer;
+    struct timeval time;
+    struct linger linger;
+    struct ucred credentials;
+    struct tcp_info info;
+    char text[CONGESTION_MAX];
+};
+
+static struct tcp_info info_of(const struct shm_socket *socket)
+{
+    const bool listens = socket->state == SOCKET_LISTENING;
+    const uint8_t open_state = socket->tcp.has_fin ? TCP_CLOSE_WAIT
+                               : socket->is_shut   ? TCP_FIN_WAIT2
+                                                   : TCP_ESTABLISHED;
+    struct tcp_info info;
+    memset(&info, 0, sizeof(info));
+    info.tcpi_state = socket->state == SOCKET_OPEN         ? open_state
+                      : socket->state == SOCKET_CONNECTING ? TCP_SYN_SENT
+                      : listens                            ? TCP_LISTEN
+                                                           : TCP_CLOSE;
+    info.tcpi_snd_mss = info.tcpi_rcv_mss = info.tcpi_advmss = SEGMENT_SIZE;
+    info.tcpi_unacked = listens ? socket->backlog_count : 0;
+    info.tcpi_sacked = listens ? socket->backlog_max : 0;
+    return info;
+}
+
+/* The functions below return the size of the value, or -errno. */
+static long get_socket_level(struct shm_socket *socket, int name, union option_value *value)
+{
+    const int64_t *timeout_ns = timeout_of(socket, name);
+    if (timeout_ns != NULL) {
+        const int64_t ns = *timeout_ns > 0 ? *timeout_ns : 0;
+        value->time = (struct timeval){ns / NS_PER_S, ns % NS_PER_S / NS_PER_US};
+        return sizeof(value->time);
+    }
+    switch (name) {
+    case SO_LINGER:
+        value->linger = (struct linger){socket->options.lingers, socket->options.linger_s};
+        return sizeof(value->linger);
+    case SO_PEERCRED:
+        value->credentials = socket->family == AF_UNIX ? unix_peer_credentials(socket)
+                                                       : (struct ucred){0, (uid_t)-1, (gid_t)-1};
+        return sizeof(value->credentials);
+    case SO_BINDTODEVICE:
+        return 0;
+    case SO_ERROR:
+        value->integer = (int)-socket_take_error(socket);
+        break;
+    case SO_TYPE:
+        value->integer = (int)socket->type;
+        break;
+    case SO_DOMAIN:
+        value->integer = (int)socket->family;
+        break;
+    case SO_PROTOCOL:
+        value->integer = socket->family == AF_INET ? IPPROTO_TCP : 0;
+        break;
+    case SO_ACCEPTCONN:
+        value->integer = socket->state == SOCKET_LISTENING;
+        break;
+    case SO_SNDLOWAT:
+        value->integer = 1;
+        break;
+    case SO_INCOMING_NAPI_ID:
+        value->integer = 0;
+        break;
+    default:
+        return -ENOPROTOOPT;
+    }
+    return sizeof(value->integer);
+}
+
+static long get_value(struct shm_socket *socket, const long *arg, union option_value *value)
+{
+    const int level = (int)arg[1];
+    const int name = (int)arg[2];
+    const size_t index = find_integer(level, name);
+    if (index < INTEGER_COUNT) {
+        value->integer = socket->options.value[index];
+        return sizeof(value->integer);
+    }
+    if (level == SOL_SOCKET) {
+        return get_socket_level(socket, name, value);
+    }
+    if (level == SOL_TCP && name == TCP_INFO) {
+        value->info = info_of(socket);
+        return sizeof(value->info);
+    }
+    if (level == SOL_TCP && name == TCP_CONGESTION) {
+        memcpy(value->text, (char[CONGESTION_MAX]){"cubic"}, CONGESTION_MAX);
+        return CONGESTION_MAX;
+    }
+    return level == SOL_IP && name == IP_OPTIONS ? 0 : -ENOPROTOOPT;
+}
+
+long sys_getsockopt(const long *arg)
+{
+    socklen_t *room = POINTER(socklen_t, arg[4]);
+    union option_value value;
+    long error = -EFAULT;
+    struct shm_socket *socket = socket_get(arg[0], &error);
+    if (socket == NULL || room == NULL) {
+        return error;
+    }
+    error = (int)*room < 0 ? -EINVAL : check_option(socket, (int)arg[1], (int)arg[2]);
+    const long size = error != 0 ? error : get_value(socket, arg, &value);
+    if (size < 0) {
+        return size;
+    }
+    *room = *room < size ? *room : (socklen_t)size;
+    if (*room > 0 && arg[3] == 0) {
+        return -EFAULT;
+    }
+    if (*room > 0) {
+        memcpy(POINTER(void, arg[3]), &value, *room);
+    }
+    return 0;
+}

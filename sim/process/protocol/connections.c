@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Client connections and their queues of pending commands, for every protocol over TCP. Sessions
+ * share as many connections as the option `connections` allows. One more carries signals. */
+#include "sim/process/protocol/protocol.h"
+
+#define REDIS_PORT 6379
+
+static uint32_t session_connections(const struct process *process)
+{
+    return (uint32_t)process->env->options[OPTION_CONNECTIONS].number;
+}
+
+static struct connection *connect_at(struct process *process, const struct protocol_ops *protocol,
+                                     uint32_t index)
+{
+    struct sq_env *env = process->env;
+    const uint32_t count = session_connections(process) + 1;
+    SHM_ASSERT(index < count);
+    if (process->connections == NULL) {
+        process->connections = env->mem->alloc(env, count * sizeof(struct connection));
+        for (uint32_t i = 0; i < count; i++) {
+            process->connections[i] = (struct connection){.socket = SHM_SOCKETS};
+        }
+    }
+    struct connection *connection = &process->connections[index];
+    if (connection->socket == SHM_SOCKETS) {
+        const uint32_t port = (uint32_t)env->options[OPTION_PORT].number;
+        connection->protocol = protocol;
+        connection->socket =
+            stream_open(process, port != 0 ? port : REDIS_PORT, SHM_CLIENTS + index, connection);
+    }
+    return connection->socket == SHM_SOCKETS ? NULL : connection;
+}
+
+struct connection *connection_for_session(struct process *process,
+                                          const struct protocol_ops *protocol, uint64_t session)
+{
+    return connect_at(process, protocol, (uint32_t)(session % session_connections(process)));
+}
+
+struct connection *connection_for_signals(struct process *process,
+                                          const struct protocol_ops *protocol)
+{
+    return connect_at(process, protocol, session_connections(process));
+}
+
+uint32_t connection_room(const struct process *process, const struct connection *connection)
+{
+    SHM_ASSERT(connection->socket < SHM_SOCKETS);
+    return SHM_RING - shm_unread(&process->shm->net.socket[connection->socket]);
+}
+
+bool connection_send(struct process *process, struct connection *connection, const void *data,
+                     size_t size)
+{
+    if (size > connection_room(process, connection)) {
+        return false;
+    }
+    SHM_ASSERT(process->shm->net.socket[connection->socket].state != SOCKET_FREE);
+    shm_put(process->shm, connection->socket, data, (uint32_t)size);
+    return true;
+}
+
+void connection_push(struct connection *connection, struct pending *pending)
+{
+    SHM_ASSERT((connection->first == NULL) == (connection->last == NULL));
+    pending->next = NULL;
+    if (connection->last == NULL) {
+        connection->first = pending;
+    } else {
+        connection->last->next = pending;
+    }
+    connection->last = pending;
+}
+
+struct pending *connection_pop(struct connection *connection)
+{
+    SHM_ASSERT(connection->first != NULL);
+    struct pending *pending = connection->first;
+    connection->first = pending->next;
+    connection->last = connection->first == NULL ? NULL : connection->last;
+    return pending;
+}
+
+void connection_received(struct process *process, struct connection *connection, const void *data,
+                         size_t size)
+{
+    struct sq_env *env = process->env;
+    if (connection->protocol->receive == NULL) {
+        return;
+    }
+    if (connection->size + size + 1 > connection->capacity) {
+        connection->capacity = 2 * (connection->size + size) + 4096;
+        connection->data = env->mem->realloc(env, connection->data, connection->capacity);
+    }
+    memcpy(connection->data + connection->size, data, size);
+    connection->size += size;
+    connection->data[connection->size] = '\0';
+    const size_t used =
+        connection->protocol->receive(process, connection, connection->data, connection->size);
+    SHM_ASSERT(used <= connection->size);
+    memmove(connection->data, connection->data + used, connection->size - used);
+    connection->size -= used;
+}
+
+void connection_closed(struct process *process, struct connection *connection)
+{
+    SHM_ASSERT(connection->socket < SHM_SOCKETS);
+    struct sq_env *env = process->env;
+    connection->socket = SHM_SOCKETS;
+    connection->size = 0;
+    while (connection->first != NULL) {
+        struct pending *pending = connection_pop(connection);
+        if (pending->owes_reply) {
+            env->call->reply(env, pending->reply_to, SQ_E_CRASH, SQ_NODE_NONE, NULL, 0);
+        }
+        env->mem->free(env, pending);
+    }
+    if (connection->protocol->closed != NULL) {
+        connection->protocol->closed(process, connection);
+    }
+}

@@ -1,0 +1,332 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The protocol etcd: turns client requests into calls, maps etcd's errors to statuses, and finds
+ * the leader. Any member accepts any request. etcd.h describes the encoding. */
+#include "sim/process/protocol/etcd.h"
+
+#include "sim/process/deploy/roles.h"
+
+#include <stdio.h>
+
+#define DEFAULT_PORT 2379
+#define STATUS_PATH  "/v3/maintenance/status"
+#define STATUS_NS    500000000 /* between two requests for the member's status */
+#define TIMER_STATUS 1
+
+/* gRPC status codes of errors that are expected during faults. */
+#define CODE_CANCELED    1
+#define CODE_DEADLINE    4
+#define CODE_UNAVAILABLE 14
+
+/* -------------------------------------------------------------------------------------- errors */
+
+/* After any other error, a write may have taken effect. This includes "database space exceeded",
+ * which etcd may return for a write that it has applied. */
+static const struct {
+    const char *text;
+    enum sq_status status;
+} known_errors[] = {
+    {"required revision has been compacted", SQ_E_PRECONDITION},
+    {"required revision is a future revision", SQ_E_ABORT},
+    {"requested lease not found", SQ_E_PRECONDITION},
+    {"lease already exists", SQ_E_KEY_EXISTS},
+    {"too many requests", SQ_E_OVERLOADED},
+    {"raft proposal dropped", SQ_E_CRASH},
+    {"context deadline exceeded", SQ_E_CRASH},
+    {"context canceled", SQ_E_CRASH},
+};
+
+/* `error` has the members `message` and `code` or, in a stream of etcd 3.4, `grpc_code`. */
+static enum sq_status status_of(struct etcd *etcd, const char *error)
+{
+    struct sq_env *env = etcd->env;
+    const char *message = json_find(error, "message");
+    const uint64_t code =
+        etcd_read_number(etcd, error, "code") | etcd_read_number(etcd, error, "grpc_code");
+    etcd_expect(etcd, message != NULL && code != 0, "the error has no gRPC code and message");
+    if (message == NULL || etcd->problem != NULL) {
+        return SQ_E_CRASH;
+    }
+    const size_t length = json_length(message);
+    for (size_t i = 0; i < sizeof(known_errors) / sizeof(known_errors[0]); i++) {
+        if (memmem(message, length, known_errors[i].text, strlen(known_errors[i].text)) != NULL) {
+            return known_errors[i].status;
+        }
+    }
+    char text[256];
+    snprintf(text, sizeof(text), "the server replied %.*s", (int)(length < 200 ? length : 200),
+             message);
+    env->trace->log(env, "%s", text);
+    if (code != CODE_CANCELED && code != CODE_DEADLINE && code != CODE_UNAVAILABLE) {
+        char subject[40];
+        snprintf(subject, sizeof(subject), "gRPC code %" PRIu64, code);
+        env->trace->note(env, SQ_NOTE_SERVER_ERROR, subject, text);
+    }
+    return SQ_E_CRASH;
+}
+
+/* A stream wraps each message in `result` or `error`. */
+const char *etcd_result_of(struct etcd *etcd, const struct http_call *call, const char *text,
+                           enum sq_status *status)
+{
+    const char *error = json_find(text, "error");
+    const char *result = json_find(text, "result");
+    SHM_ASSERT(text != NULL);
+    etcd->problem = NULL;
+    if (error != NULL || call->status != 200) {
+        *status = status_of(etcd, error != NULL && *error == '{' ? error : text);
+        return NULL;
+    }
+    *status = SQ_OK;
+    return result != NULL ? result : text;
+}
+
+bool etcd_check(struct etcd *etcd, const char *path, const char *text)
+{
+    if (etcd->problem == NULL) {
+        etcd->env->trace->always(etcd->env, true, "process.replies", NULL);
+        return true;
+    }
+    char problem[192];
+    snprintf(problem, sizeof(problem), "in the response to POST %s, %s", path, etcd->problem);
+    http_report(etcd->process, problem, text, strlen(text));
+    return false;
+}
+
+/* ------------------------------------------------------------------------------------- replies */
+
+void etcd_add_results(struct etcd *etcd, const void *words, size_t count)
+{
+    const uint64_t head = count;
+    if (etcd->results.size == 0) {
+        http_buffer_extend(etcd->env, &etcd->results, sizeof(struct sq_kv_reply));
+    }
+    http_buffer_add(etcd->env, &etcd->results, &head, sizeof(head));
+    http_buffer_add(etcd->env, &etcd->results, words, count * sizeof(uint64_t));
+}
+
+void etcd_reply(struct etcd *etcd, struct sq_reply_to reply_to, enum sq_status status)
+{
+    const size_t size = status == SQ_OK ? etcd->results.size : 0;
+    if (status == SQ_OK) {
+        SHM_ASSERT(size > sizeof(struct sq_kv_reply));
+        const struct sq_kv_reply head = {size / sizeof(uint64_t) - 1};
+        memcpy(etcd->results.data, &head, sizeof(head));
+    }
+    etcd->results.size = 0;
+    etcd->env->call->reply(etcd->env, reply_to, status, SQ_NODE_NONE, etcd->results.data, size);
+}
+
+/* The reply to a plain request is only the result of its step, or 0. */
+static void reply_plain(const struct etcd_call *call)
+{
+    struct etcd *etcd = call->etcd;
+    uint64_t words[3] = {0};
+    SHM_ASSERT(etcd->results.size <= sizeof(words));
+    memcpy(words, etcd->results.data, etcd->results.size);
+    etcd->results.size = 0;
+    etcd->env->call->reply(etcd->env, call->reply_to, SQ_OK, SQ_NODE_NONE, &words[2],
+                           sizeof(struct sq_kv_reply));
+}
+
+static void finish(struct etcd_call *call, enum sq_status status)
+{
+    struct sq_env *env = call->etcd->env;
+    http_cancel(&call->http);
+    if (status == SQ_E_PRECONDITION && call->steps[0].kind == SQ_STEP_REVOKE) {
+        etcd_add_results(call->etcd, NULL, 0); /* the lease had already ended */
+        status = SQ_OK;
+    }
+    if (status == SQ_OK && call->is_plain) {
+        reply_plain(call);
+    } else {
+        etcd_reply(call->etcd, call->reply_to,
+                   status == SQ_E_CRASH && !call->may_change ? SQ_E_UNAVAILABLE : status);
+    }
+    env->mem->free(env, call->results.data);
+    env->mem->free(env, call);
+}
+
+/* --------------------------------------------------------------------------------------- calls */
+
+static void on_response(struct http_call *http, enum http_event event, const char *text)
+{
+    struct etcd_call *call = (struct etcd_call *)http;
+    const char *path = call->path;
+    enum sq_status status = SQ_E_CRASH;
+    if (event == HTTP_EVENT_RESPONSE) {
+        const char *result = etcd_result_of(call->etcd, http, text, &status);
+        status = result != NULL ? call->on_result(call, result) : status;
+        status = etcd_check(call->etcd, path, text) ? status : SQ_E_CRASH;
+    }
+    if (status != SQ_OK || http->link == NULL) {
+        finish(call, status);
+    }
+}
+
+enum sq_status etcd_post(struct etcd_call *call,
+                         enum sq_status (*on_result)(struct etcd_call *, const char *))
+{
+    struct etcd *etcd = call->etcd;
+    call->on_result = on_result;
+    call->posts++;
+    const enum sq_status status =
+        http_post(etcd->process, &etcd->client, &call->http, call->path, &etcd->body);
+    etcd->body.size = 0;
+    etcd->results.size = 0;
+    return status;
+}
+
+enum sq_status etcd_on_done(struct etcd_call *call, const char *result)
+{
+    etcd_read_revision(call->etcd, result);
+    etcd_add_results(call->etcd, NULL, 0);
+    return SQ_OK;
+}
+
+static bool is_among(const struct sq_step *steps, uint32_t count, uint32_t first, uint32_t last)
+{
+    bool is = true;
+    for (uint32_t i = 0; i < count; i++) {
+        is = is && steps[i].kind >= first && steps[i].kind <= last;
+    }
+    return is;
+}
+
+static enum sq_status start(struct etcd_call *call)
+{
+    const struct sq_step *steps = call->steps;
+    const uint32_t count = call->step_count;
+    if (is_among(steps, count, SQ_STEP_READ, SQ_STEP_ID)) {
+        return etcd_kv_start(call);
+    }
+    if (is_among(steps, count, SQ_STEP_PUT, count == 1 ? SQ_STEP_COMPACT : SQ_STEP_GET)) {
+        return etcd_revision_start(call);
+    }
+    if (count == 1 && is_among(steps, count, SQ_STEP_GRANT, SQ_STEP_SWAP)) {
+        return etcd_lease_start(call);
+    }
+    return SQ_E_NOT_SUPPORTED;
+}
+
+static bool is_for_watch(const struct sq_request *request, uint32_t count)
+{
+    const uint32_t kind = count > 0 ? sq_steps_at(request->data, 0).kind : 0;
+    const bool has_progress = count == 2 && sq_steps_at(request->data, 1).kind == SQ_STEP_PROGRESS;
+    return kind == SQ_STEP_WATCH || kind == SQ_STEP_POLL ? count == 1 || has_progress
+                                                         : kind == SQ_STEP_CANCEL && count == 1;
+}
+
+static void etcd_request(struct process *process, const struct sq_request *request)
+{
+    struct etcd *etcd = process->protocol_state;
+    struct sq_env *env = process->env;
+    struct sq_kv_request asked = {.kind = 0};
+    const uint32_t count = sq_steps_count(request->data, request->size, &asked);
+    if (is_for_watch(request, count)) {
+        etcd_watch_request(etcd, request, count);
+        return;
+    }
+    if (count == 0 && !sq_kv_decode(request->data, request->size, &asked)) {
+        etcd_reply(etcd, request->reply_to, SQ_E_NOT_SUPPORTED);
+        return;
+    }
+    const uint32_t step_count = count > 0 ? count : 1;
+    struct etcd_call *call =
+        env->mem->alloc(env, sizeof(*call) + step_count * sizeof(struct sq_step));
+    *call = (struct etcd_call){.http = {.on_event = on_response, .deadline = request->deadline},
+                               .etcd = etcd,
+                               .reply_to = request->reply_to,
+                               .is_plain = count == 0,
+                               .padding = count == 0 ? asked.padding : 0,
+                               .step_count = step_count};
+    call->steps[0] = (struct sq_step){
+        .kind = asked.kind == SQ_KV_READ ? SQ_STEP_READ : SQ_STEP_WRITE,
+        .key = asked.key,
+        .value = asked.value,
+    };
+    for (uint32_t i = 0; i < count; i++) {
+        call->steps[i] = sq_steps_at(request->data, i);
+    }
+    const enum sq_status status = start(call);
+    if (status != SQ_OK) {
+        finish(call, status);
+    }
+}
+
+/* -------------------------------------------------------------------------------------- leader */
+
+/* The log shows a change at once and costs nothing. */
+static void etcd_read_log(struct process *process, const char *line)
+{
+    static const char *const changes[] = {" became leader at term ", " became follower at term ",
+                                          " became candidate at term "};
+    struct etcd *etcd = process->protocol_state;
+    for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
+        if (strstr(line, changes[i]) != NULL) {
+            etcd->logs_role = true;
+            roles_suggest(process, i == 0 ? SQ_ROLE_LEADER : SQ_ROLE_FOLLOWER);
+        }
+    }
+}
+
+static void on_status(struct http_call *call, enum http_event event, const char *text)
+{
+    struct etcd *etcd = (struct etcd *)call;
+    enum sq_status status = SQ_OK;
+    if (event == HTTP_EVENT_RESPONSE && !etcd->logs_role) {
+        const char *result = etcd_result_of(etcd, call, text, &status);
+        const uint64_t self = etcd_read_number(etcd, json_find(result, "header"), "member_id");
+        const uint64_t leader = etcd_read_number(etcd, result, "leader");
+        etcd_expect(etcd, result == NULL || self != 0, "the header has no member_id");
+        if (etcd_check(etcd, STATUS_PATH, text) && result != NULL) {
+            roles_suggest(etcd->process, leader == self ? SQ_ROLE_LEADER : SQ_ROLE_FOLLOWER);
+        }
+    }
+}
+
+/* Polls a member whose log does not show its role, for example with --log-level=warn. */
+static void etcd_timer(struct process *process, uint64_t tag)
+{
+    struct etcd *etcd = process->protocol_state;
+    if (etcd->logs_role) {
+        return;
+    }
+    if (etcd->status_call.link == NULL) {
+        etcd_write(etcd, "{}");
+        http_post(process, &etcd->client, &etcd->status_call, STATUS_PATH, &etcd->body);
+        etcd->body.size = 0;
+    }
+    etcd->env->clock->start(etcd->env, STATUS_NS, tag);
+    run_until_idle(process);
+}
+
+static void etcd_start(struct process *process)
+{
+    struct sq_env *env = process->env;
+    struct etcd *etcd = env->mem->alloc(env, sizeof(*etcd));
+    *etcd = (struct etcd){.status_call = {.on_event = on_status}, .process = process, .env = env};
+    const int64_t port = env->options[OPTION_PORT].number;
+    etcd->client.port = port != 0 ? (uint32_t)port : DEFAULT_PORT;
+    process->protocol_state = etcd;
+    env->clock->start(env, STATUS_NS, TIMER_STATUS);
+}
+
+/* The option `tell` holds commands of Redis. */
+static void etcd_signal(struct process *process, int64_t value)
+{
+    (void)value;
+    process->env->trace->refuse(process->env);
+}
+
+const struct protocol_ops protocol_etcd = {
+    .name = "etcd",
+    .transport = TRANSPORT_TCP,
+    .start = etcd_start,
+    .request = etcd_request,
+    .receive = http_receive,
+    .closed = http_closed,
+    .timer = etcd_timer,
+    .signal = etcd_signal,
+    .read_log = etcd_read_log,
+};

@@ -1,0 +1,303 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The parser's callbacks only collect the body. Events are raised after the parser has returned,
+ * because their handlers may reuse the connection. */
+#include "sim/process/protocol/http.h"
+
+#include "sim/process/host/tcp.h"
+
+#include <http_parser.h>
+#include <stdio.h>
+
+#define SHOWN_MAX 160 /* bytes of a response in a message */
+#define ADDRESSES (1U << 20)
+
+struct http_link {
+    struct connection connection; /* first, so that the two pointers convert */
+    struct http_link *next;
+    struct process *process;
+    struct http_call *call; /* NULL: the link is idle or closed */
+    http_parser parser;
+    struct http_buffer body;
+    bool is_complete;
+    bool is_in_event; /* a handler is reading `body`, so the link is not available */
+};
+
+/* ------------------------------------------------------------------------------------- buffers */
+
+void *http_buffer_extend(struct sq_env *env, struct http_buffer *buffer, size_t size)
+{
+    if (buffer->size + size >= buffer->capacity) {
+        buffer->capacity = 2 * (buffer->size + size) + 256;
+        buffer->data = env->mem->realloc(env, buffer->data, buffer->capacity);
+    }
+    buffer->size += size;
+    buffer->data[buffer->size] = '\0';
+    return buffer->data + buffer->size - size;
+}
+
+void http_buffer_add(struct sq_env *env, struct http_buffer *buffer, const void *data, size_t size)
+{
+    if (size > 0) {
+        memcpy(http_buffer_extend(env, buffer, size), data, size);
+    }
+}
+
+void http_buffer_drop(struct http_buffer *buffer, size_t size)
+{
+    SHM_ASSERT(size <= buffer->size);
+    if (size > 0) {
+        buffer->size -= size;
+        memmove(buffer->data, buffer->data + size, buffer->size + 1);
+    }
+}
+
+/* --------------------------------------------------------------------------------- connections */
+
+/* The program may have closed its socket before squall has read the record of that. */
+static bool is_open(const struct http_link *link)
+{
+    const uint32_t socket = link->connection.socket;
+    return socket != SHM_SOCKETS && link->process->shm->net.socket[socket].state == SOCKET_OPEN;
+}
+
+static void disconnect(struct http_link *link)
+{
+    if (link->connection.socket != SHM_SOCKETS) {
+        stream_reset_client(link->process, link->connection.socket);
+        link->connection.socket = SHM_SOCKETS;
+    }
+}
+
+static void raise_event(struct http_link *link, struct http_call *call, enum http_event event,
+                        const char *text)
+{
+    call->status = link->parser.status_code;
+    link->is_in_event = true;
+    call->on_event(call, event, text);
+    link->is_in_event = false;
+}
+
+static void end_call(struct http_link *link, enum http_event event)
+{
+    struct http_call *call = link->call;
+    if (call != NULL) {
+        link->call = NULL;
+        call->link = NULL;
+        raise_event(link, call, event, link->body.size > 0 ? link->body.data : "");
+    }
+}
+
+/* Makes room for one more call, as a client does that closes its connection at a timeout. */
+static bool has_room(struct process *process, const struct http_client *client)
+{
+    struct sq_env *env = process->env;
+    struct http_link *oldest = NULL;
+    int64_t count = 0;
+    for (struct http_link *link = client->links; link != NULL; link = link->next) {
+        if (link->call != NULL && !link->call->is_stream) {
+            count++;
+            oldest =
+                oldest == NULL || link->call->deadline < oldest->call->deadline ? link : oldest;
+        }
+    }
+    if (oldest == NULL || count < env->options[OPTION_CONNECTIONS].number) {
+        return true;
+    }
+    if (oldest->call->deadline > env->clock->monotonic(env)) {
+        return false;
+    }
+    disconnect(oldest);
+    end_call(oldest, HTTP_EVENT_CLOSED);
+    return true;
+}
+
+/* Prefers an open connection. NULL: nothing listens. */
+static struct http_link *take_link(struct process *process, struct http_client *client)
+{
+    struct sq_env *env = process->env;
+    struct http_link *unused = NULL;
+    for (struct http_link *link = client->links; link != NULL; link = link->next) {
+        if (link->call == NULL && !link->is_in_event) {
+            if (is_open(link)) {
+                return link;
+            }
+            unused = link;
+        }
+    }
+    if (unused == NULL) {
+        unused = env->mem->alloc(env, sizeof(*unused));
+        *unused = (struct http_link){
+            .connection = {.protocol = process->protocol, .socket = SHM_SOCKETS},
+            .next = client->links,
+            .process = process,
+        };
+        client->links = unused;
+    }
+    disconnect(unused);
+    unused->connection.socket = stream_open(
+        process, client->port, SHM_CLIENTS + client->opened++ % ADDRESSES, &unused->connection);
+    return unused->connection.socket == SHM_SOCKETS ? NULL : unused;
+}
+
+/* ------------------------------------------------------------------------------------ requests */
+
+/* A request may exceed the socket's receive buffer, because no other one waits behind it. */
+static void put(const struct http_link *link, const char *data, size_t size)
+{
+    if (is_open(link)) {
+        shm_put_part(link->process->shm, link->connection.socket, data, (uint32_t)size);
+    }
+}
+
+enum sq_status http_post(struct process *process, struct http_client *client,
+                         struct http_call *call, const char *path, const struct http_buffer *body)
+{
+    SHM_ASSERT(call->link == NULL && body->size > 0);
+    if (!call->is_stream && !has_room(process, client)) {
+        return SQ_E_OVERLOADED;
+    }
+    struct http_link *link = take_link(process, client);
+    if (link == NULL) {
+        return SQ_E_REFUSED;
+    }
+    http_parser_init(&link->parser, HTTP_RESPONSE);
+    link->parser.data = link;
+    link->body.size = 0;
+    link->is_complete = false;
+    link->call = call;
+    call->link = link;
+    /* Before Go's server responds, it discards the request body unless it will close the
+     * connection afterwards. */
+    char framing[64] = "Connection: close\r\nTransfer-Encoding: chunked";
+    char head[256];
+    if (!call->is_stream) {
+        snprintf(framing, sizeof(framing), "Content-Length: %zu", body->size);
+    }
+    const int size = snprintf(head, sizeof(head),
+                              "POST %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n", path, framing);
+    SHM_ASSERT((size_t)size < sizeof(head));
+    shm_put(process->shm, link->connection.socket, head, (uint32_t)size);
+    if (call->is_stream) {
+        http_continue(call, body->data, body->size);
+    } else {
+        put(link, body->data, body->size);
+    }
+    return SQ_OK;
+}
+
+void http_continue(struct http_call *call, const char *data, size_t size)
+{
+    char head[24];
+    SHM_ASSERT(call->is_stream && call->link != NULL && size > 0);
+    put(call->link, head, (size_t)snprintf(head, sizeof(head), "%zx\r\n", size));
+    put(call->link, data, size);
+    put(call->link, "\r\n", 2);
+}
+
+void http_set_reading(struct http_call *call, bool is_reading)
+{
+    struct http_link *link = call->link;
+    if (link != NULL && is_open(link)) {
+        stream_set_client_reading(link->process, link->connection.socket, is_reading);
+    }
+}
+
+void http_cancel(struct http_call *call)
+{
+    if (call->link != NULL) {
+        disconnect(call->link);
+        call->link->call = NULL;
+        call->link = NULL;
+    }
+}
+
+/* ----------------------------------------------------------------------------------- responses */
+
+void http_report(struct process *process, const char *problem, const char *data, size_t size)
+{
+    struct sq_env *env = process->env;
+    char shown[SHOWN_MAX + 1] = "";
+    char text[512];
+    for (size_t i = 0; i < size && i < SHOWN_MAX; i++) {
+        shown[i] = (char)(data[i] >= ' ' && data[i] <= '~' ? data[i] : '.');
+    }
+    snprintf(text, sizeof(text), "the reply of %s does not match the request: %s. Reply: %s%s",
+             env->name, problem, shown, size > SHOWN_MAX ? "..." : "");
+    env->trace->always(env, false, "process.replies", text);
+}
+
+static int on_body(http_parser *parser, const char *data, size_t size)
+{
+    struct http_link *link = parser->data;
+    http_buffer_add(link->process->env, &link->body, data, size);
+    return 0;
+}
+
+static int on_complete(http_parser *parser)
+{
+    struct http_link *link = parser->data;
+    link->is_complete = true;
+    http_parser_pause(parser, 1);
+    return 0;
+}
+
+static const http_parser_settings settings = {.on_body = on_body,
+                                              .on_message_complete = on_complete};
+
+static void raise_lines(struct http_link *link)
+{
+    size_t used = 0;
+    while (link->call != NULL && link->call->is_stream && used < link->body.size) {
+        char *line = link->body.data + used;
+        char *end = memchr(line, '\n', link->body.size - used);
+        if (end == NULL) {
+            break;
+        }
+        *end = '\0';
+        used += (size_t)(end - line) + 1;
+        raise_event(link, link->call, HTTP_EVENT_LINE, line);
+    }
+    http_buffer_drop(&link->body, used);
+}
+
+size_t http_receive(struct process *process, struct connection *connection, const char *data,
+                    size_t size)
+{
+    struct http_link *link = (struct http_link *)connection;
+    const size_t used =
+        link->call != NULL ? http_parser_execute(&link->parser, &settings, data, size) : 0;
+    const enum http_errno error = HTTP_PARSER_ERRNO(&link->parser);
+    const bool is_invalid = link->call != NULL && error != HPE_OK && error != HPE_PAUSED;
+    if (is_invalid) {
+        char problem[128];
+        snprintf(problem, sizeof(problem), "it is not HTTP (%s)", http_errno_description(error));
+        http_report(process, problem, data, size);
+    } else if (used < size) {
+        http_report(process, "no request is waiting for it", data + used, size - used);
+    }
+    if (is_invalid || used < size) {
+        disconnect(link);
+        end_call(link, HTTP_EVENT_CLOSED);
+        return size;
+    }
+    raise_lines(link);
+    if (link->is_complete && link->call != NULL) {
+        if (link->call->is_stream || !http_should_keep_alive(&link->parser)) {
+            disconnect(link);
+        }
+        end_call(link, HTTP_EVENT_RESPONSE);
+    }
+    return size;
+}
+
+/* A response without a length ends with its connection. */
+void http_closed(struct process *process, struct connection *connection)
+{
+    struct http_link *link = (struct http_link *)connection;
+    (void)process;
+    if (link->call != NULL) {
+        http_parser_execute(&link->parser, &settings, NULL, 0);
+        end_call(link, link->is_complete ? HTTP_EVENT_RESPONSE : HTTP_EVENT_CLOSED);
+    }
+}

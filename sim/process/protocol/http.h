@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * An HTTP/1.1 client for protocols. A connection carries one request at a time, and is reused
+ * afterwards. libhttp-parser reads the responses. One that is not HTTP violates process.replies. */
+#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_HTTP_H
+#define SQUALL_MODELS_PROCESS_PROTOCOL_HTTP_H
+
+#include "sim/process/protocol/protocol.h"
+
+/* Bytes in env->mem, followed by a NUL. A zeroed buffer is empty. */
+struct http_buffer {
+    char *data;
+    size_t size;
+    size_t capacity;
+};
+
+/* Appends `size` bytes for the caller to fill, and returns them. */
+void *http_buffer_extend(struct sq_env *env, struct http_buffer *buffer, size_t size);
+void http_buffer_add(struct sq_env *env, struct http_buffer *buffer, const void *data, size_t size);
+/* Removes the first `size` bytes. */
+void http_buffer_drop(struct http_buffer *buffer, size_t size);
+
+/* The connections of a node. The caller sets `port` and zeroes the rest. */
+struct http_client {
+    uint32_t port;
+    struct http_link *links;
+    uint32_t opened; /* connections so far; each has its own source address */
+};
+
+enum http_event {
+    HTTP_EVENT_LINE,     /* one line of a stream's response */
+    HTTP_EVENT_RESPONSE, /* the body, or the rest of a stream's; ends the call */
+    HTTP_EVENT_CLOSED,   /* the connection ended without a complete response; ends the call */
+};
+
+/* One request and its response. The caller owns it, and sets the first three members. */
+struct http_call {
+    /* May start or cancel calls, and may free this one once it has ended. */
+    void (*on_event)(struct http_call *call, enum http_event event, const char *text);
+    /* A stream has its own connection, on which both bodies stay open. */
+    bool is_stream;
+    /* After this monotonic time, the call is closed if another one needs its connection. */
+    sq_time deadline;
+    uint32_t status;        /* the status code of the response */
+    struct http_link *link; /* NULL: the call is not in flight */
+};
+
+/* Sends a POST request. SQ_E_REFUSED: nothing listens. SQ_E_OVERLOADED: as many calls as the option
+ * `connections` allows are in flight; streams do not count. */
+enum sq_status http_post(struct process *process, struct http_client *client,
+                         struct http_call *call, const char *path, const struct http_buffer *body);
+/* Adds to the request body of a stream that is in flight. */
+void http_continue(struct http_call *call, const char *data, size_t size);
+/* Stops or resumes reading a stream, so that the server's writes block. The program must be idle
+ * when reading resumes. */
+void http_set_reading(struct http_call *call, bool is_reading);
+/* Closes the connection of a call, if it is in flight. No event follows. */
+void http_cancel(struct http_call *call);
+/* Violates process.replies, and quotes the start of the response. */
+void http_report(struct process *process, const char *problem, const char *data, size_t size);
+
+/* For protocol_ops.receive and .closed. */
+size_t http_receive(struct process *process, struct connection *connection, const char *data,
+                    size_t size);
+void http_closed(struct process *process, struct connection *connection);
+
+#endif

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Selects the client protocol and applies the defaults for callbacks that it omits. */
+#include "sim/process/protocol/protocol.h"
+
+static const struct protocol_ops *const protocols[] = {
+#define PROTOCOL(name) &protocol_##name,
+#include "sim/process/protocol/protocols.def"
+};
+
+const struct protocol_ops *protocol_of(const struct sq_env *env)
+{
+    const uint64_t index = (uint64_t)env->options[OPTION_PROTOCOL].number;
+    SHM_ASSERT(index < sizeof(protocols) / sizeof(protocols[0]));
+    return protocols[index];
+}
+
+void protocol_signal(struct process *process, int64_t value)
+{
+    const struct protocol_ops *protocol =
+        process->protocol->signal != NULL ? process->protocol : protocols[0];
+    protocol->signal(process, value);
+}
+
+void protocol_console_received(struct process *process, const void *data, size_t size)
+{
+    const struct protocol_ops *protocol = process->protocol;
+    SHM_ASSERT(protocol->transport == TRANSPORT_STDIO);
+    if (protocol->receive != NULL) {
+        const size_t used = protocol->receive(process, NULL, data, size);
+        SHM_ASSERT(used == size);
+    }
+}

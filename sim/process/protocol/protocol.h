@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The interface between the model and its client protocols. A protocol turns the requests of the
+ * simulated clients into bytes for the program, and the program's output into replies. It is one
+ * file that defines a struct protocol_ops, and its rows in protocols.def.
+ *
+ * A crash abandons the node in the middle of a call. A protocol therefore allocates from env->mem,
+ * which the crash frees. */
+#ifndef SQUALL_MODELS_PROCESS_PROTOCOL_PROTOCOL_H
+#define SQUALL_MODELS_PROCESS_PROTOCOL_PROTOCOL_H
+
+#include "sim/process/host/process.h"
+
+enum protocol_transport {
+    TRANSPORT_TCP,   /* connections to the option `port` */
+    TRANSPORT_STDIO, /* standard input and output, as the socket CONSOLE */
+};
+
+/* Any callback may be NULL. The model runs the program after start, request, deliver and signal.
+ * After timer, or in a callback of its own, the protocol calls run_until_idle itself. */
+struct protocol_ops {
+    const char *name;
+    enum protocol_transport transport;
+    bool spawns_command; /* the node has no main program; the protocol starts `command` itself */
+    /* The program is launched and has not run yet. May set process->protocol_state. */
+    void (*start)(struct process *process);
+    /* A client request, to be replied to now or later. NULL: every request is unsupported. */
+    void (*request)(struct process *process, const struct sq_request *request);
+    /* A message from another node. NULL: messages between nodes are TCP segments (stream.c). */
+    void (*deliver)(struct process *process, const void *data, size_t size);
+    /* Output of the program. Returns the number of bytes consumed. For TCP, a NUL follows the data,
+     * and the rest is passed again when more arrives. For the console, `connection` is NULL and all
+     * bytes must be consumed. NULL: the output is discarded. */
+    size_t (*receive)(struct process *process, struct connection *connection, const char *data,
+                      size_t size);
+    /* The program closed the connection. Its pending requests have already failed. */
+    void (*closed)(struct process *process, struct connection *connection);
+    /* A timer of the protocol expired. Its tag must differ from the TIMER_ constants. */
+    void (*timer)(struct process *process, uint64_t tag);
+    /* A signal from the scenario. NULL: the first protocol of protocols.def handles it. */
+    void (*signal)(struct process *process, int64_t value);
+    /* A line of the program's log, which may show its role (roles_suggest). */
+    void (*read_log)(struct process *process, const char *line);
+};
+
+#define PROTOCOL(name) extern const struct protocol_ops protocol_##name;
+#include "sim/process/protocol/protocols.def"
+
+/* ---------------------------------------------------------------------------------- protocol.c */
+
+/* The protocol that the option `protocol` selects. */
+const struct protocol_ops *protocol_of(const struct sq_env *env);
+void protocol_signal(struct process *process, int64_t value);
+/* The program wrote to standard output. The transport must be TRANSPORT_STDIO. */
+void protocol_console_received(struct process *process, const void *data, size_t size);
+
+/* ------------------------------------------------------------------------------- connections.c */
+
+/* A command that awaits its response. A protocol may make it the first member of a larger struct.
+ */
+struct pending {
+    struct pending *next;
+    struct sq_reply_to reply_to;
+    bool owes_reply; /* the request fails with SQ_E_CRASH if the connection closes first */
+};
+
+/* A TCP connection from the simulated clients to the program. It reconnects on the next use after a
+ * close. */
+struct connection {
+    const struct protocol_ops *protocol;
+    uint32_t socket;       /* SHM_SOCKETS: not connected */
+    struct pending *first; /* oldest first */
+    struct pending *last;
+    char *data; /* received and not consumed */
+    size_t size;
+    size_t capacity;
+    void *state; /* owned by the protocol; NULL at first, and kept across reconnects */
+};
+
+/* Return the connection of a client session, or the one reserved for signals, and connect it if
+ * necessary. NULL: nothing listens on the port, or the node has no free socket. */
+struct connection *connection_for_session(struct process *process,
+                                          const struct protocol_ops *protocol, uint64_t session);
+struct connection *connection_for_signals(struct process *process,
+                                          const struct protocol_ops *protocol);
+/* Free bytes in the receive buffer of the program. The connection must be connected. */
+uint32_t connection_room(const struct process *process, const struct connection *connection);
+/* Sends all of the data, or nothing if it exceeds connection_room. */
+bool connection_send(struct process *process, struct connection *connection, const void *data,
+                     size_t size);
+/* Appends to the queue, which takes ownership. `pending` must come from env->mem. */
+void connection_push(struct connection *connection, struct pending *pending);
+/* Removes the oldest entry, which the caller frees. The queue must not be empty. */
+struct pending *connection_pop(struct connection *connection);
+/* stream.c calls these when the program writes to the connection or closes it. */
+void connection_received(struct process *process, struct connection *connection, const void *data,
+                         size_t size);
+void connection_closed(struct process *process, struct connection *connection);
+
+#endif

@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The memory that squall shares with the processes of one node. Only the holder of the turn (see
+ * shm_turn) uses it, so it needs no locks and all changes have one order.
+ *
+ * The program appends its effects on the simulation to the outbox. squall reads the records in
+ * order whenever it has the turn. */
+#ifndef SQUALL_MODELS_PROCESS_SHM_H
+#define SQUALL_MODELS_PROCESS_SHM_H
+
+#include "sim/process/shm/shm_compute.h"
+#include "sim/process/shm/shm_file.h"
+#include "sim/process/shm/shm_handoff.h"
+#include "sim/process/shm/shm_net.h"
+#include "sim/process/shm/shm_task.h"
+
+#include <string.h>
+
+#define SHM_VERSION       11
+#define SHM_FILE_LIMIT    4096      /* RLIMIT_NOFILE */
+#define SHM_STACK_LIMIT   (8 << 20) /* RLIMIT_STACK */
+#define SHM_OUTBOX        (1U << 20)
+#define SHM_SAMPLE_SIGNAL SIGSTKFLT /* the real signal with which squall samples a thread */
+
+/* The scheduler. Only one thread of a node, or squall, runs at a time: the holder of the turn. Each
+ * thread has a slot. The threads of a process share one kernel thread (preload/context.c). Each
+ * process has one futex word (shm_turn), and squall has one too. To pass the turn to another
+ * process, the holder sets `holder`, writes TURN_HERE to the other word (shm_give), and parks on
+ * its own (shm_take).
+ *
+ * A thread passes the turn inside an intercepted system call: when it blocks, yields, polls or
+ * exits, and after every 64 calls of the node. A blocked thread records its wake conditions in
+ * its slot: a deadline, a futex, a descriptor event, a signal or a disk response. shm_pick
+ * chooses among the runnable threads with `sched_rng`, so the seed determines the interleaving.
+ *
+ * If no thread is runnable, the node is idle and the turn goes to squall. squall reads the
+ * outbox, sets a timer for the earliest deadline, and simulates other nodes. Socket data, that
+ * timer or a disk response makes a thread runnable again. A thread that fills the outbox also
+ * passes the turn to squall, and is the next to run.
+ *
+ * Virtual time advances only while the node is idle. A thread that keeps making calls therefore
+ * sleeps now and then (scheduler_account), or waits for the simulated CPU (shm_compute.h). A thread
+ * that spins on memory makes no system call.
+ * squall samples it with SHM_SAMPLE_SIGNAL, and it sleeps if its registers keep repeating
+ * (scheduler_sample). Any other endless loop ends the run at time.cpuLimit.
+ *
+ * Lookahead saves the two context switches for a timer that has no effect outside the node. When
+ * squall runs a node for a timer, it may set a horizon before which no other event exists. Until
+ * the node produces output, it advances its own clock to each deadline below the horizon, and
+ * appends a RECORD_STEP. squall stops reading at that record, and continues at the step's timer.
+ * The run has the same events and digest as without lookahead. */
+
+enum shm_record_kind {
+    RECORD_LOG,     /* data: log output; address: the pid; port: the description */
+    RECORD_REFUSED, /* socket: system call number; word: enum shm_refusal; data: argument */
+    RECORD_INPUT,   /* data: a path outside the node's directory; word: 1 if it is listed */
+    RECORD_CALL,    /* socket: system call number; data: struct shm_call */
+    RECORD_COMMAND, /* data: a program that execve(2) starts and its first operand, with NULs */
+    RECORD_OUTPUT,  /* socket: the pid of a spawned process; word: 1 or 2; data: its output */
+    RECORD_COMPUTE, /* socket: a thread that waits until the CPU has done its owed_ns */
+    RECORD_STEP,    /* data: struct shm_step; later records belong to its timer */
+    RECORD_ENDED,   /* socket: a pid; word: the real pid; address: the status, as in wait(2) */
+    RECORD_EXIT,    /* the same for the first process */
+};
+
+/* Why a call was refused. */
+enum shm_refusal {
+    REFUSAL_CONNECT, /* connection to an address that no program has */
+    REFUSAL_LOOKUP,  /* lookup of a name that no program has */
+    REFUSAL_RESOLVE, /* gethostbyname, which resolves no node */
+    REFUSAL_PARSE,   /* getaddrinfo only tested whether a name is a numeric address */
+    REFUSAL_PROGRAM,
+    REFUSAL_WRITE,   /* write to a file outside the node's directory */
+    REFUSAL_CHANGE,  /* any other change outside the node's directory */
+    REFUSAL_HIDDEN,  /* a file in /proc or /sys */
+    REFUSAL_ADDRESS, /* an invalid pointer */
+    REFUSAL_UNSUPPORTED,
+    REFUSAL_ENTROPY, /* no call has failed: a hosted program has loaded libstdc++ */
+    REFUSAL_COUNT,
+};
+
+struct shm_record {
+    uint32_t kind;   /* enum shm_record_kind, shm_net_record or shm_file_record */
+    uint32_t socket; /* or a thread or system call number, by kind */
+    uint32_t size;   /* bytes of data that follow, before padding to a multiple of 8 */
+    uint32_t word;
+    uint32_t address;
+    uint32_t port;
+};
+
+/* An intercepted system call, for the detailed trace. */
+struct shm_call {
+    int64_t arg[3];
+    int64_t result;
+    uint32_t size;
+    char text[100]; /* the start of the data read or written, or the path */
+};
+
+/* The state of a node that has become idle. */
+struct shm_step {
+    int64_t timer_ns; /* when it runs again, or SHM_NEVER */
+    uint64_t calls;
+    uint64_t history;
+};
+
+/* An assertion that failed in the library. */
+struct shm_assertion {
+    uint32_t line; /* 0: none has failed */
+    char file[64];
+    char condition[128];
+};
+
+/* The thread-stall fault (scheduler_account). squall collects and clears the counts. */
+struct shm_stalls {
+    uint64_t probability; /* per system call, out of 2^32 */
+    int64_t max_ns;
+    uint64_t rng;
+    uint64_t calls; /* that could have stalled */
+    uint64_t stalled;
+};
+
+struct shm {
+    char start_message[START_MESSAGE_SIZE]; /* from the loader, which knows only this member */
+    uint32_t version;
+    shm_turn squall;
+    int64_t now_ns;         /* CLOCK_MONOTONIC of the node */
+    int64_t date_ns;        /* CLOCK_REALTIME minus CLOCK_MONOTONIC */
+    int64_t horizon_ns;     /* it may run ahead to deadlines before this time; 0: to none */
+    int64_t timer_delay_ns; /* from a deadline until the node runs */
+    uint64_t sched_rng;     /* generator state for choosing the next thread */
+    uint64_t entropy;       /* generator state for the program's random bytes */
+    uint64_t events;        /* count of events on descriptors */
+    uint64_t kernel_events; /* the same for kernel descriptors, such as pipes */
+    uint64_t queued;
+    uint64_t calls;      /* count of intercepted calls, except those on files of the host */
+    uint64_t history;    /* hash of the calls, their results and the written bytes */
+    uint32_t busy_calls; /* calls since squall last advanced the clock */
+    uint32_t polls;      /* empty polls since then */
+    int32_t last_id;     /* the latest pid or tid */
+    uint32_t unreaped;   /* ended processes that may still exist on the host */
+    uint32_t signals;    /* entries of `signal` */
+    uint32_t timers;     /* higher entries of `timer` are unused */
+    int64_t timer_ns;    /* their earliest expiration on the node's clock, or SHM_NEVER */
+    uint32_t threads;    /* higher slots are free */
+    uint32_t running;    /* slot + 1 of the thread in program code; 0: it is in a handler */
+    uint32_t outbox_size;
+    uint32_t address;     /* IPv4 address of the node */
+    uint32_t first;       /* address of the first entry of `names` */
+    uint32_t nodes;       /* entries of `names` */
+    uint32_t is_tracing;  /* report every call with RECORD_CALL */
+    uint32_t is_sampling; /* squall may have sent SHM_SAMPLE_SIGNAL since it gave the turn */
+    uint32_t reporting;   /* slot + 1 of the thread that flushed the outbox */
+    uint32_t has_console; /* socket 0 is standard input and output */
+    uint32_t call;        /* number of the last intercepted system call */
+    uint32_t holder;      /* the slot that has the turn; SHM_THREADS: squall */
+    struct shm_stalls stalls;
+    struct shm_compute compute;
+    struct shm_meter meter;
+    int32_t memory; /* squall's descriptor of this memory */
+    char loader[PROGRAM_PATH];
+    char library[2 * PROGRAM_PATH]; /* its path for LD_PRELOAD */
+    struct shm_assertion assertion;
+    int32_t host_errno;  /* a host call failed for lack of a resource; 0: none */
+    char names[1 << 18]; /* of all nodes in address order, each with its NUL; "": no program */
+    struct shm_thread thread[SHM_THREADS];
+    struct shm_process process[SHM_PROCESSES];
+    struct shm_signal_timer timer[SHM_SIGNAL_TIMERS];
+    struct shm_signal signal[SHM_SIGNALS];
+    uint8_t outbox[SHM_OUTBOX];
+    struct shm_files files;
+    struct shm_net net;
+};
+
+/* The name of the node with this IPv4 address; NULL: no program has the address. */
+static inline const char *shm_node_name(const struct shm *shm, uint32_t address)
+{
+    const char *name = shm->names;
+    if (address - shm->first >= shm->nodes) {
+        return NULL;
+    }
+    for (uint32_t i = shm->first; i < address; i++) {
+        name += strlen(name) + 1;
+    }
+    return name[0] != '\0' ? name : NULL;
+}
+
+/* The word on which the process of a thread waits. */
+static inline shm_turn *shm_turn_of(struct shm *shm, uint32_t slot)
+{
+    return &shm->process[shm->thread[slot].process].turn;
+}
+
+/* Passes the turn. True: the receiver is asleep, and the caller must wake it. */
+static inline bool shm_give(shm_turn *turn)
+{
+    return __atomic_exchange_n(turn, TURN_HERE, __ATOMIC_SEQ_CST) == TURN_AWAITED;
+}
+
+/* Takes the turn if it has arrived. False: the caller may sleep while the word is TURN_AWAITED. */
+static inline bool shm_take(shm_turn *turn)
+{
+    uint32_t found = TURN_HERE;
+    if (__atomic_compare_exchange_n(turn, &found, TURN_AWAY, false, __ATOMIC_SEQ_CST,
+                                    __ATOMIC_SEQ_CST)) {
+        return true;
+    }
+    __atomic_compare_exchange_n(turn, &found, TURN_AWAITED, false, __ATOMIC_SEQ_CST,
+                                __ATOMIC_SEQ_CST);
+    return false;
+}
+
+static inline uint64_t shm_random(uint64_t *state)
+{
+    uint64_t word = *state += 0x9e3779b97f4a7c15;
+    word = (word ^ (word >> 30)) * 0xbf58476d1ce4e5b9;
+    word = (word ^ (word >> 27)) * 0x94d049bb133111eb;
+    return word ^ (word >> 31);
+}
+
+/* True if a wake condition of the thread is met. */
+static inline bool shm_is_due(const struct shm *shm, const struct shm_thread *thread)
+{
+    return thread->awaits_disk == 0 &&
+           (thread->was_woken != 0 || thread->until_ns <= shm->now_ns || thread->has_signal != 0 ||
+            (thread->has_seen != UINT64_MAX && thread->has_seen != shm->events));
+}
+
+static inline bool shm_can_run(const struct shm *shm, const struct shm_thread *thread)
+{
+    if (thread->state == THREAD_FREE || thread->is_stopped != 0) {
+        return false;
+    }
+    if (thread->state == THREAD_DELAYED) {
+        return thread->until_ns <= shm->now_ns;
+    }
+    return thread->state == THREAD_READY || shm_is_due(shm, thread);
+}
+
+/* The first free slot from `slot` on, or SHM_THREADS. The disk and the CPU still respond to the
+ * slot of a thread that was killed. */
+static inline uint32_t shm_free_slot(const struct shm *shm, uint32_t slot)
+{
+    while (slot < SHM_THREADS &&
+           (shm->thread[slot].state != THREAD_FREE || shm->thread[slot].awaits_disk != 0 ||
+            shm->thread[slot].is_computing)) {
+        slot++;
+    }
+    return slot;
+}
+
+/* SHM_PROCESSES: none is free. */
+static inline uint32_t shm_free_process(const struct shm *shm)
+{
+    uint32_t index = 0;
+    while (index < SHM_PROCESSES && shm->process[index].state != PROCESS_FREE) {
+        index++;
+    }
+    return index;
+}
+
+/* Chooses a runnable thread at random; SHM_THREADS: the node is idle, or has no free CPU. */
+static inline uint32_t shm_pick(struct shm *shm)
+{
+    SHM_ASSERT(shm->threads <= SHM_THREADS);
+    uint32_t found[SHM_THREADS];
+    uint32_t count = 0;
+    if (shm->compute.is_full) {
+        return SHM_THREADS;
+    }
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        if (shm_can_run(shm, &shm->thread[i])) {
+            found[count++] = i;
+        }
+    }
+    return count == 0   ? SHM_THREADS
+           : count == 1 ? found[0]
+                        : found[shm_random(&shm->sched_rng) % count];
+}
+
+/* Advances the clock, which never goes back. The caller then updates the timers. */
+static inline void shm_advance(struct shm *shm, int64_t now_ns)
+{
+    if (now_ns > shm->now_ns) {
+        shm->now_ns = now_ns;
+        shm->busy_calls = 0;
+        shm->polls = 0;
+    }
+}
+
+/* The earliest deadline of a timer or a blocked thread, or SHM_NEVER. */
+static inline int64_t shm_next_time(const struct shm *shm)
+{
+    int64_t next = shm->timer_ns;
+    for (uint32_t i = 0; i < shm->threads; i++) {
+        const struct shm_thread *thread = &shm->thread[i];
+        if (thread->state >= THREAD_BLOCKED && thread->awaits_disk == 0 &&
+            thread->is_stopped == 0 && thread->until_ns < next) {
+            next = thread->until_ns;
+        }
+    }
+    return next;
+}
+
+#endif

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Calls of the file system (sim/host/fs/) in the shared memory (shm.h). */
+#ifndef SQUALL_MODELS_PROCESS_SHM_FILE_H
+#define SQUALL_MODELS_PROCESS_SHM_FILE_H
+
+#include "sim/host/fs/fs_call.h"
+#include "sim/process/shm/shm_base.h"
+
+#define SHM_CHUNK        (1U << 16) /* bytes of data in a request */
+#define SHM_STAGE_MAX    (1U << 24) /* bytes of a staged write */
+#define SHM_HOST_INODES  (1U << 16)
+#define SHM_HOST_CLASSES 4093 /* of file sizes (preload/host_file.c) */
+#define SHM_SEGMENTS     256
+
+/* Outbox records that disk_record handles. */
+enum shm_file_record {
+    RECORD_DISK = SHM_RECORDS_FILE, /* socket: the thread with a request */
+    /* A call without a result. word: enum fs_op; socket: file; address: process; port: thread */
+    RECORD_DISK_NOTICE,
+    /* Data of the thread's next write, which exceeds SHM_CHUNK. socket: the thread; word: the size
+     * of the write; address: the position of this part in it */
+    RECORD_DISK_STAGE,
+};
+
+/* The request of one thread. squall replaces the pointers in `call` with these buffers. */
+struct shm_disk {
+    struct fs_call call;
+    int64_t result;
+    char path[FS_PATH_SIZE];
+    char other_path[FS_PATH_SIZE];
+    char rest[FS_PATH_SIZE];
+    _Alignas(8) uint8_t data[SHM_CHUNK];
+};
+
+/* The working directory and umask of a process. */
+struct shm_directory {
+    uint32_t file;       /* a description of the file system */
+    uint32_t is_on_host; /* the host's kernel has the working directory, and `file` is FS_ROOT */
+    uint32_t umask;
+};
+
+/* The inode number that programs see for a file of the host. */
+struct shm_host_inode {
+    uint64_t device;
+    uint64_t inode;
+    uint64_t number; /* 0: the entry is free */
+};
+
+/* A segment of System V shared memory. */
+struct shm_segment {
+    uint32_t file; /* a description of the file system; 0: the entry is free */
+    int32_t id;    /* modulo SHM_SEGMENTS, it is the index of the entry */
+    int32_t key;
+    uint32_t mode; /* with SHM_DEST after IPC_RMID */
+    int32_t creator;
+    int32_t last_user;
+    uint64_t inode;
+    uint64_t size;
+    int64_t attached_s;
+    int64_t detached_s;
+    int64_t changed_s;
+};
+
+struct shm_files {
+    uint64_t boot_id;
+    uint32_t cpus; /* the option `cpus` */
+    uint32_t segments_made;
+    uint32_t has_record_locks; /* each of these three stays set until the node boots again */
+    uint32_t has_lock_waiters;
+    uint32_t has_shared_mappings;
+    uint32_t host_inodes;
+    struct shm_directory directory[SHM_PROCESSES];
+    struct shm_segment segment[SHM_SEGMENTS];
+    uint16_t host_class_size[SHM_HOST_CLASSES];
+    struct shm_host_inode host_inode[SHM_HOST_INODES]; /* a hash table */
+    struct shm_disk disk[SHM_THREADS];
+};
+
+#endif

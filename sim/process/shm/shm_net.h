@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Descriptors, sockets and pipes in the shared memory (shm.h). Sockets and pages refer to each
+ * other by index, and 0 means "none". */
+#ifndef SQUALL_MODELS_PROCESS_SHM_NET_H
+#define SQUALL_MODELS_PROCESS_SHM_NET_H
+
+#include "sim/process/shm/shm_fd.h"
+
+#define SHM_SOCKETS      8192       /* sockets and pipes of a node; number 0 is the console */
+#define SHM_RING         (1U << 18) /* receive buffer of a TCP socket, in bytes */
+#define SHM_PAGE         4096
+#define SHM_PAGES        65536      /* for the unread data of all sockets and pipes of a node */
+#define SHM_NODES        0x0a000001 /* 10.0.0.1 is the first node */
+#define SHM_CLIENTS      0x0a800001 /* 10.128.0.1 is the first client */
+#define SHM_PORTS        65536
+#define SHM_UNIX_NAME    108
+#define SHM_TIME_WAIT_NS INT64_C(60000000000)
+
+/* Outbox records about a TCP socket or the console, which stream_record handles. */
+enum shm_net_record {
+    RECORD_CONNECT = SHM_RECORDS_NET, /* address, port */
+    RECORD_LISTEN,                    /* port */
+    RECORD_SEND,                      /* data; word: 1 if it continues a write to a TCP socket */
+    RECORD_TAKEN,                     /* window update; word: bytes */
+    RECORD_END,                       /* shutdown for writing */
+    RECORD_OPTIONS,                   /* an option that affects a timer has changed */
+    RECORD_DISCONNECT,                /* resets its connection, or stops listening */
+    RECORD_CLOSE,                     /* the last reference is gone; word: the state before */
+};
+
+enum shm_page_kind {
+    PAGE_DATA,
+    PAGE_PACKET,  /* data of a pipe in packet mode */
+    PAGE_CONTROL, /* describes the data of a Unix socket that follows; its size is 0 */
+};
+
+struct shm_page {
+    uint32_t next;
+    uint32_t kind; /* enum shm_page_kind */
+    uint32_t start;
+    uint32_t end;
+};
+
+/* Unread data, as a list of pages. */
+struct shm_queue {
+    uint32_t first;
+    uint32_t last;
+    uint32_t size; /* in bytes */
+    uint32_t pages;
+};
+
+enum shm_socket_state {
+    SOCKET_FREE,
+    SOCKET_IDLE, /* not connected yet, or no longer */
+    SOCKET_LISTENING,
+    SOCKET_CONNECTING,
+    SOCKET_OPEN,
+    SOCKET_CLOSED, /* it has no description, and is freed later */
+};
+
+/* What connect(2) has reported so far. It lags behind the state. */
+enum shm_connect_phase {
+    CONNECT_NONE,
+    CONNECT_STARTED,
+    CONNECT_DONE,
+};
+
+/* Integer options that the simulation uses. The remaining entries only read back. */
+enum shm_socket_option {
+    SOCKET_REUSE_ADDRESS,
+    SOCKET_REUSE_PORT,
+    SOCKET_KEEPALIVE,
+    SOCKET_KEEPALIVE_IDLE_S,
+    SOCKET_KEEPALIVE_INTERVAL_S,
+    SOCKET_KEEPALIVE_PROBES,
+    SOCKET_USER_TIMEOUT_MS,
+    SOCKET_SYN_RETRIES,
+    SOCKET_SEND_BUFFER,
+    SOCKET_RECEIVE_LOW_WATER,
+    SOCKET_PASS_CREDENTIALS,
+    SOCKET_FREE_BIND,
+    SOCKET_OPTIONS = 56,
+};
+
+/* An accepted TCP socket inherits these from its listener. */
+struct shm_socket_options {
+    int32_t value[SOCKET_OPTIONS];
+    int32_t lingers;
+    int32_t linger_s;
+    int64_t receive_timeout_ns; /* 0: none */
+    int64_t send_timeout_ns;
+};
+
+struct shm_tcp {
+    uint32_t phase; /* enum shm_connect_phase */
+    uint32_t address;
+    uint32_t port; /* 0: not bound */
+    uint32_t peer_address;
+    uint32_t peer_port;
+    uint32_t window;       /* bytes that it may send */
+    uint32_t taken;        /* bytes read since the last window update */
+    bool is_address_bound; /* by bind(2), so it stays after a failed connection */
+    bool is_port_bound;
+    bool is_port_automatic; /* bound to port 0: it keeps the port for one listen or connect */
+    bool is_local;          /* the peer is on this node */
+    bool is_accepted;
+    bool has_fin;      /* the peer has shut down its side */
+    bool closed_first; /* it sent the first FIN, so its port will be in TIME_WAIT */
+};
+
+struct shm_unix_name {
+    uint32_t size; /* 0: unnamed */
+    char text[SHM_UNIX_NAME];
+};
+
+struct shm_unix {
+    uint32_t peer;
+    uint32_t holders;  /* sockets whose peer it is; they keep it from being freed */
+    uint32_t messages; /* datagrams in its queue */
+    int32_t pid;       /* of the process that connected it or made it listen */
+    int32_t peer_pid;  /* for SO_PEERCRED; it outlasts the peer. 0: there is none */
+    uint64_t file;     /* inode number of its path; 0: it has none in the node's directory */
+    bool is_bound;     /* it owns the name; an accepted socket only shows it */
+    struct shm_unix_name name;
+};
+
+struct shm_pipe {
+    uint32_t readers;
+    uint32_t writers;
+    uint32_t readers_opened; /* ever */
+    uint32_t writers_opened;
+    uint32_t pages_max;
+    bool is_fifo;
+};
+
+struct shm_socket {
+    uint32_t state;       /* enum shm_socket_state */
+    uint32_t family;      /* AF_INET, AF_UNIX, or 0 for a pipe */
+    uint32_t type;        /* SOCK_STREAM, SOCK_DGRAM or SOCK_SEQPACKET */
+    uint32_t description; /* 0: not accepted yet. A pipe links more through state[0]. */
+    int32_t error;        /* SO_ERROR */
+    bool is_ended;        /* shut down for reading */
+    bool is_shut;         /* shut down for writing */
+    bool is_held;         /* it has requests that wait for models_meter_release */
+    uint32_t next;        /* in an accept queue or the free list */
+    uint32_t backlog_first;
+    uint32_t backlog_last;
+    uint32_t backlog_count;
+    uint32_t backlog_max; /* the queue holds one more than this, as in Linux */
+    uint32_t messages;    /* calls of shm_put whose data is unread, for compute_requests */
+    uint64_t inode;
+    struct shm_queue queue;
+    union {
+        struct shm_tcp tcp;
+        struct shm_unix local;
+        struct shm_pipe pipe;
+    };
+    struct shm_socket_options options;
+};
+
+/* The last connection in TIME_WAIT on one port. */
+struct shm_time_wait {
+    int64_t until_ns;
+    uint32_t address;
+    bool reuses_address;
+    bool reuses_port;
+};
+
+struct shm_net {
+    uint32_t socket_end; /* higher sockets were never used */
+    uint32_t socket_free;
+    uint32_t page_end;
+    uint32_t page_free;
+    uint32_t ports_chosen; /* selects the next ephemeral port or automatic name */
+    uint64_t inodes;
+    struct shm_fd fd;
+    struct shm_socket socket[SHM_SOCKETS];
+    struct shm_time_wait time_wait[SHM_PORTS];
+    struct shm_page page[SHM_PAGES];
+    _Alignas(SHM_PAGE) uint8_t data[SHM_PAGES][SHM_PAGE];
+};
+
+#endif

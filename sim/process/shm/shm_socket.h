@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Operations on descriptions, queues and sockets in the shared memory. shm_socket.c is compiled
+ * into both the model and the library. */
+#ifndef SQUALL_MODELS_PROCESS_SHM_SOCKET_H
+#define SQUALL_MODELS_PROCESS_SHM_SOCKET_H
+
+#include "sim/process/shm/shm.h"
+
+#include <stddef.h>
+
+#define SHM_ALL_EVENTS UINT32_MAX
+
+/* ----------------------------------------------------------------------------------- readiness */
+
+/* The bit of a description in shm_fd.waits. */
+static inline uint64_t shm_wait_bit(uint32_t description)
+{
+    return UINT64_C(1) << description % 64;
+}
+
+/* Wakes the threads that wait for a description. */
+void shm_wake(struct shm *shm, uint32_t description);
+/* Also tells the epoll instances that watch it for one of these poll(2) events. */
+void shm_notify(struct shm *shm, uint32_t description, uint32_t events);
+/* Appends an interest to the ready list of its epoll instance, unless it is there. */
+void shm_list_ready(struct shm *shm, uint32_t interest);
+
+/* -------------------------------------------------------------------------------------- queues */
+
+/* Appends an empty page. 0: none is left, and the run ends with a host error. */
+uint32_t shm_queue_grow(struct shm *shm, struct shm_queue *queue, enum shm_page_kind kind);
+/* Removes the first page with its remaining data. */
+void shm_queue_pop(struct shm *shm, struct shm_queue *queue);
+/* Appends up to `size` bytes that are adjacent in memory, for the caller to fill. Returns their
+ * number, or 0 like shm_queue_grow. */
+uint32_t shm_queue_extend(struct shm *shm, struct shm_queue *queue, size_t size, uint8_t **data);
+
+/* ------------------------------------------------------------------------------------- sockets */
+
+static inline uint32_t shm_unread(const struct shm_socket *socket)
+{
+    return socket->queue.size;
+}
+
+/* True if the data on this TCP socket consists of requests. A node's calls to itself, such as those
+ * of a built-in HTTP gateway, are a part of another request. */
+static inline bool shm_takes_requests(const struct shm_socket *socket)
+{
+    return socket->tcp.is_accepted && !socket->tcp.is_local;
+}
+
+static inline bool shm_is_loopback(uint32_t address)
+{
+    return address >> 24 == 127;
+}
+
+/* Allocates a zeroed socket in SOCKET_IDLE; 0: none is free. */
+uint32_t shm_socket_new(struct shm *shm, uint32_t family, uint32_t type);
+/* Frees a socket and its unread data. */
+void shm_socket_free(struct shm *shm, uint32_t index);
+/* Appends a received message to a socket, and notifies its readers. */
+void shm_put(struct shm *shm, uint32_t index, const void *data, uint32_t size);
+/* The same for a part of a message, which does not count as a request of its own. */
+void shm_put_part(struct shm *shm, uint32_t index, const void *data, uint32_t size);
+/* Appends a socket to the accept queue of a listener, and notifies that. */
+void shm_backlog_push(struct shm *shm, struct shm_socket *listener, uint32_t index);
+/* Removes the first socket of the accept queue; 0: it is empty. */
+uint32_t shm_backlog_pop(struct shm *shm, struct shm_socket *listener);
+/* True if closing this connected TCP socket sends RST instead of FIN. */
+bool shm_close_resets(const struct shm_socket *socket);
+/* The entry that closing this TCP socket leaves for its port. until_ns is 0 if it leaves none. */
+struct shm_time_wait shm_time_wait_of(const struct shm_socket *socket, int64_t now_ns);
+
+#endif

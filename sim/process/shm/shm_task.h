@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Threads, processes, signals and timers in the shared memory (shm.h). The host's kernel knows
+ * none of this state, so it does not depend on the host and it survives a real execve(2). */
+#ifndef SQUALL_MODELS_PROCESS_SHM_TASK_H
+#define SQUALL_MODELS_PROCESS_SHM_TASK_H
+
+#include "sim/process/shm/shm_base.h"
+#include "sim/process/shm/shm_handoff.h"
+#include "sim/process/shm/shm_meter.h"
+
+#include <signal.h>
+
+#define SHM_FIRST_PID     1000
+#define SHM_LIMITS        16 /* resources of getrlimit(2) */
+#define SHM_TASK_NAME     16 /* bytes of PR_SET_NAME, with the NUL */
+#define SHM_SIGNAL_MAX    64
+#define SHM_SIGNAL_QUEUE  1024 /* queued signals of a node above which real-time signals fail */
+#define SHM_SIGNALS       (SHM_SIGNAL_QUEUE + 32 * (SHM_THREADS + SHM_PROCESSES))
+#define SHM_SIGNAL_TIMERS 256
+
+/* In a signal set, bit i is signal i + 1. */
+#define SIGNAL_BIT(signal) (UINT64_C(1) << ((signal)-1))
+
+/* A futex word with the values of enum shm_turn_state. shm.h explains the turn. */
+typedef uint32_t shm_turn;
+
+enum shm_turn_state {
+    TURN_AWAY,
+    TURN_HERE,
+    TURN_AWAITED, /* the owner sleeps in futex(2) and needs a wake */
+};
+
+enum shm_thread_state {
+    THREAD_FREE,
+    THREAD_READY, /* running or runnable */
+    THREAD_BLOCKED,
+    THREAD_DELAYED, /* only its deadline wakes it */
+};
+
+struct shm_thread {
+    uint32_t state;   /* enum shm_thread_state */
+    uint32_t process; /* index in shm.process */
+    int32_t tid;      /* as the program sees it */
+    char name[SHM_TASK_NAME];
+
+    /* Wake conditions. */
+    uint32_t was_woken;   /* another thread woke it; the waiter clears this */
+    uint32_t has_signal;  /* a signal may be deliverable */
+    uint32_t awaits_disk; /* a disk request is in flight, and nothing else wakes it */
+    uint32_t is_stopped;  /* by SIGSTOP or a similar signal */
+    int64_t until_ns;
+    uint64_t has_seen; /* shm->events when it last polled; UINT64_MAX: it awaits no event */
+
+    uint64_t futex; /* key of the futex that it waits on; 0: none */
+    uint32_t futex_bits;
+    uint64_t queued; /* position in the futex queue: the lowest wakes first */
+
+    uint64_t blocked;    /* signal mask */
+    uint64_t awaited;    /* signals that it accepts in sigtimedwait(2) */
+    uint64_t saved_mask; /* applies again after a call such as ppoll(2) */
+    uint32_t has_saved_mask;
+    uint32_t stack_flags; /* of sigaltstack(2) */
+    uint64_t stack_base;
+    uint64_t stack_size;
+
+    uint64_t clear_tid;   /* address from set_tid_address(2) */
+    uint64_t robust_list; /* address from set_robust_list(2) */
+    int64_t cpu_ns;
+    int64_t owed_ns;    /* CPU costs that it has not spent yet (shm_compute.h) */
+    int64_t counted_ns; /* the part of them that cpu_ns includes */
+    bool is_computing;  /* it waits until the simulated CPU has spent them */
+    bool has_waited;    /* in the current system call */
+};
+
+/* The kernel's struct sigaction. */
+struct shm_action {
+    uint64_t handler; /* 0: SIG_DFL; 1: SIG_IGN */
+    uint64_t flags;
+    uint64_t restorer;
+    uint64_t mask;
+};
+
+struct shm_limit {
+    uint64_t soft;
+    uint64_t hard;
+};
+
+enum shm_process_state {
+    PROCESS_FREE,
+    PROCESS_LIVE,
+    PROCESS_ZOMBIE,
+};
+
+/* The standard streams with which squall starts a process. */
+struct shm_streams {
+    uint32_t input;  /* a socket that squall fills; 0: none */
+    bool has_stdout; /* the stream goes to RECORD_OUTPUT instead of the log */
+    bool has_stderr;
+};
+
+struct shm_process {
+    shm_turn turn;
+    uint32_t state;  /* enum shm_process_state */
+    uint32_t parent; /* index; SHM_PROCESSES: init, which is outside the node */
+    int32_t pid;     /* as the program sees it, like the group and the session */
+    int32_t group;
+    int32_t session;
+    int32_t real_pid;
+    int32_t event;         /* CLD_EXITED or similar, until the parent has waited for it; 0: none */
+    int32_t event_status;  /* the exit status or the signal */
+    int32_t fatal_signal;  /* the next thread that runs ends the process; 0: none */
+    int32_t exit_signal;   /* for the parent */
+    int32_t orphan_signal; /* of PR_SET_PDEATHSIG */
+    int32_t nice;
+    uint32_t is_stopped;
+    uint32_t is_launched; /* squall has started it, with `streams` */
+    struct shm_streams streams;
+    uint32_t has_executed; /* it has called execve(2) since its fork */
+    uint32_t signals_sent; /* count of the signals that were queued for it */
+    int32_t next_timer_id;
+    int64_t start_ns; /* the node's CLOCK_MONOTONIC at its creation */
+    int64_t cpu_ns;
+    int64_t cpu_timer_ns; /* earliest expiration of a timer on cpu_ns, or SHM_NEVER */
+    int64_t children_cpu_ns;
+    struct shm_start start;
+    struct shm_limit limit[SHM_LIMITS];
+    struct shm_action action[SHM_SIGNAL_MAX + 1]; /* by signal number */
+    char name[SHM_TASK_NAME];                     /* of its main thread, which may have ended */
+    char program[PROGRAM_PATH];                   /* the target of /proc/PID/exe */
+};
+
+/* A pending signal. */
+struct shm_signal {
+    uint32_t process;
+    uint32_t thread; /* slot; SHM_THREADS: any thread of the process */
+    siginfo_t info;
+};
+
+/* A timer of setitimer(2) or timer_create(2). */
+struct shm_signal_timer {
+    uint32_t is_used;
+    int32_t id;       /* of timer_create; -1 - ITIMER_x for setitimer */
+    uint32_t is_cpu;  /* it runs on the CPU time of its process */
+    uint32_t is_date; /* absolute times use CLOCK_REALTIME */
+    int32_t overruns; /* of its last signal */
+    int64_t next_ns;  /* SHM_NEVER: disarmed */
+    int64_t interval_ns;
+    struct shm_signal signal; /* si_signo 0: it sends none */
+};
+
+#endif
