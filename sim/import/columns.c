@@ -2,8 +2,8 @@
 #include "sim/import/columns.h"
 
 #include "sim/base/base.h"
-#include "sim/input/calendar.h"
-#include "sim/input/cell.h"
+#include "sim/input/table/calendar.h"
+#include "sim/input/table/cell.h"
 
 #include <ctype.h>
 #include <string.h>

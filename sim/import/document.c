@@ -5,7 +5,7 @@
 #include "sim/base/vec.h"
 #include "sim/import/import.h"
 #include "sim/import/script.h"
-#include "sim/input/cell.h"
+#include "sim/input/table/cell.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

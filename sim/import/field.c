@@ -8,7 +8,7 @@
 #include "sim/base/base.h"
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
-#include "sim/input/cell.h"
+#include "sim/input/table/cell.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -12,7 +12,7 @@
 #include "sim/import/account.h"
 #include "sim/import/outline.h"
 #include "sim/input/diag.h"
-#include "sim/input/sheet.h"
+#include "sim/input/table/sheet.h"
 #include "sim/spec/run.h"
 
 struct import {

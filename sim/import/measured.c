@@ -7,8 +7,8 @@
 #include "sim/base/base.h"
 #include "sim/base/units.h"
 #include "sim/import/columns.h"
-#include "sim/input/cell.h"
-#include "sim/input/latencies.h"
+#include "sim/input/table/cell.h"
+#include "sim/input/table/latencies.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -11,9 +11,9 @@
 #include "sim/base/hash.h"
 #include "sim/base/units.h"
 #include "sim/import/columns.h"
-#include "sim/input/calendar.h"
-#include "sim/input/cell.h"
-#include "sim/input/latencies.h"
+#include "sim/input/table/calendar.h"
+#include "sim/input/table/cell.h"
+#include "sim/input/table/latencies.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -6,7 +6,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/units.h"
-#include "sim/input/build.h"
+#include "sim/input/build/build.h"
 #include "sim/input/language.h"
 #include "sim/input/preset.h"
 

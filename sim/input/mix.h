@@ -6,7 +6,7 @@
 #ifndef SQUALL_INPUT_MIX_H
 #define SQUALL_INPUT_MIX_H
 
-#include "sim/input/build.h"
+#include "sim/input/build/build.h"
 
 extern const struct schema_object mix_object;
 extern const struct schema_object fault_model_object;

@@ -4,7 +4,7 @@
 #ifndef SQUALL_INPUT_OPTION_H
 #define SQUALL_INPUT_OPTION_H
 
-#include "sim/input/build.h"
+#include "sim/input/build/build.h"
 
 /* The key of an option. */
 struct schema_key option_key(const struct sq_option *option);

@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SERVICE       0 /* there is one: the clients see no more (sim/input/build_availability.c) */
+#define SERVICE       0
 #define LEADER_TRIES  2
 #define VALIDATED_MIN 2 /* episodes of each class, if there is a validation but no pilot */
 

@@ -45,7 +45,7 @@ KEPT: dict[str, str] = {
     'scenarios/merging/bitemporal-query.yaml': r'name: everybody',  # the name of a fault
     'scenarios/metastable/osdi-garbage-collection.yaml': r'gcUses: processor',  # the value of an option
     'sim/process/preload/fs/system_table.c': r'processor|nobody',  # in /proc/cpuinfo and /etc/passwd
-    'sim/input/build_host.c': r'uses: processor',  # the value of an option
+    'sim/input/build/build_host.c': r'uses: processor',  # the value of an option
     'models/server/options.c': r'uses:? processor|\(processor\)',  # the value of an option
     'analysis/results/results.c': r'ADD COLUMN judge',  # an SQL column
     'reports/formats.c': r'^"something was judged"$',  # the name of a check in JSON and JUnit

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
  * Access logs: every format gives the same requests, and a run replays them. */
-#include "sim/input/access_log.h"
+#include "sim/input/table/access_log.h"
 
 #include "sim/input/scenario.h"
 #include "tests/unit/harness.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-3.0-or-later
  *
- * The client policy list (sim/input/build_client.c), the scenario format and the presets agree:
- * each policy is a block, each block is a policy, and presets set nothing else. */
+ * The client policy list (sim/input/build/build_client.c), the scenario format and the presets
+ * agree: each policy is a block, each block is a policy, and presets set nothing else. */
 #include "sim/base/base.h"
-#include "sim/input/build.h"
+#include "sim/input/build/build.h"
 #include "sim/input/preset.h"
 #include "tests/unit/harness.h"
 

@@ -7,8 +7,8 @@
 #include "sim/base/base.h"
 #include "sim/import/document.h"
 #include "sim/import/import.h"
-#include "sim/input/cell.h"
-#include "sim/input/latencies.h"
+#include "sim/input/table/cell.h"
+#include "sim/input/table/latencies.h"
 
 #include <ctype.h>
 #include <glob.h>

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads `always`: built-in checks, and the scenario's own invariants, `always: {sql: ...}`. This
+ * layer does not use SQLite, so sim/campaign/open.c validates the statements. */
+#include "sim/input/build/build.h"
+
+#include "sim/input/language.h"
+#include "sim/spec/judging.h"
+
+#include <string.h>
+
+/* ------------------------------------------------------------------------------- the words */
+
+static const struct schema_key always_keys[] = {
+    {.name = "invariant",
+     .type = SCHEMA_TEXT,
+     .description = "Name of a check, or a pattern such as 'raft.*'. See 'squall list checks'",
+     .example = "raft.election-safety"},
+    {.name = "consistency",
+     .type = SCHEMA_CHOICE,
+     .choices = "linearizable|strict-serializable|serializable|snapshot-isolation|repeatable-read|"
+                "read-committed|read-uncommitted|sequential|causal|causal-convergence|"
+                "causal-memory|pram|read-your-writes|monotonic-reads|monotonic-writes|"
+                "writes-follow-reads",
+     .description = "Consistency model that the client history must satisfy. The choices include "
+                    "per-key consistency models, transaction isolation levels and session "
+                    "guarantees. 'squall list checks' describes each model",
+     .example = "linearizable"},
+    {.name = "sql",
+     .type = SCHEMA_TEXT,
+     .description =
+         "SQL query to run on each node's SQLite database. The query can be SELECT, WITH, VALUES "
+         "or a read-only PRAGMA (integrity_check, foreign_key_check). The query sees committed "
+         "data, as a new process would if the node were killed at that moment. Running the SQL "
+         "query does not change the simulation",
+     .example = "SELECT key FROM kv WHERE value < 0"},
+    {.name = "returns",
+     .type = SCHEMA_CHOICE,
+     .choices = "nothing",
+     .description = "Require that the query returns no rows (for a check with an 'sql' query). "
+                    "This is the default",
+     .example = "nothing"},
+    {.name = "equals",
+     .type = SCHEMA_TEXT,
+     .description = "Required value in the first column of the result of the 'sql' query. The "
+                    "query must return at least one row, and the first column of every row must "
+                    "equal the given number or text",
+     .example = "0"},
+    {.name = "atMost",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Maximum value in the first column of the result of the 'sql' query. The query must "
+         "return at least one row",
+     .example = "100"},
+    {.name = "atLeast",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Minimum value in the first column of the result of the 'sql' query. The query must "
+         "return at least one row",
+     .example = "1"},
+    {.name = "database",
+     .type = SCHEMA_TEXT,
+     .description = "Database file name, for nodes with several databases (for a check with an "
+                    "'sql' query)",
+     .example = "store.db"},
+    {.name = "selector",
+     .form = SCHEMA_OBJECT,
+     .object = &selector_object,
+     .description = "Nodes whose databases are queried (for a check with an 'sql' query). "
+                    "Default: all nodes",
+     .example = "{group: store}"},
+    {.name = "every",
+     .type = SCHEMA_DURATION,
+     .min = 1000,
+     .max = 365 * DAY,
+     .description = "Interval between queries (for a check with an 'sql' query). The query also "
+                    "runs at the end of the run. The query skips a node whose database does not "
+                    "have the queried table yet",
+     .example = "500ms"},
+    {.name = "afterRestart",
+     .type = SCHEMA_BOOLEAN,
+     .description = "Also query a node after each restart (for a check with an 'sql' query)",
+     .example = "true"},
+    {.name = "plugin",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Path of a custom checker. The checker is a shared object, and its path is relative to "
+         "the scenario file. The header squall_check.h describes the checker's interface",
+     .example = "./late.so"},
+    {.name = "options",
+     .type = SCHEMA_TEXT,
+     .description = "Text passed to the checker plugin",
+     .example = "250"},
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .description = "Name under which the results list an SQL check or a plugin's check. Default: "
+                    "'sql', or the plugin's file name",
+     .example = "no-negative-value"},
+};
+const struct schema_object always_object = OBJECT_SHORT("always", always_keys, "invariant");
+
+/* ------------------------------------------------------------------------------- the reader */
+
+#define NAME_USUAL "sql" /* as the table says */
+#define NAME_SIZE  64
+
+/* "-12.5": what a statement's number can be compared with. */
+static bool is_number(const char *text)
+{
+    static const char digits[] = "0123456789";
+    text += text[0] == '-' ? 1 : 0;
+    const size_t whole = strspn(text, digits);
+    text += whole;
+    const size_t rest = text[0] == '.' ? strspn(text + 1, digits) : 0;
+    return whole > 0 && text[rest > 0 ? rest + 1 : 0] == '\0';
+}
+
+static void read_wanted(struct build *build, struct view view, struct spec_sql *sql)
+{
+    static const char *const keys[] = {
+        [SPEC_SQL_NOTHING] = "returns",
+        [SPEC_SQL_EQUALS] = "equals",
+        [SPEC_SQL_AT_MOST] = "atMost",
+        [SPEC_SQL_AT_LEAST] = "atLeast",
+    };
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (view_has(view, keys[i])) {
+            sql->wanted = (enum spec_sql_wanted)i;
+            count++;
+        }
+    }
+    if (count > 1) {
+        build_complain(build, view, keys[sql->wanted],
+                       "a query can have only one of 'returns', 'equals', 'atMost' and 'atLeast'");
+    }
+    if (sql->wanted == SPEC_SQL_NOTHING) {
+        return;
+    }
+    sql->value = view_text(view, keys[sql->wanted]);
+    if (sql->wanted != SPEC_SQL_EQUALS && !is_number(sql->value)) {
+        build_complain(build, view, keys[sql->wanted], "'%s' is not a number", sql->value);
+    }
+}
+
+static void read_nodes(struct build *build, struct view view, struct spec_sql *sql)
+{
+    struct spec_selector selector;
+    build_selector(build, view, &selector);
+    sql->nodes = selector.nodes;
+    if (selector.role != SQ_ROLE_NONE || view_has(view, "as")) {
+        build_complain(
+            build, view, NULL,
+            "'role' and 'as' apply only to faults: select databases by node, zone or group");
+    }
+}
+
+/* Keys of other words than the one that the check has. */
+static void refuse_others(struct build *build, struct view view)
+{
+    static const struct {
+        const char *key;
+        const char *word;
+        const char *other;
+    } rows[] = {
+        {"returns", "sql", NULL},  {"equals", "sql", NULL},       {"atMost", "sql", NULL},
+        {"atLeast", "sql", NULL},  {"database", "sql", NULL},     {"selector", "sql", NULL},
+        {"every", "sql", NULL},    {"afterRestart", "sql", NULL}, {"options", "plugin", NULL},
+        {"name", "sql", "plugin"},
+    };
+    for (uint32_t i = 0; i < ARRAY_COUNT(rows); i++) {
+        const bool has_word = view_has(view, rows[i].word) ||
+                              (rows[i].other != NULL && view_has(view, rows[i].other));
+        if (view_has(view, rows[i].key) && !has_word) {
+            build_complain(build, view, rows[i].key, "'%s' requires '%s'", rows[i].key,
+                           rows[i].word);
+        }
+    }
+}
+
+static uint32_t count_own(const struct run_spec *spec)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        count += spec->checks[i].sql != NULL || spec->checks[i].checker != NULL ? 1 : 0;
+    }
+    return count;
+}
+
+/* Names a check that squall has none for. */
+static void name_check(struct build *build, struct view view, const char *usual,
+                       struct spec_check *check)
+{
+    const char *name = view_text(view, "name");
+    const char *const *known = build->catalog->check_names;
+    check->name = name != NULL ? name : usual;
+    if (count_own(build->spec) == SPEC_OWN_CHECKS_MAX) {
+        build_complain(build, view, NULL, "a scenario can have at most %d custom checks",
+                       SPEC_OWN_CHECKS_MAX);
+    }
+    for (uint32_t i = 0; known != NULL && known[i] != NULL; i++) {
+        if (strcmp(known[i], check->name) == 0) {
+            build_complain(build, view, "name",
+                           "'%s' is the name of a built-in check: choose another name",
+                           check->name);
+        }
+    }
+}
+
+static void read_sql(struct build *build, struct view view, struct spec_check *check)
+{
+    struct spec_sql *sql = arena_alloc(build->arena, sizeof(*sql));
+    *sql = (struct spec_sql){
+        .statement = view_text(view, "sql"),
+        .database = view_text(view, "database"),
+        .every_ns = view_number(view, "every", INT64_MAX),
+        .is_after_restart = view_number(view, "afterRestart", 0) != 0,
+        .place = view_node(view, "sql")->place,
+    };
+    read_wanted(build, view, sql);
+    read_nodes(build, view_at(view, "selector"), sql);
+    name_check(build, view, NAME_USUAL, check);
+    check->sql = sql;
+}
+
+/* "./My_Check.so" is "my-check". */
+static const char *name_of_file(struct build *build, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    const char *file = slash != NULL ? slash + 1 : path;
+    char *name = arena_alloc(build->arena, NAME_SIZE);
+    size_t length = 0;
+    for (; file[length] != '\0' && file[length] != '.' && length + 1 < NAME_SIZE; length++) {
+        const char letter = file[length];
+        const bool is_upper = letter >= 'A' && letter <= 'Z';
+        const bool is_fine = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9');
+        name[length] = (char)(is_upper ? letter - 'A' + 'a' : is_fine ? letter : '-');
+    }
+    name[length] = '\0';
+    return name;
+}
+
+static void read_plugin(struct build *build, struct view view, struct spec_check *check)
+{
+    const char *path = view_text(view, "plugin");
+    const char *options = view_text(view, "options");
+    struct err err = {0};
+    struct spec_checker *checker = arena_alloc(build->arena, sizeof(*checker));
+    *checker = (struct spec_checker){.options = options != NULL ? options : ""};
+    name_check(build, view, name_of_file(build, path), check);
+    const bool is_found = build->catalog->find_checker != NULL
+                              ? build->catalog->find_checker(checker, path, build->folder, &err)
+                              : err_set(&err, ERR_INPUT, "this command cannot load plugins");
+    if (is_found) {
+        check->checker = checker;
+    } else {
+        build_complain(build, view, "plugin", "%s", err.text);
+    }
+}
+
+void build_always(struct build *build, struct view view, struct spec_check *check)
+{
+    static const char *const words[] = {"invariant", "consistency", "sql", "plugin"};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        count += view_has(view, words[i]) ? 1 : 0;
+    }
+    check->word = SPEC_ALWAYS;
+    if (count != 1) {
+        build_complain(build, view, NULL,
+                       "write one of 'invariant: NAME', 'consistency: MODEL', 'sql: STATEMENT' and "
+                       "'plugin: FILE'");
+        return;
+    }
+    refuse_others(build, view);
+    if (view_has(view, "sql")) {
+        read_sql(build, view, check);
+    } else if (view_has(view, "plugin")) {
+        read_plugin(build, view, check);
+    } else {
+        const char *invariant = view_text(view, "invariant");
+        check->name = invariant != NULL ? invariant : view_text(view, "consistency");
+    }
+}

@@ -1,0 +1,566 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads `availability`: the condition for a window to count as up, the failure detector, and the
+ * fleet of machines that fail and are repaired. */
+#include "sim/input/build/build.h"
+
+#include "sim/base/text.h"
+#include "sim/input/language.h"
+#include "sim/input/predicate.h"
+#include "sim/spec/client_group.h"
+
+#include <string.h>
+
+#define MACHINES_MAX   64
+#define SERVICES_MAX   8  /* FLEET_SERVICES */
+#define GROUPS_MAX     16 /* FLEET_GROUPS */
+#define EACH_MAX       16 /* FLEET_PRODUCT_PARTS */
+#define MILLION        1000000
+#define FAILURES_USUAL 3
+#define SETTLE_NS      (10 * NS_PER_S)
+#define PHASE_NS       (1 * NS_PER_S)
+#define WATCH_NS       (20 * NS_PER_S)
+#define PILOT          4
+#define EPISODES       40
+
+/* Keys that mean nothing without `mttf`. */
+static const char *const fleet_keys[] = {
+    "machines",    "mttr",     "repair",      "zones",     "crews",     "groups",   "shocks",
+    "correlation", "services", "maintenance", "estimator", "precision", "episodes", "validate"};
+
+static int64_t millionths(int64_t share)
+{
+    return (int64_t)(((unsigned __int128)(uint64_t)share * MILLION + (UINT64_C(1) << 31)) >> 32);
+}
+
+static bool is_positive(const struct dist *law)
+{
+    return dist_mean(law) > 0;
+}
+
+/* The key that the user wrote for the time to failure, or for the repair time. The zones have only
+ * the first spelling. */
+static const char *spelling(struct view view, const char *usual, const char *other)
+{
+    return yaml_find(view.node, other) != NULL && !view_has(view, usual) ? other : usual;
+}
+
+static bool has_life(struct view view)
+{
+    return view_has(view, spelling(view, "mttf", "life"));
+}
+
+static bool has_repair(struct view view)
+{
+    return view_has(view, spelling(view, "mttr", "repair"));
+}
+
+/* False after an error. */
+static bool check_spelling(struct build *build, struct view view, const char *usual,
+                           const char *other)
+{
+    if (view_has(view, usual) && yaml_find(view.node, other) != NULL) {
+        build_complain(build, view, usual, "'%s' and '%s' set the same value: remove one", usual,
+                       other);
+        return false;
+    }
+    return true;
+}
+
+/* False after an error. */
+static bool check_life_keys(struct build *build, struct view view)
+{
+    const char *life = spelling(view, "mttf", "life");
+    const char *repair = spelling(view, "mttr", "repair");
+    if (!has_life(view)) {
+        build_complain(build, view, has_repair(view) ? repair : NULL,
+                       "the time to failure is missing: add 'mttf'");
+        return false;
+    }
+    if (!has_repair(view)) {
+        build_complain(build, view, life, "'%s' needs a repair time: add 'mttr'", life);
+        return false;
+    }
+    return check_spelling(build, view, "mttf", "life") &&
+           check_spelling(build, view, "mttr", "repair");
+}
+
+static void read_life(struct build *build, struct view view, struct dist *life, struct dist *repair)
+{
+    const char *key = spelling(view, "mttf", "life");
+    if (!check_life_keys(build, view)) {
+        return;
+    }
+    bool has_laws = build_law(build, view, key, 1, life);
+    has_laws = build_law(build, view, spelling(view, "mttr", "repair"), 1, repair) && has_laws;
+    const struct yaml_node *node = view_node(view, key);
+    if (has_laws && (!is_positive(life) || !is_positive(repair))) {
+        build_complain(build, view, key,
+                       "the time to failure and the repair time must be above 0s");
+    } else if (has_laws && node->kind == YAML_SCALAR && life->kind == DIST_CONSTANT) {
+        diag_warn(build->diag, node->place, node->width,
+                  "'life: %s' is a constant lifetime. For a mean time to failure, write 'mttf: "
+                  "%s'. To keep it constant, write 'life: {value: %s}'",
+                  node->text, node->text, node->text);
+    }
+}
+
+/* A zone without a machine does not affect the estimate. build_system.c places the nodes in the
+ * same way. */
+static void read_zones(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    const struct view zones = view_at(view, "zones");
+    const uint32_t count = (uint32_t)view_number(zones, "count", 1);
+    struct spec_fleet_groups *kind = &fleet->groups[0];
+    kind->name = "zone";
+    kind->count = count < fleet->machines ? count : fleet->machines;
+    read_life(build, zones, &kind->life, &kind->repair);
+    if (build->spec->zone_count > 0) {
+        build_complain(build, view, "zones",
+                       "'availability.zones' already places the nodes in zones a, b, c, and so on: "
+                       "remove 'system.zones'");
+    }
+}
+
+/* One kind of groups. */
+static void read_kind(struct build *build, struct view groups, const struct spec_fleet *fleet,
+                      struct spec_fleet_groups *kind)
+{
+    kind->name = view_text(groups, "name");
+    kind->count = (uint32_t)view_number(groups, "count", 1);
+    kind->shock_share = (uint64_t)view_number(view_at(groups, "shocks"), "share", 0);
+    if (has_life(groups)) {
+        read_life(build, groups, &kind->life, &kind->repair);
+    } else if (has_repair(groups) || kind->shock_share == 0) {
+        build_complain(
+            build, groups, has_repair(groups) ? spelling(groups, "mttr", "repair") : NULL,
+            "groups need 'mttf' and 'mttr', or 'shocks' for correlated failures of their machines");
+    }
+    if (kind->count > fleet->machines) {
+        build_complain(build, groups, "count",
+                       "there are more groups than machines: lower 'count', or use "
+                       "'availability.zones', which fits any number of machines");
+    }
+}
+
+static void read_groups(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    const uint32_t first = view_has(view, "zones") ? 1 : 0;
+    const uint32_t kinds = first + view_count(view, "groups");
+    const char *names[SPEC_GROUP_KINDS];
+    uint64_t common = fleet->shock_share;
+    uint32_t count = 0;
+    if (kinds > SPEC_GROUP_KINDS) {
+        build_complain(build, view, "groups",
+                       "there are %u kinds of groups, but at most %d are supported", kinds,
+                       SPEC_GROUP_KINDS);
+        return;
+    }
+    if (first > 0) {
+        read_zones(build, view, fleet);
+        count = fleet->groups[0].count;
+    }
+    for (uint32_t k = first; k < kinds; k++) {
+        struct view groups = view_item(view, "groups", k - first);
+        read_kind(build, groups, fleet, &fleet->groups[k]);
+        names[k - first] = fleet->groups[k].name;
+        if (first > 0 && strcmp(fleet->groups[k].name, "zone") == 0) {
+            build_complain(
+                build, groups, "name",
+                "the zones are already declared in 'availability.zones': remove this group");
+        }
+        count += fleet->groups[k].count;
+        common += fleet->groups[k].shock_share;
+        if (count > GROUPS_MAX) {
+            build_complain(build, groups, "count",
+                           "there are %u groups of all kinds, but at most %d are supported", count,
+                           GROUPS_MAX);
+        }
+        if (common > UINT64_C(1) << 32) {
+            build_complain(build, groups, "shocks",
+                           "the percentages of 'shocks', here and above, add up to more than 100%% "
+                           "of a machine's failures");
+            common = 0; /* said once */
+        }
+    }
+    build_check_unique(build, view, "groups", names, kinds - first);
+}
+
+/* Machines that are not alike. What would make them depend on each other, but for groups, is not in
+ * the sums that are made of them. */
+static void read_each(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    static const char *const alike[] = {"mttf",   "mttr",        "life",        "repair",  "crews",
+                                        "shocks", "correlation", "maintenance", "validate"};
+    const uint32_t count = view_count(view, "each");
+    for (uint32_t i = 0; i < ARRAY_COUNT(alike); i++) {
+        if (view_has(view, alike[i])) {
+            build_complain(build, view, alike[i],
+                           "'%s' needs identical machines, so it cannot be used with 'each'",
+                           alike[i]);
+            return;
+        }
+    }
+    if (count != fleet->machines) {
+        build_complain(build, view, "each", "'each' lists %u machines, but there are %u", count,
+                       fleet->machines);
+        return;
+    }
+    struct spec_machine *each = arena_alloc_array(build->arena, count, sizeof(*each));
+    for (uint32_t i = 0; i < count; i++) {
+        read_life(build, view_item(view, "each", i), &each[i].life, &each[i].repair);
+    }
+    fleet->each = each;
+    fleet->life = each[0].life;
+    fleet->repair = each[0].repair;
+}
+
+/* What only a whole fleet tells of machines that are not alike. */
+static void check_each(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    uint32_t parts = fleet->machines;
+    bool is_simple = true;
+    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
+        parts += fleet->groups[k].count;
+        is_simple = is_simple && fleet->groups[k].shock_share == 0;
+    }
+    for (uint32_t i = 0; i < fleet->service_count; i++) {
+        is_simple = is_simple && fleet->services[i].failover_ns == 0;
+    }
+    fleet->estimator =
+        fleet->estimator == SPEC_ESTIMATOR_AUTO ? SPEC_ESTIMATOR_EXACT : fleet->estimator;
+    if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
+        build_complain(build, view, "estimator",
+                       "'each' works only with the estimators exact and decompose");
+    } else if (!is_simple || parts > EACH_MAX) {
+        build_complain(build, view, "each",
+                       "'each' cannot be used with shocks or failover, and supports at most %d "
+                       "machines and groups together",
+                       EACH_MAX);
+    }
+}
+
+/* "3", "any", "majority", "all"; 0 after a complaint. */
+static uint32_t read_needed(struct build *build, struct view service, uint32_t machines)
+{
+    static const char *const words[] = {"any", "majority", "all"};
+    const uint32_t meant[] = {1, machines / 2 + 1, machines};
+    const char *text = view_has(service, "needed") ? view_text(service, "needed") : "";
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        if (text_is_same_word(text, words[i])) {
+            return meant[i];
+        }
+    }
+    uint64_t number = 0;
+    const char *nearest = text_nearest(text, words, ARRAY_COUNT(words));
+    if (nearest != NULL) {
+        build_complain(build, service, "needed", "needed: unknown word '%s'; did you mean '%s'?",
+                       text, nearest);
+        return 0;
+    }
+    if (!units_u64(text, &number, NULL) || number < 1 || number > machines) {
+        build_complain(
+            build, service, "needed",
+            "needed: '%s' is not valid: write any, majority, all, or an integer from 1 to %u", text,
+            machines);
+        return 0;
+    }
+    return (uint32_t)number;
+}
+
+static void read_services(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    uint32_t count = view_count(view, "services");
+    fleet->services = arena_alloc_array(build->arena, count + 1, sizeof(*fleet->services));
+    const char **names = arena_alloc_array(build->arena, count + 1, sizeof(*names));
+    fleet->service_count = count;
+    for (uint32_t index = 0; index < count; index++) {
+        struct view service = view_item(view, "services", index);
+        names[index] = view_text(service, "name");
+        fleet->services[index] = (struct spec_service){
+            .name = names[index],
+            .needed = read_needed(build, service, fleet->machines),
+            .failover_ns = view_number(service, "failover", 0),
+            .place = service.node->place,
+        };
+    }
+    build_check_unique(build, view, "services", names, count);
+    if (count > SERVICES_MAX) {
+        build_complain(build, view, "services",
+                       "there are %u services, but at most %d are supported", count, SERVICES_MAX);
+    }
+    if (count == 0) {
+        fleet->services[0] =
+            (struct spec_service){.name = "majority", .needed = fleet->machines / 2 + 1};
+        fleet->service_count = 1;
+    }
+}
+
+static void read_episodes(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    struct view episodes = view_at(view, "episodes");
+    struct view validate = view_at(view, "validate");
+    fleet->episodes = (struct spec_episodes){
+        .settle_ns = view_number(episodes, "settle", SETTLE_NS),
+        .phase_ns = view_number(episodes, "phase", PHASE_NS),
+        .window_ns = view_number(episodes, "window", WATCH_NS),
+        .pilot = (uint32_t)view_number(episodes, "pilot", PILOT),
+        .count = (uint32_t)view_number(episodes, "count", EPISODES),
+        .validate_ns = view_number(validate, "duration", 0),
+        .validate_life_ns = view_number(validate, spelling(validate, "mttf", "life"), 1),
+        .validate_repair_ns = view_number(validate, spelling(validate, "mttr", "repair"), 1),
+    };
+    if (fleet->episodes.pilot == 1) {
+        build_complain(build, episodes, "pilot",
+                       "one trial run cannot show how much the downtime varies: set 'pilot' to 0, "
+                       "or to at least 2");
+    }
+    if (episodes.node != NULL) {
+        fleet->episodes.place = episodes.node->place;
+    }
+    if (validate.node != NULL) {
+        fleet->episodes.validate_place = validate.node->place;
+        check_life_keys(build, validate);
+    }
+    bool is_listed = fleet->life.kind == DIST_EMPIRICAL || fleet->repair.kind == DIST_EMPIRICAL;
+    for (uint32_t k = 0; fleet->groups[k].count > 0; k++) {
+        is_listed = is_listed || fleet->groups[k].life.kind == DIST_EMPIRICAL ||
+                    fleet->groups[k].repair.kind == DIST_EMPIRICAL;
+    }
+    if (fleet->episodes.validate_ns > 0 && is_listed) {
+        build_complain(build, view, "validate",
+                       "'validate' cannot accelerate empirical or gamma distributions");
+    }
+    if (fleet->estimator != SPEC_ESTIMATOR_DECOMPOSE) {
+        return;
+    }
+    if (fleet->service_count > 1) {
+        build_complain(build, view, "services",
+                       "decompose measures one service, not %u: remove the others from 'services', "
+                       "or use another estimator",
+                       fleet->service_count);
+    }
+    const struct spec_group *group = build->spec->group_count > 0 ? &build->spec->groups[0] : NULL;
+    if (group == NULL || group->count != fleet->machines || group->nodes_per_host != 1) {
+        build_complain(
+            build, view, "estimator",
+            "decompose injects failures into the real code, so the first group must have a "
+            "node for each of the %u machines, each on its own host; there are %u nodes on "
+            "%u hosts",
+            fleet->machines, group == NULL ? 0 : group->count,
+            group == NULL ? 0 : group->count / group->nodes_per_host);
+    } else if (build->spec->load_count == 0) {
+        build_complain(build, view, "estimator",
+                       "decompose measures downtime at the clients: add a 'load'");
+    }
+}
+
+static void read_maintenance(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    struct view maintenance = view_at(view, "maintenance");
+    fleet->maintenance_every_ns = view_number(maintenance, "every", 0);
+    fleet->maintenance_ns = view_number(maintenance, "duration", 0);
+    if (fleet->maintenance_ns > fleet->maintenance_every_ns / fleet->machines) {
+        build_complain(build, maintenance, "duration",
+                       "the maintenance of %u machines in turn takes longer than 'every'",
+                       fleet->machines);
+    }
+}
+
+static void read_precision(struct build *build, struct view view, struct spec_fleet *fleet)
+{
+    struct view precision = view_at(view, "precision");
+    const int64_t tenth = INT64_C(429496730);
+    fleet->half_width_millionths = millionths(view_number(precision, "halfWidth", tenth));
+    fleet->confidence_millionths =
+        millionths(view_number(precision, "confidence", INT64_C(4080218931)));
+    fleet->is_sequential = precision.node != NULL;
+    if (precision.node != NULL) {
+        fleet->precision_place = precision.node->place;
+    }
+    fleet->runs_min = (uint32_t)view_number(precision, "minRuns", 10);
+    if (fleet->half_width_millionths == 0 || fleet->confidence_millionths < MILLION / 2 ||
+        fleet->confidence_millionths >= MILLION) {
+        build_complain(build, view, "precision",
+                       "precision: 'halfWidth' must be above 0%%, and 'confidence' at least 50%% "
+                       "and below 100%%");
+    }
+}
+
+/* A fleet that is nothing but a placement. */
+static void read_placement(struct build *build, struct view view)
+{
+    struct spec_fleet *fleet = &build->spec->fleet;
+    const struct view placement = view_at(view, "placement");
+    for (uint32_t i = 0; i < ARRAY_COUNT(fleet_keys); i++) {
+        const bool is_kept =
+            strcmp(fleet_keys[i], "estimator") == 0 || strcmp(fleet_keys[i], "precision") == 0;
+        if (view_has(view, fleet_keys[i]) && !is_kept) {
+            build_complain(build, view, fleet_keys[i],
+                           "'%s' cannot be used with 'placement', which estimates data loss and "
+                           "has no repairs",
+                           fleet_keys[i]);
+            return;
+        }
+    }
+    const uint64_t share = (uint64_t)view_number(placement, "lost", 0);
+    const uint32_t nodes = (uint32_t)view_number(placement, "nodes", 2);
+    const uint32_t replicas = (uint32_t)view_number(placement, "replicas", 2);
+    const uint32_t lost =
+        (uint32_t)(((unsigned __int128)nodes * share + (UINT64_C(1) << 31)) >> 32);
+    fleet->is_asked = true;
+    fleet->place = placement.node->place;
+    fleet->estimator = (enum spec_estimator)view_number(view, "estimator", SPEC_ESTIMATOR_CRUDE);
+    fleet->machines = nodes;
+    fleet->placement = (struct spec_placement){
+        .is_asked = true,
+        .policy = (enum spec_placement_policy)view_number(placement, "policy", 0),
+        .nodes = nodes,
+        .lost = lost,
+        .replicas = replicas,
+        .scatter = (uint32_t)view_number(placement, "scatter", 1),
+        .chunks = (uint32_t)view_number(placement, "chunks", 1),
+        .trials = (uint32_t)view_number(placement, "trials", 1),
+    };
+    fleet->services = arena_alloc_array(build->arena, 1, sizeof(*fleet->services));
+    fleet->service_count = 1;
+    fleet->services[0] = (struct spec_service){
+        .name = view_text(placement, view_has(placement, "name") ? "name" : "policy"),
+        .needed = 1,
+        .place = fleet->place};
+    if (replicas > nodes) {
+        build_complain(build, placement, "replicas", "there are more replicas than nodes");
+    } else if (lost < replicas) {
+        build_complain(build, placement, "lost",
+                       "losing %u of %u nodes cannot destroy %u replicas: increase 'lost'", lost,
+                       nodes, replicas);
+    }
+    if (fleet->placement.scatter + 1 < replicas || fleet->placement.scatter >= nodes) {
+        build_complain(build, placement, "scatter",
+                       "'scatter' must be at least 'replicas' minus 1, and less than 'nodes'");
+    }
+    if (fleet->estimator != SPEC_ESTIMATOR_EXACT && fleet->estimator != SPEC_ESTIMATOR_CRUDE) {
+        build_complain(
+            build, view, "estimator",
+            "'placement' works only with the estimators crude (sampling) and exact (closed form)");
+    }
+    read_precision(build, view, fleet);
+}
+
+static void read_fleet(struct build *build, struct view view)
+{
+    struct spec_fleet *fleet = &build->spec->fleet;
+    *fleet = (struct spec_fleet){0};
+    const bool is_asked = has_life(view) || view_has(view, "each");
+    if (view_has(view, "placement") && !is_asked) {
+        read_placement(build, view);
+        return;
+    }
+    if (view_has(view, "placement")) {
+        build_complain(
+            build, view, "placement",
+            "'placement' cannot be used with 'mttf', 'life' or 'each': write two scenarios");
+        return;
+    }
+    if (!is_asked) {
+        for (uint32_t i = 0; i < ARRAY_COUNT(fleet_keys); i++) {
+            if (view_has(view, fleet_keys[i])) {
+                build_complain(
+                    build, view, fleet_keys[i],
+                    "'%s' needs machines that fail: add 'mttf' and 'mttr' to 'availability'",
+                    fleet_keys[i]);
+                return;
+            }
+        }
+        return;
+    }
+    fleet->is_asked = true;
+    const char *const asked = view_has(view, "each") ? "each" : spelling(view, "mttf", "life");
+    fleet->place = view_node(view, view_has(view, "estimator") ? "estimator" : asked)->place;
+    if (build->spec->group_count > 1 && spec_is_client_group(&build->spec->groups[0])) {
+        build_complain(build, view, asked,
+                       "the machines that fail are those of the first group, which runs the "
+                       "client: list the servers first");
+    }
+    uint32_t nodes = build->spec->group_count > 0 ? build->spec->groups[0].count : 1;
+    fleet->machines = (uint32_t)view_number(view, "machines", nodes);
+    fleet->machines = fleet->machines > MACHINES_MAX ? MACHINES_MAX : fleet->machines;
+    if (view_has(view, "each")) {
+        read_each(build, view, fleet);
+    } else {
+        read_life(build, view, &fleet->life, &fleet->repair);
+    }
+    int64_t crews = view_number(view, "crews", SCHEMA_WORD);
+    fleet->crews = crews == SCHEMA_WORD ? 0 : (uint32_t)crews;
+    fleet->shock_share = (uint64_t)view_number(view_at(view, "shocks"), "share", 0);
+    fleet->correlation = (uint64_t)view_number(view, "correlation", 0);
+    if (fleet->correlation >= UINT64_C(1) << 32) {
+        build_complain(build, view, "correlation", "correlation: the value must be below 100%%");
+    }
+    read_groups(build, view, fleet);
+    read_maintenance(build, view, fleet);
+    read_services(build, view, fleet);
+    fleet->estimator = (enum spec_estimator)view_number(view, "estimator", SPEC_ESTIMATOR_AUTO);
+    if (fleet->each != NULL) {
+        check_each(build, view, fleet);
+    }
+    read_precision(build, view, fleet);
+    read_episodes(build, view, fleet);
+}
+
+static void read_detector(struct build *build, struct view view)
+{
+    struct spec_detector *detector = &build->spec->availability.detector;
+    const char *load = view_text(view, "load");
+    *detector = (struct spec_detector){
+        .is_asked = true,
+        .load = UINT32_MAX,
+        .failures = (uint32_t)view_number(view, "failures", FAILURES_USUAL),
+        .gauge = view_text(view, "gauge"),
+        .gauge_min = (uint64_t)view_number(view, "atLeast", 1),
+    };
+    const char **names =
+        arena_alloc_array(build->arena, build->spec->load_count + 1, sizeof(*names));
+    for (uint32_t i = 0; load != NULL && i < build->spec->load_count; i++) {
+        names[i] = build->spec->loads[i].name;
+        if (strcmp(names[i], load) == 0) {
+            detector->load = i;
+        }
+    }
+    build_check_shown(build, view_node(view, "gauge"), SQ_NAME_GAUGE, detector->gauge);
+    if ((load == NULL) == (detector->gauge == NULL)) {
+        build_complain(build, view, NULL, "a detector needs either 'load' or 'gauge'");
+    } else if (load != NULL && detector->load == UINT32_MAX) {
+        const char *nearest = text_nearest(load, names, build->spec->load_count);
+        build_complain(build, view, "load",
+                       nearest != NULL ? "there is no load '%s'; did you mean '%s'?"
+                                       : "there is no load '%s'",
+                       load, nearest);
+    } else if (load != NULL && build->spec->load_count == 1) {
+        build_complain(build, view, "load",
+                       "'%s' is the only load: add another load for the clients", load);
+    } else if (load != NULL && view_has(view, "atLeast")) {
+        build_complain(build, view, "atLeast", "'atLeast' is valid only with 'gauge'");
+    } else if (load == NULL && !view_has(view, "atLeast")) {
+        build_complain(build, view, "gauge",
+                       "'gauge' needs 'atLeast', the value below which the detector reports down");
+    } else if (load == NULL && view_has(view, "failures")) {
+        build_complain(build, view, "failures", "'failures' is valid only with 'load'");
+    }
+}
+
+void build_availability(struct build *build)
+{
+    struct view view = view_at(build->root, "availability");
+    struct spec_availability *availability = &build->spec->availability;
+    availability->window_ns = view_number(view, "window", 1);
+    struct err err = {0};
+    if (!predicate_up(view_text(view, "up"), availability, &err)) {
+        build_complain(build, view, "up", "%s", err.text);
+    }
+    availability->idle_ns = view_number(view, "idle", 0);
+    if (view_has(view, "detector")) {
+        read_detector(build, view_at(view, "detector"));
+    }
+    read_fleet(build, view);
+}

@@ -1,0 +1,879 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Checks, expectations, known defects, availability and thresholds.
+ *
+ * Names of always-checks must be in the catalog. Names in `expect` and `knownDefects` may also be
+ * invariants that a model states itself, which nobody knows before the run: they are refused only
+ * when they look like a misspelt name that is known, or are one that the scenario does not watch.
+ */
+#include "sim/input/build/build.h"
+
+#include "sim/input/language.h"
+#include "sim/input/predicate.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/versions.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define NAMES_MAX 256
+/* As in the schema, and so in every normalised text: nobody may have asked for it. */
+#define WITHIN_NS_USUAL (30 * NS_PER_S)
+/* Of a probe that is only named; as in the schema. */
+#define PROBE_NS_USUAL (30 * NS_PER_S)
+#define PROBE_TO_USUAL ((int64_t)((INT64_C(1) << 32) * 3 / 10))
+
+/* ------------------------------------------------------------------------------- the words */
+
+static const struct schema_key sometimes_keys[] = {
+    {.name = "probe",
+     .type = SCHEMA_TEXT,
+     .is_required = true,
+     .description =
+         "Coverage probe (a named event, such as a leader change) that at least one run must reach",
+     .example = "raft.leader-changed"},
+};
+static const struct schema_object sometimes_object = OBJECT("sometimes", sometimes_keys);
+
+static const struct schema_key eventually_keys[] = {
+    {.name = "predicate",
+     .type = SCHEMA_TEXT,
+     .is_required = true,
+     .description = "Recovery condition, which must keep holding until the end of the run. In the "
+                    "condition, 'goodput' is the current success rate, and 'baseline' is the "
+                    "success rate before the first fault",
+     .example = "goodput >= 0.9 * baseline"},
+    {.name = "after",
+     .type = SCHEMA_CHOICE,
+     .choices = "last-fault",
+     .initial = "last-fault",
+     .description = "Event from which the time limit for recovery ('within') is measured",
+     .example = "last-fault"},
+    {.name = "within",
+     .type = SCHEMA_DURATION,
+     .initial = "10s",
+     .min = 1,
+     .max = 365 * DAY,
+     .description = "Time limit for recovery. A system that meets the time limit but degrades "
+                    "again later does not count as recovered",
+     .example = "10s"},
+    {.name = "for",
+     .type = SCHEMA_DURATION,
+     .max = DAY,
+     .description = "Time for which the recovery condition must hold. It must not exceed the time "
+                    "limit for recovery ('within'). Default: the value of 'availability.window'",
+     .example = "5s"},
+    {.name = "minBaseline",
+     .type = SCHEMA_PERCENT,
+     .initial = "90%",
+     .description = "Minimum success rate before the first fault. Below this rate, the system was "
+                    "already unhealthy, and the result of the check is unknown",
+     .example = "90%"},
+    {.name = "name",
+     .type = SCHEMA_NAME,
+     .initial = "recovers",
+     .description = "Name of the check",
+     .example = "recovers"},
+};
+static const struct schema_object eventually_object = OBJECT("eventually", eventually_keys);
+
+static const struct schema_key check_keys[] = {
+    {.name = "always",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_TEXT,
+     .object = &always_object,
+     .description = "Invariant that must hold at all times. The value can be just the name of a "
+                    "built-in check: 'always: bank' enables the check 'bank'",
+     .example = "{invariant: raft.election-safety}"},
+    {.name = "sometimes",
+     .form = SCHEMA_OBJECT,
+     .object = &sometimes_object,
+     .description = "Coverage check. At least one run must reach the given coverage probe. A probe "
+                    "is a named event, such as a leader change",
+     .example = "{probe: raft.leader-changed}"},
+    {.name = "eventually",
+     .form = SCHEMA_OBJECT,
+     .object = &eventually_object,
+     .description = "Liveness check. The given recovery condition must hold again after the last "
+                    "fault, and keep holding until the end of the run",
+     .example = "{predicate: goodput >= 0.9 * baseline, within: 10s}"},
+};
+const struct schema_object check_object = OBJECT("check", check_keys);
+
+#define VERDICT_CELLS(name_, description_, example_)                                               \
+    {                                                                                              \
+        .name = (name_), .form = SCHEMA_ONE_OR_MANY, .type = SCHEMA_TEXT,                          \
+        .description = (description_), .example = (example_)                                       \
+    }
+
+static const struct schema_key verdicts_keys[] = {
+    VERDICT_CELLS("stable",
+                  "Configurations of a sweep that must recover on their own. An entry such as "
+                  "'maxAttempts=1' selects every configuration whose label contains that text. The "
+                  "entry 'all' is a fallback: it selects the configurations that are not listed "
+                  "under any expected verdict, such as 'metastable' or 'unstable'",
+                  "[maxAttempts=1]"),
+    VERDICT_CELLS("metastable",
+                  "Configurations that are expected to stay overloaded until squall "
+                  "intervenes, for example by turning retries off, and then to "
+                  "recover",
+                  "[rate=280/s maxAttempts=2]"),
+    VERDICT_CELLS("unstable",
+                  "Configurations that are expected to be overloaded even without the temporary "
+                  "fault or load spike that the test injects",
+                  "all"),
+    VERDICT_CELLS("permanent",
+                  "Configurations that are expected not to recover even after squall "
+                  "intervenes, for example by turning retries off",
+                  "[action=wipe]"),
+    VERDICT_CELLS(
+        "degraded",
+        "Configurations that are expected to recover only in part, to at least half of their "
+        "normal goodput. squall measures normal goodput in a run without the fault or load spike",
+        "[replicas=3]"),
+    {.name = "share",
+     .type = SCHEMA_PERCENT,
+     .initial = "100%",
+     .description = "Minimum percentage of a configuration's runs that must end with the expected "
+                    "verdict. Each configuration of a sweep must reach this percentage separately. "
+                    "To accept several verdicts for one configuration, list it under each, such as "
+                    "both 'stable' and 'degraded'",
+     .example = "90%"},
+};
+static const struct schema_object verdicts_object = OBJECT("verdicts", verdicts_keys);
+
+static const struct schema_key expect_keys[] = {
+    {.name = "verdict",
+     .type = SCHEMA_CHOICE,
+     .choices = "pass",
+     .description = "The value 'pass' states that every check is expected to pass",
+     .example = "pass"},
+    {.name = "violated",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Checks that are expected to fail. At least one run must violate one of the "
+                    "listed checks, and no other check may fail",
+     .example = "[no-lost-acked-write]"},
+    {.name = "cells",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Configurations of a sweep in which the checks in 'violated' are expected to "
+                    "fail. An entry such as 'maxAttempts=1' selects every configuration whose "
+                    "label contains that text. The other configurations must pass",
+     .example = "[maxAttempts=unlimited]"},
+    {.name = "verdicts",
+     .form = SCHEMA_OBJECT,
+     .object = &verdicts_object,
+     .description =
+         "Expected verdicts of the recovery test, which checks whether the system recovers from a "
+         "temporary overload (see 'metastability'). A run whose verdict differs from the expected "
+         "one fails the check named 'verdict'. Configurations that are not listed under any "
+         "verdict must recover on their own (the verdict 'stable')",
+     .example = "{metastable: [preset=naive], stable: all}"},
+    {.name = "because",
+     .form = SCHEMA_MAP_OF_LISTS,
+     .type = SCHEMA_TEXT,
+     .description =
+         "Your explanations of why the system did or did not recover, for the report. Each "
+         "configuration of a sweep has a label, such as store=raft. The entry 'no leader: [raft]' "
+         "shows the explanation 'no leader' for every label that contains 'raft'. If several "
+         "entries match a label, the longest match wins. If no entry matches and the scenario "
+         "sweeps 'retry.preset', the report describes the configuration's retry policy",
+     .example = "{without a leader all requests are rejected: [store=raft]}"},
+    {.name = "library",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description =
+         "Versions of the tested library or program that the expectation applies to. Each value is "
+         "an inclusive range, such as 'sqlite 3.7.0..3.51.2' or 'etcd ..3.4', or a text that the "
+         "version string must contain. squall skips the scenario if it tests another version. If "
+         "squall knows no version for that name, it warns and runs the scenario",
+     .example = "libraft 0.15.0"},
+};
+const struct schema_object expect_object = OBJECT_SHORT("expect", expect_keys, "verdict");
+
+static const struct schema_key known_keys[] = {
+    {.name = "check",
+     .type = SCHEMA_TEXT,
+     .description = "Name of the check that the known bug violates. Each entry needs either "
+                    "'check' or 'signature'",
+     .example = "raft.log-matching"},
+    {.name = "signature",
+     .type = SCHEMA_TEXT,
+     .description = "Short text that identifies the failure, as `squall run` prints it. For a "
+                    "crash, the signature names the assertion and two stack frames, or a real "
+                    "program's exit status and panic message. For a failed check, the signature is "
+                    "the check's name, so squall treats every violation of that check as this "
+                    "known bug. For checks of watches and locks, the name is followed by the kind "
+                    "of violation, as in 'watch false-compaction'. A * matches any text. squall "
+                    "warns if no run shows this failure. A hang always counts as a failure, even "
+                    "if it is listed as a known bug",
+     .example = "crash:SIGSEGV in apply*"},
+    {.name = "after",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Event that must come before the failure, such as a power loss or a certain log message. "
+         "Without that event, the same failure counts as a new bug. `squall list probes` names the "
+         "built-in events. For a real program, the option 'probes' defines further events, which "
+         "occur when a log line matches a pattern",
+     .example = "node.lost-power"},
+    {.name = "consequences",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Further failures that this bug causes, each identified by the short text that "
+                    "`squall run` prints for it (its signature). They are tolerated only in runs "
+                    "in which this bug has already occurred",
+     .example = "[raft.log-matching]"},
+    {.name = "library",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Limits the known bug to these versions of the tested library. Each value is "
+                    "an inclusive range, such as 'libraft 0.15..0.22', or a text that the version "
+                    "string must contain. Required if the entry has 'check'",
+     .example = "libraft 0.15.0"},
+    {.name = "reason",
+     .type = SCHEMA_TEXT,
+     .is_required = true,
+     .description = "Description of the known bug, with a reference to its bug report if there "
+                    "is one",
+     .example = "a snapshot forgets the vote"},
+};
+const struct schema_object known_object = OBJECT("knownDefect", known_keys);
+
+static const struct schema_key probe_keys[] = {
+    {.name = "kind",
+     .type = SCHEMA_CHOICE,
+     .choices = "retries-off|shed|restart|none",
+     .initial = "retries-off",
+     .description =
+         "Type of mitigation. With 'retries-off', clients stop retrying.\n      With 'shed', "
+         "clients start only a fraction of the operations.\n      With 'restart', every node is "
+         "killed and restarted.\n      With 'none', squall applies no mitigation, so a run that "
+         "stays overloaded fails the check 'did-not-recover'",
+     .example = "shed"},
+    {.name = "to",
+     .type = SCHEMA_PERCENT,
+     .initial = "30%",
+     .description =
+         "Percentage of the offered load that remains during load shedding (the mitigation "
+         "'shed'). Choose a load low enough for the system to serve it even while retries multiply "
+         "the work",
+     .example = "30%"},
+    {.name = "for",
+     .type = SCHEMA_DURATION,
+     .initial = "30s",
+     .min = 1,
+     .max = DAY,
+     .description = "Duration of the mitigation. The mitigation may be too short to give a "
+                    "verdict, for example if a backlog is still draining when it ends. In that "
+                    "case, squall tries again with 4 times this duration, and then with 16 times. "
+                    "A restart has no duration",
+     .example = "30s"},
+};
+static const struct schema_object probe_object = OBJECT_SHORT("probe", probe_keys, "kind");
+
+static const struct schema_key gate_keys[] = {
+    {.name = "accept",
+     .type = SCHEMA_PERCENT,
+     .initial = "1%",
+     .description = "Acceptable percentage of runs that do not recover",
+     .example = "1%"},
+    {.name = "reject",
+     .type = SCHEMA_PERCENT,
+     .initial = "10%",
+     .description =
+         "Unacceptable percentage of runs that do not recover. It must be higher than 'accept'",
+     .example = "10%"},
+    {.name = "error",
+     .type = SCHEMA_PERCENT,
+     .initial = "1%",
+     .description = "Accepted probability that the statistical test wrongly passes or wrongly "
+                    "fails a configuration. The test decides whether too many runs do not recover. "
+                    "A lower probability needs more runs",
+     .example = "1%"},
+};
+static const struct schema_object gate_object = OBJECT("gate", gate_keys);
+
+static const struct schema_key metastability_keys[] = {
+    {.name = "trigger",
+     .form = SCHEMA_ONE_OR_MANY,
+     .type = SCHEMA_TEXT,
+     .description = "Names of the faults and loads (streams of client requests) that temporarily "
+                    "disturb the system. Together they are called the trigger. Recovery is "
+                    "measured against a control run without the triggering faults and loads. By "
+                    "default, the trigger includes every fault. It also includes every temporary "
+                    "load, meaning one that starts and ends within the run",
+     .example = "[spike, leader-stall]"},
+    {.name = "probe",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_CHOICE,
+     .choices = "retries-off|shed|restart|none",
+     .object = &probe_object,
+     .initial = "retries-off",
+     .description = "Temporary intervention (mitigation) that squall applies if a run stays "
+                    "overloaded. An example is load shedding. If the system stays healthy after "
+                    "the intervention ends, the overload was self-sustaining (metastable)",
+     .example = "{kind: shed, to: 30%}"},
+    {.name = "recovered",
+     .type = SCHEMA_TEXT,
+     .initial = "goodput >= 0.95 * offered",
+     .description = "Condition for recovery. 'offered' is the rate of scheduled operations. "
+                    "'goodput' is the rate of operations that succeed within the client's timeout. "
+                    "The timeout counts from an operation's scheduled start",
+     .example = "goodput >= 0.95 * offered"},
+    {.name = "timeouts",
+     .type = SCHEMA_PERCENT,
+     .initial = "1%",
+     .description = "Maximum percentage of attempts that may time out in a system that counts "
+                    "as recovered",
+     .example = "1%"},
+    {.name = "for",
+     .type = SCHEMA_DURATION,
+     .initial = "5s",
+     .min = 1,
+     .max = DAY,
+     .description = "Time for which the recovery conditions must hold",
+     .example = "5s"},
+    {.name = "within",
+     .type = SCHEMA_DURATION,
+     .initial = "30s",
+     .min = 1,
+     .max = 365 * DAY,
+     .description = "Time limit for recovery, measured from the end of the disturbance ('trigger') "
+                    "or of squall's intervention ('probe'). If a run misses the time limit, squall "
+                    "repeats the run with twice the duration to detect a late recovery. A run "
+                    "counts as not recovered only if the system also fails to recover in that "
+                    "longer run",
+     .example = "30s"},
+    {.name = "gate",
+     .form = SCHEMA_OBJECT,
+     .object = &gate_object,
+     .description = "Tolerate a small percentage of runs that do not recover. Without 'gate', one "
+                    "such run fails a configuration that is expected to recover. With 'gate', a "
+                    "sequential statistical test (Wald's SPRT) decides whether the percentage of "
+                    "such runs is acceptable. The test runs more seeds until it reaches a decision "
+                    "or has used all of the scenario's seeds",
+     .example = "{accept: 1%, reject: 10%, error: 1%}"},
+};
+const struct schema_object metastability_object = OBJECT("metastability", metastability_keys);
+
+/* ------------------------------------------------------------------------------- the reader */
+
+static uint32_t count_names(const char *const *names)
+{
+    uint32_t count = 0;
+    while (names != NULL && names[count] != NULL) {
+        count++;
+    }
+    return count;
+}
+
+static bool has_name(const char *const *names, uint32_t count, const char *wanted)
+{
+    for (uint32_t index = 0; index < count; index++) {
+        if (strcmp(names[index], wanted) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ------------------------------------------------------------------------------- checks */
+
+static void read_eventually(struct build *build, struct view view, struct spec_check *check)
+{
+    const char *name = view_text(view, "name");
+    const char *predicate = view_text(view, "predicate");
+    check->word = SPEC_EVENTUALLY;
+    check->name = name != NULL ? name : "";
+    check->within_ns = view_number(view, "within", 0);
+    check->hold_ns = view_number(view, "for", 0);
+    check->baseline_min = (uint64_t)view_number(view, "minBaseline", 0);
+    struct err err = {0};
+    if (predicate != NULL && !predicate_recovery(predicate, &check->ratio_millionths, &err)) {
+        build_complain(build, view, "predicate", "%s", err.text);
+    }
+}
+
+static void build_check(struct build *build, struct view view, struct spec_check *check)
+{
+    uint32_t words = (view_has(view, "always") ? 1 : 0) + (view_has(view, "sometimes") ? 1 : 0) +
+                     (view_has(view, "eventually") ? 1 : 0);
+    *check = (struct spec_check){.name = "", .place = view.node->place};
+    if (words != 1) {
+        build_complain(build, view, NULL,
+                       "a check needs exactly one of always, sometimes and eventually");
+        return;
+    }
+    if (view_has(view, "always")) {
+        build_always(build, view_at(view, "always"), check);
+    } else if (view_has(view, "sometimes")) {
+        const char *probe = view_text(view_at(view, "sometimes"), "probe");
+        check->word = SPEC_SOMETIMES;
+        check->name = probe != NULL ? probe : "";
+        build_check_shown(build, view_node(view_at(view, "sometimes"), "probe"), SQ_NAME_PROBE,
+                          probe);
+    } else {
+        read_eventually(build, view_at(view, "eventually"), check);
+    }
+}
+
+/* An invariant that is no single check of squall: all of a kind, or what a model states itself. */
+static void add_others(struct build *build, struct view view, const struct spec_check *check)
+{
+    const char *const *names = build->catalog->check_names;
+    if (check->name[0] == '\0' || build_take_checks(build, check)) {
+        return;
+    }
+    const char *nearest = text_nearest(check->name, names, count_names(names));
+    if (nearest != NULL) {
+        build_complain(build, view, "invariant", "unknown check '%s'; did you mean '%s'?",
+                       check->name, nearest);
+    } else {
+        build_complain(build, view, "invariant", "unknown check '%s': see 'squall list checks'",
+                       check->name);
+    }
+}
+
+static void add_check(struct build *build, struct view view, const struct spec_check *check)
+{
+    struct run_spec *spec = build->spec;
+    for (uint32_t before = 0; before < spec->check_count; before++) {
+        const struct spec_check *other = &spec->checks[before];
+        if (other->word == check->word && check->name[0] != '\0' &&
+            strcmp(other->name, check->name) == 0) {
+            build_complain(build, view, NULL, "the check '%s' is already defined in line %" PRIu32,
+                           check->name, other->place.line);
+            break;
+        }
+    }
+    spec->checks[spec->check_count++] = *check;
+}
+
+void build_checks(struct build *build)
+{
+    const uint32_t count = view_count(build->root, "checks");
+    const uint32_t known = count_names(build->catalog->check_names);
+    const uint32_t capacity = count + known + build_count_invariants(build) + 1;
+    build->spec->checks = arena_alloc_array(build->arena, capacity, sizeof(*build->spec->checks));
+    build->spec->check_count = 0;
+    for (uint32_t index = 0; index < count; index++) {
+        struct view view = view_item(build->root, "checks", index);
+        struct spec_check check;
+        build_check(build, view, &check);
+        if (check.word == SPEC_ALWAYS && view_has(view_at(view, "always"), "invariant") &&
+            !has_name(build->catalog->check_names, known, check.name)) {
+            add_others(build, view_at(view, "always"), &check);
+        } else {
+            add_check(build, view, &check);
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------- expectations */
+
+/* What the verdict of the four arms violates. */
+static const char *const verdict_names[] = {"metastable", "permanent",       "degraded",
+                                            "unstable",   "did-not-recover", "verdict"};
+/* The name of an `eventually` that is given none; as in the schema. */
+#define USUAL_RECOVERY "recovers"
+
+/* Does the scenario have it, so that it can be violated? */
+static bool is_checked(const struct run_spec *spec, const char *name)
+{
+    for (uint32_t index = 0; index < spec->check_count; index++) {
+        if (spec->checks[index].word != SPEC_SOMETIMES &&
+            strcmp(spec->checks[index].name, name) == 0) {
+            return true;
+        }
+    }
+    return spec->metastability.is_asked &&
+           has_name(verdict_names, ARRAY_COUNT(verdict_names), name);
+}
+
+/* Complains about a name that is nearly, but not quite, that of a check; returns whether it is
+ * that of one, the scenario's or another. */
+static bool check_name(struct build *build, const struct yaml_node *node)
+{
+    const char *names[NAMES_MAX];
+    uint32_t count = 0;
+    for (uint32_t index = 0; index < build->spec->check_count && count < NAMES_MAX; index++) {
+        if (build->spec->checks[index].word != SPEC_SOMETIMES) {
+            names[count++] = build->spec->checks[index].name;
+        }
+    }
+    uint32_t known = count_names(build->catalog->check_names);
+    for (uint32_t index = 0; index < known && count < NAMES_MAX; index++) {
+        names[count++] = build->catalog->check_names[index];
+    }
+    for (uint32_t index = 0; index < ARRAY_COUNT(verdict_names) && count < NAMES_MAX; index++) {
+        names[count++] = verdict_names[index];
+    }
+    if (count < NAMES_MAX) {
+        names[count++] = USUAL_RECOVERY;
+    }
+    if (has_name(names, count, node->text)) {
+        return true;
+    }
+    const char *nearest = text_nearest(node->text, names, count);
+    if (nearest != NULL) {
+        diag_error(build->diag, node->place, node->width, "unknown check '%s'; did you mean '%s'?",
+                   node->text, nearest);
+    }
+    return false;
+}
+
+/* What is expected to be violated must be watched. */
+static void check_violated(struct build *build, const struct yaml_node *node)
+{
+    if (!check_name(build, node) || is_checked(build->spec, node->text)) {
+        return;
+    }
+    if (has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
+        diag_error(build->diag, node->place, node->width,
+                   "'%s' is a verdict of the recovery test: add 'metastability'", node->text);
+    } else {
+        diag_error(build->diag, node->place, node->width,
+                   "'%s' is not among this scenario's checks, so it is never violated: add it to "
+                   "'checks'",
+                   node->text);
+    }
+}
+
+static void read_verdicts(struct build *build, struct view view)
+{
+    static const char *const words[] = {"stable", "metastable", "unstable", "permanent",
+                                        "degraded"};
+    static_assert(ARRAY_COUNT(words) == SPEC_VERDICT_COUNT, "one word for each");
+    struct run_spec *spec = build->spec;
+    bool has_any = false;
+    spec->expect_share = (uint64_t)view_number(view, "share", INT64_C(1) << 32);
+    for (uint32_t verdict = 0; verdict < SPEC_VERDICT_COUNT; verdict++) {
+        struct spec_verdict_cells *cells = &spec->expect_verdicts[verdict];
+        uint32_t count = view_count(view, words[verdict]);
+        cells->texts = arena_alloc_array(build->arena, count + 1, sizeof(*cells->texts));
+        cells->count = count;
+        for (uint32_t index = 0; index < count; index++) {
+            cells->texts[index] = view_item_text(view, words[verdict], index);
+            cells->place = view_node(view, words[verdict])->place;
+        }
+        has_any |= count > 0;
+    }
+    if (view.node == NULL) {
+        return;
+    }
+    if (!spec->metastability.is_asked) {
+        build_complain(build, view, NULL, "verdicts require 'metastability'");
+    } else if (!has_any) {
+        build_complain(build, view, NULL,
+                       "'verdicts' is empty: list configurations under stable, metastable, "
+                       "unstable, permanent or degraded");
+    } else if (spec->expect_share == 0) {
+        build_complain(build, view, "share", "a share of 0%% cannot fail: use a higher one");
+    }
+}
+
+/* One for each part of a label. */
+static void read_because(struct build *build, struct view view)
+{
+    struct run_spec *spec = build->spec;
+    const struct yaml_node *node = view_node(view, "because");
+    uint32_t room = 1;
+    for (uint32_t i = 0; node != NULL && i < node->count; i++) {
+        room += node->items[i]->count;
+    }
+    spec->because = arena_alloc_array(build->arena, room, sizeof(*spec->because));
+    for (uint32_t i = 0; node != NULL && i < node->count; i++) {
+        const struct yaml_node *list = node->items[i];
+        for (uint32_t at = 0; at < list->count; at++) {
+            spec->because[spec->because_count++] =
+                (struct spec_because){.cells = list->items[at]->text,
+                                      .text = node->keys[i]->text,
+                                      .place = list->items[at]->place};
+        }
+    }
+    if (spec->because_count > 0 && !spec->metastability.is_asked) {
+        build_complain(build, view, "because", "verdicts require 'metastability'");
+    }
+}
+
+/* A violated check is a matter of single runs, and a gate one of shares. */
+static void check_gate(struct build *build, const struct yaml_node *node)
+{
+    if (build->spec->metastability.has_gate &&
+        has_name(verdict_names, ARRAY_COUNT(verdict_names), node->text)) {
+        diag_error(build->diag, node->place, node->width,
+                   "with metastability.gate, list the configurations that are not stable under "
+                   "'verdicts'");
+    }
+}
+
+/* The alternatives of the key `library` as one text, or NULL. */
+static const char *read_library(struct build *build, struct view view)
+{
+    const char *declared = NULL;
+    if (view_has(view, "library") && view_count(view, "library") == 0) {
+        build_complain(build, view, "library", "'library' is empty: name at least one version");
+    }
+    for (uint32_t index = 0; index < view_count(view, "library"); index++) {
+        const char *alternative = view_item_text(view, "library", index);
+        if (!versions_is_valid(alternative)) {
+            build_complain(build, view, "library",
+                           "'%s' is not a range of versions: write for example 'etcd 3.5.0..3.5.8'",
+                           alternative);
+        }
+        declared = declared == NULL
+                       ? alternative
+                       : arena_printf(build->arena, "%s" VERSIONS_OR "%s", declared, alternative);
+    }
+    return declared;
+}
+
+static void read_expect(struct build *build, struct view view)
+{
+    struct run_spec *spec = build->spec;
+    uint32_t count = view_count(view, "violated");
+    spec->expect = SPEC_EXPECT_PASS;
+    spec->expect_place = view.node == NULL ? (struct spec_place){0} : view.node->place;
+    spec->expect_library = read_library(build, view);
+    spec->expect_cell_count = view_count(view, "cells");
+    spec->expect_cells =
+        arena_alloc_array(build->arena, spec->expect_cell_count + 1, sizeof(*spec->expect_cells));
+    for (uint32_t index = 0; index < spec->expect_cell_count; index++) {
+        spec->expect_cells[index] = view_item_text(view, "cells", index);
+    }
+    read_verdicts(build, view_at(view, "verdicts"));
+    read_because(build, view);
+    if (!view_has(view, "violated")) {
+        return;
+    }
+    if (view_has(view, "verdict")) {
+        build_complain(build, view, "verdict", "'verdict: pass' and 'violated' cannot be combined");
+    }
+    if (count == 0) {
+        build_complain(build, view, "violated",
+                       "'violated' is empty: name the check that must fail");
+    }
+    spec->expect = SPEC_EXPECT_VIOLATED;
+    spec->expect_checks = arena_alloc_array(build->arena, count + 1, sizeof(*spec->expect_checks));
+    spec->expect_check_count = count;
+    for (uint32_t index = 0; index < count; index++) {
+        check_violated(build, view_node(view, "violated")->items[index]);
+        check_gate(build, view_node(view, "violated")->items[index]);
+        spec->expect_checks[index] = view_item_text(view, "violated", index);
+    }
+}
+
+static bool is_whole_entry(struct build *build, struct view view)
+{
+    if (view_has(view, "check") == view_has(view, "signature")) {
+        build_complain(build, view, NULL,
+                       "a known bug needs exactly one of 'signature' and 'check'");
+        return false;
+    }
+    if (view_has(view, "signature") && view_text(view, "signature")[0] == '\0') {
+        build_complain(build, view, "signature",
+                       "the signature is empty; copy it from the output of `squall run`");
+        return false;
+    }
+    if (view_has(view, "check") && !view_has(view, "library")) {
+        build_complain(build, view, NULL,
+                       "a known bug with 'check' also needs 'library': write for example "
+                       "'library: libraft 0.15.0'");
+        return false;
+    }
+    return view_has(view, "reason"); /* else reported by the schema */
+}
+
+static void read_known(struct build *build)
+{
+    struct run_spec *spec = build->spec;
+    uint32_t count = view_count(build->root, "knownDefects");
+    spec->known = arena_alloc_array(build->arena, count + 1, sizeof(*spec->known));
+    for (uint32_t index = 0; index < count; index++) {
+        struct view view = view_item(build->root, "knownDefects", index);
+        if (!is_whole_entry(build, view)) {
+            continue;
+        }
+        if (view_has(view, "check")) {
+            check_name(build, view_node(view, "check"));
+        }
+        build_check_shown(build, view_node(view, "after"), SQ_NAME_PROBE, view_text(view, "after"));
+        struct spec_known *known = &spec->known[spec->known_count++];
+        *known = (struct spec_known){
+            .check = view_text(view, "check"),
+            .library = read_library(build, view),
+            .reason = view_text(view, "reason"),
+            .signature = view_text(view, "signature"),
+            .after = view_text(view, "after"),
+            .consequence_count = view_count(view, "consequences"),
+        };
+        known->consequences = (const char **)arena_alloc_array(
+            build->arena, known->consequence_count + 1, sizeof(*known->consequences));
+        for (uint32_t i = 0; i < known->consequence_count; i++) {
+            known->consequences[i] = view_item_text(view, "consequences", i);
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------- four arms */
+
+/* Does the load begin in the run and end in it, beside others? Then it can be a trigger. */
+static bool is_surge(const struct run_spec *spec, const struct spec_load *load)
+{
+    return spec->load_count > 1 && load->start_ns > 0 &&
+           load->duration_ns < spec->limit_ns - load->start_ns;
+}
+
+static void mark_all(struct run_spec *spec)
+{
+    for (uint32_t index = 0; index < spec->fault_count; index++) {
+        spec->faults[index].is_trigger = true;
+    }
+    for (uint32_t index = 0; index < spec->load_count; index++) {
+        spec->loads[index].is_trigger = is_surge(spec, &spec->loads[index]);
+    }
+}
+
+static void mark_named(struct build *build, const struct yaml_node *node)
+{
+    struct run_spec *spec = build->spec;
+    const char *names[NAMES_MAX];
+    uint32_t count = 0;
+    for (uint32_t index = 0; index < spec->fault_count && count < NAMES_MAX; index++) {
+        names[count++] = spec->faults[index].name;
+        if (strcmp(spec->faults[index].name, node->text) == 0) {
+            spec->faults[index].is_trigger = true;
+            return;
+        }
+    }
+    for (uint32_t index = 0; index < spec->load_count && count < NAMES_MAX; index++) {
+        struct spec_load *load = &spec->loads[index];
+        names[count++] = load->name;
+        if (strcmp(load->name, node->text) != 0) {
+            continue;
+        }
+        load->is_trigger = true;
+        if (!is_surge(spec, load)) {
+            diag_error(build->diag, node->place, node->width,
+                       "the load '%s' cannot be a trigger: a trigger starts during the run, on top "
+                       "of another load, and ends before the run does",
+                       node->text);
+        }
+        return;
+    }
+    const char *nearest = text_nearest(node->text, names, count);
+    if (nearest != NULL) {
+        diag_error(build->diag, node->place, node->width,
+                   "no fault or load has the name '%s'; did you mean '%s'?", node->text, nearest);
+    } else {
+        diag_error(build->diag, node->place, node->width, "no fault or load has the name '%s'",
+                   node->text);
+    }
+}
+
+static void read_gate(struct build *build, struct view view, struct spec_metastability *asked)
+{
+    static const int64_t half = INT64_C(1) << 31;
+    static const int64_t whole = INT64_C(1) << 32;
+    if (view.node == NULL) {
+        return;
+    }
+    int64_t accept = view_number(view, "accept", 0);
+    int64_t reject = view_number(view, "reject", 0);
+    int64_t error = view_number(view, "error", 0);
+    if (accept <= 0 || accept >= reject || reject >= whole) {
+        build_complain(build, view, NULL, "the gate needs 0%% < accept < reject < 100%%");
+    }
+    if (error <= 0 || error >= half) {
+        build_complain(build, view, "error",
+                       "the error probability must be above 0%% and below 50%%");
+    }
+    asked->has_gate = true;
+    asked->gate_accept = (uint64_t)accept;
+    asked->gate_reject = (uint64_t)reject;
+    asked->gate_error = (uint64_t)error;
+}
+
+/* When the trigger is over by the scenario's own times; parts that depend on chance are left out.
+ */
+static int64_t trigger_end(const struct run_spec *spec)
+{
+    int64_t end_ns = 0;
+    for (uint32_t index = 0; index < spec->fault_count; index++) {
+        const struct spec_fault *fault = &spec->faults[index];
+        if (fault->is_trigger && fault->has_at) {
+            bool is_told = fault->duration.kind == DIST_CONSTANT && !fault->has_no_end;
+            int64_t lasts_ns = is_told ? fault->duration.a : 0;
+            int64_t until_ns = lasts_ns < spec->limit_ns ? fault->at_ns + lasts_ns : spec->limit_ns;
+            end_ns = until_ns > end_ns ? until_ns : end_ns;
+        }
+    }
+    for (uint32_t index = 0; index < spec->load_count; index++) {
+        const struct spec_load *load = &spec->loads[index];
+        if (load->is_trigger && is_surge(spec, load)) {
+            int64_t until_ns = load->start_ns + load->duration_ns;
+            end_ns = until_ns > end_ns ? until_ns : end_ns;
+        }
+    }
+    return end_ns;
+}
+
+static void read_metastability(struct build *build)
+{
+    struct view view = view_at(build->root, "metastability");
+    struct run_spec *spec = build->spec;
+    struct spec_metastability *asked = &spec->metastability;
+    if (view.node == NULL) {
+        return;
+    }
+    struct view probe = view_at(view, "probe");
+    *asked = (struct spec_metastability){
+        .is_asked = true,
+        .probe = (enum spec_probe)view_number(probe, "kind", 0),
+        .shed_to = (uint64_t)view_number(probe, "to", PROBE_TO_USUAL),
+        .probe_ns = view_number(probe, "for", PROBE_NS_USUAL),
+        .timeouts_max = (uint64_t)view_number(view, "timeouts", 0),
+        .hold_ns = view_number(view, "for", 0),
+        .within_ns = view_number(view, "within", 0),
+        .place = view.node->place,
+    };
+    read_gate(build, view_at(view, "gate"), asked);
+    struct err err = {0};
+    const char *recovered = view_text(view, "recovered");
+    if (recovered != NULL && !predicate_goodput(recovered, &asked->ratio_millionths, &err)) {
+        build_complain(build, view, "recovered", "%s", err.text);
+    }
+    uint32_t count = view_count(view, "trigger");
+    if (count == 0) {
+        mark_all(spec);
+    }
+    for (uint32_t index = 0; index < count; index++) {
+        mark_named(build, view_node(view, "trigger")->items[index]);
+    }
+    bool has_any = count > 0;
+    for (uint32_t index = 0; index < spec->fault_count; index++) {
+        has_any |= spec->faults[index].is_trigger;
+    }
+    for (uint32_t index = 0; index < spec->load_count; index++) {
+        has_any |= spec->loads[index].is_trigger;
+    }
+    if (!has_any) {
+        build_complain(
+            build, view, NULL,
+            "there is no trigger: add a fault, or a load that starts and ends within the run");
+    }
+    if (view_has(view, "within") && asked->within_ns != WITHIN_NS_USUAL) {
+        asked->within_place = view_node(view, "within")->place;
+    }
+    asked->left_ns = spec->limit_ns - trigger_end(spec);
+}
+
+void build_judging(struct build *build)
+{
+    read_metastability(build);
+    read_expect(build, view_at(build->root, "expect"));
+    read_known(build);
+    build_availability(build);
+    build_thresholds(build);
+}

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads a fault's target selector, and the event that triggers it instead of a time. */
+#include "sim/input/build/build.h"
+
+#include "sim/input/language.h"
+#include "sim/spec/client_group.h"
+#include "sim/spec/model.h"
+
+#include <string.h>
+
+/* Words of events, and what they are to the engine. */
+#define EVENTS(X)                                                                                  \
+    X("follower", SPEC_EVENT_ROLE, SQ_ROLE_FOLLOWER)                                               \
+    X("candidate", SPEC_EVENT_ROLE, SQ_ROLE_CANDIDATE)                                             \
+    X("leader", SPEC_EVENT_ROLE, SQ_ROLE_LEADER)                                                   \
+    X("snapshot", SPEC_EVENT_SEEN, SQ_SEE_SNAPSHOT)                                                \
+    X("truncate", SPEC_EVENT_SEEN, SQ_SEE_TRUNCATE)                                                \
+    X("config", SPEC_EVENT_SEEN, SQ_SEE_CONFIG)                                                    \
+    X("commit", SPEC_EVENT_SEEN, SQ_SEE_COMMIT)                                                    \
+    X("apply", SPEC_EVENT_SEEN, SQ_SEE_APPLY)                                                      \
+    X("recovered", SPEC_EVENT_SEEN, SQ_SEE_RECOVERED)
+
+#define EVENT_CHOICE(word, kind, what) "|" word
+static const char event_choices[] = EVENTS(EVENT_CHOICE);
+#undef EVENT_CHOICE
+
+static const struct {
+    enum spec_event_kind kind;
+    uint32_t what;
+} event_rows[] = {
+#define EVENT_ROW(word, kind, what) {(kind), (what)},
+    EVENTS(EVENT_ROW)
+#undef EVENT_ROW
+};
+
+static const struct schema_key event_keys[] = {
+    {.name = "event",
+     .type = SCHEMA_CHOICE,
+     .choices = event_choices + 1,
+     .description =
+         "Event on a node that triggers the fault. The tested system must report the event to "
+         "squall. The events 'follower', 'candidate' and 'leader' occur when the node takes that "
+         "role. With 'snapshot', the node stores a snapshot that it took or received. With "
+         "'truncate', the node truncates its log. With 'config', the node learns of a new cluster "
+         "membership. With 'commit', the node learns of a new commit index. With 'apply', the node "
+         "applies a log entry. With 'recovered', the node finishes recovery after a start",
+     .example = "leader"},
+    {.name = "probe",
+     .type = SCHEMA_TEXT,
+     .description = "Coverage probe (a named event, such as a snapshot restore) that triggers the "
+                    "fault. The command 'squall explain model.NAME' lists a model's probes",
+     .example = "raft.restored-snapshot"},
+    {.name = "fsync",
+     .type = SCHEMA_TEXT,
+     .description = "Inject the fault when an fsync starts on a file whose name matches this "
+                    "pattern. The pattern supports * and ?. A disk fault (IOChaos) starts in time "
+                    "to affect that same fsync call, unless 'after' delays the fault",
+     .example = "log*"},
+    {.name = "io",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Inject the fault on any I/O that changes a file whose name matches this pattern. Such "
+         "I/O includes write, truncate, create, rename, remove and the start of an fsync",
+     .example = "'*'"},
+    {.name = "count",
+     .type = SCHEMA_COUNT,
+     .initial = "1",
+     .min = 1,
+     .max = INT64_MAX - 1,
+     .description = "Number of times that the event must occur before the fault is injected. "
+                    "Events are counted across all nodes, or per node with 'mode: each'",
+     .example = "3"},
+    {.name = "after",
+     .type = SCHEMA_DURATION,
+     .initial = "0s",
+     .max = 365 * DAY,
+     .description = "Delay between the triggering event and the injection of the fault",
+     .example = "50ms"},
+    {.name = "again",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "false",
+     .description =
+         "Repeat the fault. After an injection ends, the event count restarts from zero and the "
+         "fault waits for the event again",
+     .example = "true"},
+    {.name = "selector",
+     .form = SCHEMA_OBJECT,
+     .object = &selector_object,
+     .description = "Nodes whose events are counted. Default: all nodes",
+     .example = "{node: n1}"},
+};
+const struct schema_object event_object = OBJECT("when", event_keys);
+
+/* ---------------------------------------------------------------------------------------- whom */
+
+/* Can a selected node ever have the role? */
+static void check_role(struct build *build, struct view view, const char *key,
+                       const struct spec_selector *selector)
+{
+    const struct run_spec *spec = build->spec;
+    const char *name = NULL;
+    for (uint32_t i = 0; i < spec->group_count && selector->role != SQ_ROLE_NONE; i++) {
+        const struct spec_group *group = &spec->groups[i];
+        if (!build_is_selected(selector, group)) {
+            continue;
+        }
+        const uint32_t roles = group->model != NULL ? spec_roles(group->model) : 0;
+        if (roles == 0 || (roles & (1u << selector->role)) != 0) {
+            return;
+        }
+        name = group->model->name;
+    }
+    if (name != NULL) {
+        build_report(build, view, key, diag_demand,
+                     "nodes of the model '%s' never have the role %s", name, view_text(view, key));
+    }
+}
+
+/* Is there another fault, or an event, whose victims can be shared? */
+static void check_as(struct build *build, struct view fault, struct view view, const char *as)
+{
+    const bool is_event = strcmp(as, SPEC_AS_EVENT) == 0;
+    bool is_known = is_event;
+    for (uint32_t i = 0; i < view_count(build->root, "faults") && !is_known; i++) {
+        const char *name = view_text(view_item(build->root, "faults", i), "name");
+        is_known = strcmp(name, as) == 0 && strcmp(name, view_text(fault, "name")) != 0;
+    }
+    if (is_event && !view_has(fault, "when")) {
+        build_complain(
+            build, view, "as",
+            "'as: event' selects the node that triggered 'when', but this fault has no 'when'");
+    } else if (!is_known) {
+        build_complain(build, view, "as", "no other fault has the name '%s'", as);
+    }
+}
+
+void build_victims(struct build *build, struct view fault, struct view view,
+                   struct spec_selector *selector)
+{
+    build_selector(build, view, selector);
+    if (!view_has(view, "node") && !view_has(view, "group") && !view_has(view, "zone") &&
+        !view_has(view, "region") && !view_has(view, "as")) {
+        spec_spare_clients(build->spec, &selector->nodes);
+    }
+    check_role(build, view, "role", selector);
+    selector->as = view_text(view, "as");
+    if (selector->as != NULL) {
+        check_as(build, fault, view, selector->as);
+    }
+}
+
+/* ---------------------------------------------------------------------------------------- when */
+
+/* Is it a probe that nodes reach, and not one that squall works out when it judges? */
+static void check_probe(struct build *build, struct view view, const char *name)
+{
+    const struct sq_name *own = build->catalog->shown;
+    for (uint32_t i = 0; own != NULL && own[i].name != NULL; i++) {
+        if (own[i].kind == SQ_NAME_PROBE && strcmp(own[i].name, name) == 0) {
+            build_complain(build, view, "probe",
+                           "'%s' is observed by squall, not by a node: a fault can wait only for a "
+                           "model's probe or for an 'event'",
+                           name);
+            return;
+        }
+    }
+    build_check_shown(build, view_node(view, "probe"), SQ_NAME_PROBE, name);
+}
+
+void build_event(struct build *build, struct view fault, struct spec_event *event)
+{
+    static const char *const words[] = {"event", "probe", "fsync", "io"};
+    static const enum spec_event_kind kinds[] = {SPEC_EVENT_ROLE, SPEC_EVENT_PROBE,
+                                                 SPEC_EVENT_FSYNC, SPEC_EVENT_IO};
+    struct view view = view_at(fault, "when");
+    uint32_t count = 0;
+    *event = (struct spec_event){
+        .count = (uint64_t)view_number(view, "count", 1),
+        .after_ns = view_number(view, "after", 0),
+        .is_repeated = view_number(view, "again", 0) == 1,
+    };
+    build_victims(build, fault, view_at(view, "selector"), &event->selector);
+    for (uint32_t i = 0; i < ARRAY_COUNT(words); i++) {
+        if (view_has(view, words[i])) {
+            event->kind = kinds[i];
+            event->name = view_text(view, words[i]);
+            count++;
+        }
+    }
+    if (count != 1) {
+        build_complain(build, view, NULL,
+                       "'when' needs exactly one condition: write 'event: leader', 'probe: NAME' "
+                       "or 'fsync: \"log*\"'");
+        return;
+    }
+    if (event->kind == SPEC_EVENT_PROBE) {
+        check_probe(build, view, event->name);
+    } else if (event->kind == SPEC_EVENT_ROLE) {
+        const int64_t row = view_number(view, "event", 0);
+        ASSERT(row < (int64_t)ARRAY_COUNT(event_rows));
+        event->kind = event_rows[row].kind;
+        event->what = event_rows[row].what;
+    }
+    if (event->kind == SPEC_EVENT_ROLE) {
+        const struct spec_selector role = {.nodes = event->selector.nodes,
+                                           .role = (enum sq_role)event->what};
+        check_role(build, view, "event", &role);
+    }
+}
+
+void build_crash(struct build *build, struct view fault, const struct spec_selector *selector,
+                 struct spec_event *event)
+{
+    static const char *const others[] = {"at", "every", "when", "swarm"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
+        if (view_has(fault, others[i])) {
+            build_complain(build, fault, others[i], "write '%s' or 'crashAt', not both", others[i]);
+        }
+    }
+    *event =
+        (struct spec_event){.kind = SPEC_EVENT_IO, .name = "*", .count = 1, .selector = *selector};
+}

@@ -1,0 +1,563 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads node groups: their model, hosts, options and callees.
+ *
+ * Nodes are numbered across all groups in file order. With one group they are named n1, n2, ...;
+ * with several, store-1, store-2, ...
+ *
+ * An entry with 'copies' is built once and copied. The engine and the reports see the copies as
+ * ordinary groups. */
+#include "sim/input/build/build.h"
+
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/input/mix.h"
+#include "sim/input/option.h"
+#include "sim/spec/model.h"
+#include "sim/spec/program_cost.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static void build_host(struct build *build, struct view view, struct spec_host *host)
+{
+    struct view queue = view_at(view, "queue");
+    struct view cpu = view_at(view, "cpu");
+    struct view clock = view_at(view, "clock");
+    const int64_t connections = view_number(view, "connections", SCHEMA_WORD);
+    *host = (struct spec_host){
+        .cores = (uint32_t)view_number(view, "cores", 1),
+        .queue_limit = (uint32_t)view_number(queue, "limit", 1),
+        .on_full = (enum spec_full)view_number(queue, "onFull", 0),
+        .per_message_ns = view_number(cpu, "perMessage", 0),
+        .per_byte_ps = view_number(cpu, "perByte", 0),
+        .per_operation_ns = view_number(cpu, "perOperation", 0),
+        .per_timer_ns = view_number(cpu, "perTimer", 0),
+        .per_accept_ns = view_number(cpu, "perConnection", 0),
+        .connections_max = connections == SCHEMA_WORD ? 0 : (uint32_t)connections,
+        .clock_offset_ns = view_number(clock, "offset", 0),
+        .clock_drift_ppm = view_number(clock, "drift", 0),
+        .memory_bytes = (uint64_t)view_number(view, "memory", 0),
+        .memory_fails = view_number(view, "outOfMemory", 0) == 1,
+    };
+    build_restart(build, view_at(view, "restart"), &host->restart);
+}
+
+/* NULL after a report. */
+static const struct sq_model *find_model(const struct yaml_node *name,
+                                         const struct catalog *catalog, const char *folder,
+                                         struct diag *diag)
+{
+    struct err err = {0};
+    const struct sq_model *model = catalog->find_model(catalog->context, name->text, folder, &err);
+    if (model != NULL) {
+        return model;
+    }
+    uint32_t count = 0;
+    while (catalog->model_names != NULL && catalog->model_names[count] != NULL) {
+        count++;
+    }
+    const char *nearest = text_nearest(name->text, catalog->model_names, count);
+    const bool is_other = nearest != NULL && strcmp(nearest, name->text) != 0;
+    model = is_other && text_is_same_word(nearest, name->text)
+                ? catalog->find_model(catalog->context, nearest, folder, NULL)
+                : NULL;
+    if (model != NULL) {
+        return model;
+    }
+    if (is_other) {
+        diag_error(diag, name->place, name->width, "unknown model '%s'; did you mean '%s'?",
+                   name->text, nearest);
+    } else {
+        diag_error(diag, name->place, name->width, "%s",
+                   err.text[0] != '\0' ? err.text : "the model was not found");
+    }
+    return NULL;
+}
+
+/* What build_options works with. */
+struct completion {
+    const struct yaml_node *tree;
+    const struct catalog *catalog;
+    const char *folder;
+};
+
+/* `node`, the system or a group, with its options completed. */
+static const struct yaml_node *complete_options(const struct completion *completion,
+                                                const struct yaml_node *node, const char *path,
+                                                struct arena *arena, struct diag *diag)
+{
+    const struct yaml_node *name = yaml_find(node, "model");
+    const struct sq_model *model =
+        name == NULL ? NULL : find_model(name, completion->catalog, completion->folder, diag);
+    /* What stands for a model that is not there, where nothing is to be run, is of no version of
+     * the interface, and takes any options. */
+    if (model == NULL || model->abi_version == 0) {
+        return node;
+    }
+    node = mix_declare_options(completion->tree, node, model, arena);
+    struct schema_object object = option_object(model, arena);
+    const struct yaml_node *options =
+        schema_complete(&object, yaml_find(node, "options"), path, SCHEMA_FILL_ALL, arena, diag);
+    if (text_is_same_word(name->text, model->name)) { /* "RAFT" is raft in all that follows */
+        struct yaml_node *plain = yaml_scalar_new(arena, name->place, model->name);
+        plain->width = name->width;
+        node = yaml_with(arena, node, yaml_find_key(node, "model"), plain);
+    }
+    return yaml_with(arena, node, yaml_scalar_new(arena, options->place, "options"), options);
+}
+
+const struct yaml_node *build_options(const struct yaml_node *tree, const struct catalog *catalog,
+                                      const char *folder, struct arena *arena, struct diag *diag)
+{
+    const struct yaml_node *system = yaml_find(tree, "system");
+    if (system == NULL) {
+        return tree;
+    }
+    const struct completion completion = {tree, catalog, folder};
+    const struct yaml_node *groups = yaml_find(system, "groups");
+    if (groups == NULL) {
+        system = complete_options(&completion, system, "system.options", arena, diag);
+    }
+    for (uint32_t index = 0; groups != NULL && index < groups->count; index++) {
+        const char *path = arena_printf(arena, "system.groups[%" PRIu32 "].options", index);
+        groups =
+            yaml_with_item(arena, groups, index,
+                           complete_options(&completion, groups->items[index], path, arena, diag));
+    }
+    if (groups != NULL) {
+        system = yaml_with(arena, system, yaml_find_key(system, "groups"), groups);
+    }
+    return yaml_with(arena, tree, yaml_find_key(tree, "system"), system);
+}
+
+static bool is_program(const struct build *build, const struct sq_model *model)
+{
+    return model != NULL && build->catalog->is_program != NULL && build->catalog->is_program(model);
+}
+
+static void read_options(struct build *build, struct view view, struct spec_group *group)
+{
+    const struct sq_model *model = group->model;
+    const struct yaml_node *program_path =
+        is_program(build, model) ? view_node(view_at(build->root, "system"), "programPath") : NULL;
+    struct sq_value *values = arena_alloc_array(build->arena, model->option_count, sizeof(*values));
+    for (uint32_t index = 0; index < model->option_count; index++) {
+        const struct yaml_node *node =
+            yaml_find(view_node(view, "options"), model->options[index].name);
+        if (node == NULL) {
+            continue; /* missing: reported when the options were completed */
+        }
+        if (program_path != NULL && strcmp(model->options[index].name, "programPath") == 0 &&
+            node->kind != YAML_SCALAR && node->count == 0) {
+            node = program_path;
+        }
+        struct schema_key key = option_key(&model->options[index]);
+        if (!option_read(&model->options[index], node, build->folder, build->arena,
+                         &values[index])) {
+            build_complain(build, view, "options",
+                           "the model '%s' has an invalid default for its option '%s'", model->name,
+                           key.name);
+        }
+        if (key.type == SCHEMA_RATE && values[index].number < 0) {
+            values[index].number = -1 - values[index].number; /* a bare one counts for a second */
+        }
+    }
+    group->options = values;
+}
+
+static bool is_allowed(struct view view, const char *call)
+{
+    const uint32_t count = view_count(view, "allowCalls");
+    uint32_t i = 0;
+    while (i < count && strcmp(view_item_text(view, "allowCalls", i), call) != 0) {
+        i++;
+    }
+    return i < count;
+}
+
+/* What a plug-in does behind the back of the simulation has to be allowed. */
+static void check_calls(struct build *build, struct view view, const struct sq_model *model)
+{
+    const struct yaml_node *name = view_node(view, "model");
+    const char *const *call =
+        build->catalog->foreign_calls == NULL ? NULL : build->catalog->foreign_calls(model);
+    const char *list = "";
+    for (; call != NULL && *call != NULL; call++) {
+        if (!is_allowed(view, *call)) {
+            list = arena_printf(build->arena, "%s%s%s", list, list[0] == '\0' ? "" : ", ", *call);
+        }
+    }
+    if (list[0] == '\0') {
+        return;
+    }
+    if (model->abi_version < SPEC_MODEL_HOSTED) {
+        diag_warn(build->diag, name->place, name->width,
+                  "the plugin calls %s on the real machine, because it was built with an older "
+                  "squall.h; rebuild it to simulate files, memory and sleeping",
+                  list);
+        return;
+    }
+    build_complain(build, view, "model",
+                   "the plugin calls functions that are not simulated: %s; to run them on the real "
+                   "machine, write 'allowCalls: [%s]' next to 'model'",
+                   list, list);
+}
+
+static void check_size(struct build *build, struct view view, const struct spec_group *group)
+{
+    const uint32_t limit =
+        build->catalog->group_limit != NULL ? build->catalog->group_limit(group->model) : 0;
+    if (limit > 0 && group->count > limit) {
+        build_complain(build, view, "nodes",
+                       "the model '%s' supports at most %" PRIu32
+                       " nodes per group: use several groups",
+                       group->model_name, limit);
+    }
+}
+
+/* A program with CPU costs of its own pays none per event of its node, so its input waits in its
+ * sockets and not in the node's inbox. */
+static void apply_program_costs(struct build *build, struct view view, struct spec_group *group)
+{
+    static const char *const replaced[] = {"perMessage", "perByte", "perTimer"};
+    const struct view cpu = view_at(view_at(view, "host"), "cpu");
+    struct spec_host *host = &group->host;
+    bool has_costs = false;
+    uint32_t cpus = 1;
+    for (uint32_t i = 0; i < group->model->option_count; i++) {
+        const char *name = group->model->options[i].name;
+        const int64_t value = group->options[i].number;
+        has_costs = has_costs || (program_is_cost(name) && value > 0);
+        cpus = strcmp(name, "cpus") == 0 ? (uint32_t)value : cpus;
+    }
+    if (!has_costs) {
+        return;
+    }
+    for (uint32_t i = 0; i < ARRAY_COUNT(replaced); i++) {
+        const struct schema_key *key = schema_key_of(cpu.object, replaced[i]);
+        const int64_t value = view_number(cpu, replaced[i], 0);
+        int64_t initial = 0;
+        if (value != 0 && schema_read(key, key->initial, &initial, NULL) && value != initial) {
+            const struct yaml_node *node = view_node(cpu, replaced[i]);
+            diag_warn(build->diag, node->place, node->width,
+                      "'%s' has no effect on a program that has CPU costs of its own, such as "
+                      "'cpuPerRequest'; remove it",
+                      replaced[i]);
+        }
+    }
+    host->per_message_ns = host->per_byte_ps = host->per_timer_ns = 0;
+    host->cores = cpus > host->cores ? cpus : host->cores;
+}
+
+/* `view` is the system or one of its groups; both have these keys. */
+static void build_group(struct build *build, struct view view, const char *name,
+                        struct spec_group *group)
+{
+    uint32_t count = (uint32_t)view_number(view, "nodes", 1);
+    *group = (struct spec_group){
+        .name = name,
+        .model_name = view_text(view, "model"),
+        .first = build->spec->node_count,
+        .count = count,
+        .nodes_per_host = (uint32_t)view_number(view, "nodesPerHost", 1),
+    };
+    if (build->spec->node_count + count > NODE_SET_MAX) {
+        build_complain(build, view, "nodes", "more than %d nodes in total", NODE_SET_MAX);
+        group->count = 0;
+    }
+    build->spec->node_count += group->count;
+    build_host(build, view_at(view, "host"), &group->host);
+    if (!view_has(view, "model")) {
+        build_complain(build, view, NULL, "'model' is missing: write for example 'model: %s'",
+                       build->catalog->model_names != NULL && build->catalog->model_names[0] != NULL
+                           ? build->catalog->model_names[0]
+                           : "./mine.so");
+        return;
+    }
+    group->model =
+        build->catalog->find_model(build->catalog->context, group->model_name, build->folder, NULL);
+    if (group->model != NULL) {
+        check_size(build, view, group);
+        check_calls(build, view, group->model);
+        read_options(build, view, group);
+        if (is_program(build, group->model)) {
+            apply_program_costs(build, view, group);
+        }
+    }
+}
+
+/* ------------------------------------------------------------------------------- copies */
+
+/* The number of the copy that the name says, "store-7"; 0: it says none. */
+static uint32_t copy_number(const struct build_entry *entry, const char *name)
+{
+    const size_t length = strlen(entry->name);
+    uint64_t number = 0;
+    const bool is_one = entry->has_copies && strncmp(name, entry->name, length) == 0 &&
+                        name[length] == '-' && name[length + 1] != '0' &&
+                        units_u64(name + length + 1, &number, NULL);
+    return is_one && number <= UINT32_MAX ? (uint32_t)number : 0;
+}
+
+/* Two entries cannot share a name, nor can one be called as a copy of another is. */
+static void check_names(struct build *build, struct view system)
+{
+    const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        names[i] = build->entries[i].name;
+        for (uint32_t other = 0; other < build->entry_count; other++) {
+            const struct build_entry *entry = &build->entries[other];
+            const uint32_t number = copy_number(entry, names[i]);
+            if (number > 0 && number <= entry->count) {
+                build_complain(build, view_item(system, "groups", i), "name",
+                               "the group '%s' is also one of the %" PRIu32 " copies of '%s'",
+                               names[i], entry->count, entry->name);
+            }
+        }
+    }
+    build_check_unique(build, system, "groups", names, build->entry_count);
+}
+
+/* How many groups each entry stands for. Returns how many there are in all. */
+static uint32_t read_entries(struct build *build, struct view system)
+{
+    uint32_t group_count = 0;
+    uint64_t node_count = 0;
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        struct view view = view_item(system, "groups", i);
+        struct build_entry *entry = &build->entries[i];
+        const uint32_t nodes = (uint32_t)view_number(view, "nodes", 1);
+        *entry = (struct build_entry){
+            .name = view_has(view, "name") ? view_text(view, "name")
+                                           : arena_printf(build->arena, "#%" PRIu32, i),
+            .first = group_count,
+            .count = (uint32_t)view_number(view, "copies", 1),
+            .has_copies = view_has(view, "copies"),
+        };
+        if (node_count + (uint64_t)entry->count * nodes > NODE_SET_MAX && entry->count > 1) {
+            build_complain(build, view, "copies",
+                           "%" PRIu32 " copies of %" PRIu32 " node%s: more than %d nodes in total",
+                           entry->count, nodes, nodes == 1 ? "" : "s", NODE_SET_MAX);
+            entry->count = node_count + nodes < NODE_SET_MAX /* as many as there is room for */
+                               ? (uint32_t)(NODE_SET_MAX - node_count) / nodes
+                               : 1;
+        }
+        group_count += entry->count;
+        node_count += (uint64_t)entry->count * nodes;
+    }
+    return group_count;
+}
+
+/* The groups of an entry: all are like the first. */
+static void build_entry(struct build *build, struct view view, const struct build_entry *entry)
+{
+    struct spec_group *first = &build->spec->groups[entry->first];
+    build_group(build, view, entry->name, first);
+    for (uint32_t i = 0; i < entry->count && entry->has_copies; i++) {
+        struct spec_group *group = &first[i];
+        *group = *first;
+        group->name = arena_printf(build->arena, "%s-%" PRIu32, entry->name, i + 1);
+        group->first = first->first + i * first->count;
+    }
+    build->spec->node_count = first->first + entry->count * first->count;
+}
+
+struct view build_entry_view(const struct build *build, uint32_t index)
+{
+    struct view system = view_at(build->root, "system");
+    return view_has(system, "groups") ? view_item(system, "groups", index) : system;
+}
+
+struct build_entry build_named_groups(const struct build *build, const char *name)
+{
+    const struct run_spec *spec = build->spec;
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        const struct build_entry *entry = &build->entries[i];
+        const uint32_t number = copy_number(entry, name);
+        if (strcmp(entry->name, name) == 0) {
+            return *entry;
+        }
+        if (number > 0 && number <= entry->count) {
+            const uint32_t group = entry->first + number - 1;
+            return (struct build_entry){spec->groups[group].name, group, 1, false};
+        }
+    }
+    return (struct build_entry){0};
+}
+
+const char *build_unknown_group(const struct build *build, const char *name)
+{
+    const char **names = arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        const struct build_entry *entry = &build->entries[i];
+        names[i] = entry->name;
+        if (copy_number(entry, name) > 0) {
+            return arena_printf(build->arena, "unknown group '%s': '%s' has %" PRIu32 " cop%s",
+                                name, entry->name, entry->count, entry->count == 1 ? "y" : "ies");
+        }
+    }
+    const char *nearest = text_nearest(name, names, build->entry_count);
+    const char *all = schema_name_few(build->arena, names, build->entry_count);
+    return arena_printf(build->arena,
+                        nearest != NULL ? "unknown group '%s'; did you mean '%s'?"
+                                        : "unknown group '%s'%s",
+                        name, nearest != NULL ? nearest : all);
+}
+
+struct build_entry build_find_groups(struct build *build, struct view view, const char *key)
+{
+    const char *wanted = view_text(view, key);
+    ASSERT(wanted != NULL);
+    const struct build_entry found = build_named_groups(build, wanted);
+    if (found.count == 0) {
+        build_complain(build, view, key, "%s", build_unknown_group(build, wanted));
+    }
+    return found;
+}
+
+/* ------------------------------------------------------------------------------- clients */
+
+/* The policy of the calls of a group to one other: the next of its clients, when it is right. */
+static void build_group_client(struct build *build, struct view view,
+                               const struct build_entry *entry)
+{
+    struct spec_group *group = &build->spec->groups[entry->first];
+    struct spec_client *client = &group->clients[group->client_count];
+    build_client(build, view, client);
+    if (!view_has(view, "target")) {
+        build_complain(build, view, NULL, "'target' is missing: name the group to call");
+        return;
+    }
+    const struct build_entry target = build_find_groups(build, view, "target");
+    if (target.count == 0) {
+        return;
+    }
+    client->target = target.name;
+    client->target_group = target.first;
+    client->copies = target.has_copies ? target.count : 0;
+    if (target.first < entry->first + entry->count && entry->first < target.first + target.count) {
+        build_complain(build, view, "target", "a group cannot call itself%s",
+                       entry->count > 1 ? " or its copies" : "");
+        return;
+    }
+    for (uint32_t i = 0; i < group->client_count; i++) {
+        const struct spec_client *before = &group->clients[i];
+        if (before->target_group < target.first + target.count &&
+            target.first < before->target_group + spec_copies(before)) {
+            build_complain(build, view, "target", "the target '%s' is used twice in 'clients'",
+                           client->target);
+            return;
+        }
+    }
+    group->client_count++;
+}
+
+/* Policies of the calls between groups. */
+static void build_group_clients(struct build *build, struct view view,
+                                const struct build_entry *entry)
+{
+    const uint32_t count = view_count(view, "clients");
+    struct spec_group *first = &build->spec->groups[entry->first];
+    first->clients = arena_alloc_array(build->arena, count + 1, sizeof(struct spec_client));
+    if (view_has(view, "client") && view_has(view, "clients")) {
+        build_complain(build, view, "clients", "write 'client' or 'clients', not both");
+        return;
+    }
+    if (view_has(view, "client")) {
+        build_group_client(build, view_at(view, "client"), entry);
+    }
+    for (uint32_t item = 0; item < count; item++) {
+        build_group_client(build, view_item(view, "clients", item), entry);
+    }
+    for (uint32_t i = 1; i < entry->count; i++) {
+        first[i].clients = first->clients;
+        first[i].client_count = first->client_count;
+    }
+}
+
+/* ------------------------------------------------------------------------------- all of them */
+
+static void name_nodes(struct build *build)
+{
+    const struct run_spec *spec = build->spec;
+    for (uint32_t index = 0; index < spec->group_count; index++) {
+        const struct spec_group *group = &spec->groups[index];
+        for (uint32_t node = 0; node < group->count; node++) {
+            build->node_names[group->first + node] =
+                spec->group_count == 1
+                    ? arena_printf(build->arena, "n%" PRIu32, node + 1)
+                    : arena_printf(build->arena, "%s-%" PRIu32, group->name, node + 1);
+        }
+    }
+}
+
+static void build_alone(struct build *build, struct view system)
+{
+    struct run_spec *spec = build->spec;
+    build->entries = arena_alloc_array(build->arena, 1, sizeof(*build->entries));
+    build->entry_count = 1;
+    build->entries[0] = (struct build_entry){"main", 0, 1, false};
+    spec->groups = arena_alloc_array(build->arena, 1, sizeof(*spec->groups));
+    spec->group_count = 1;
+    build_group(build, system, "main", &spec->groups[0]);
+}
+
+static void build_several(struct build *build, struct view system)
+{
+    struct run_spec *spec = build->spec;
+    static const char *const alone[] = {"model",   "nodes",  "nodesPerHost",
+                                        "options", "region", "allowCalls"};
+    for (uint32_t index = 0; index < ARRAY_COUNT(alone); index++) {
+        if (view_has(system, alone[index])) {
+            build_complain(build, system, alone[index],
+                           "'%s' must be set in each group when the system has 'groups'",
+                           alone[index]);
+        }
+    }
+    build->entry_count = view_count(system, "groups");
+    build->entries =
+        arena_alloc_array(build->arena, build->entry_count + 1, sizeof(*build->entries));
+    if (build->entry_count == 0) {
+        build_complain(build, system, "groups", "a system needs at least one group");
+    }
+    spec->group_count = read_entries(build, system);
+    spec->groups = arena_alloc_array(build->arena, spec->group_count + 1, sizeof(*spec->groups));
+    check_names(build, system);
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        build_entry(build, build_entry_view(build, i), &build->entries[i]);
+    }
+    for (uint32_t i = 0; i < build->entry_count; i++) {
+        build_group_clients(build, build_entry_view(build, i), &build->entries[i]);
+    }
+}
+
+static void check_program_path(struct build *build, struct view system)
+{
+    bool is_used = !view_has(system, "programPath");
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct sq_model *model = build->spec->groups[i].model;
+        is_used = is_used || model == NULL || is_program(build, model);
+    }
+    if (!is_used && !build->diag->ignores_demands) {
+        build_complain(build, system, "programPath",
+                       "'programPath' needs a group with 'model: process'");
+    }
+}
+
+void build_groups(struct build *build, struct view system)
+{
+    if (view_has(system, "groups")) {
+        build_several(build, system);
+    } else {
+        build_alone(build, system);
+    }
+    ASSERT(build->spec->node_count <= NODE_SET_MAX);
+    name_nodes(build);
+    check_program_path(build, system);
+    for (uint32_t i = 0; i < build->entry_count; i++) { /* its copies have the same options */
+        option_check(build, build_entry_view(build, i),
+                     &build->spec->groups[build->entries[i].first]);
+    }
+}

@@ -1,0 +1,796 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Loads.
+ *
+ * Rates come in two spellings: with a unit ("200/s"), or as k6 writes them, a bare number for each
+ * timeUnit; without one these have got a unit before (expand.h). */
+#include "sim/input/build/build.h"
+
+#include "sim/input/table/access_log.h"
+#include "sim/input/build/build_coordination.h"
+#include "sim/input/language.h"
+#include "sim/input/lint/no_effect.h"
+#include "sim/spec/client_group.h"
+#include "sim/spec/model.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define NO_RATE   INT64_MIN
+#define VUS_MAX   1000000
+#define BURST_MAX 1000000
+
+/* ------------------------------------------------------------------------------- the words */
+
+static const struct schema_key stage_keys[] = {
+    {.name = "target",
+     .type = SCHEMA_RATE,
+     .is_required = true,
+     .description =
+         "Arrival rate at the end of the stage. For the executor 'ramping-vus', the target is a "
+         "number of virtual users. The ramp is linear",
+     .example = "2000/s"},
+    {.name = "duration",
+     .type = SCHEMA_DURATION,
+     .is_required = true,
+     .max = 365 * DAY,
+     .description = "Duration of the stage",
+     .example = "5s"},
+};
+static const struct schema_object stage_object = OBJECT("stage", stage_keys);
+
+/* Each word with a '|' before it. */
+static const char workload_words[] =
+#define WORKLOAD(type, word, ...) "|" word
+#include "sim/spec/workload.def"
+    ;
+static const char workload_meanings[] =
+    "Workload type. Default: register. The tested system must support the type's operations. An "
+    "operation whose precondition fails counts as successful and is not retried. An example is a "
+    "compare-and-set that finds an unexpected value"
+#define WORKLOAD(type, word, read, update, other, keys, writes, check, description)                \
+    ".\n      Workload '" word "' (use the check '" check "'): " description
+#include "sim/spec/workload.def"
+    ;
+
+static const struct schema_key workload_keys[] = {
+    {.name = "type",
+     .type = SCHEMA_CHOICE,
+     .choices = workload_words + 1,
+     .synonyms = "lin-kv|register|linearizable-register|register|ycsb|register|"
+                 "cas|compare-and-set|cas-register|compare-and-set|compare-and-swap|"
+                 "compare-and-set|list|append|g-set|set|or-set|members|g-counter|counter|pn-"
+                 "counter|counter|"
+                 "kafka|log|unique-id|unique-ids|txn-list-append|list-append|"
+                 "txn-rw-register|rw-register|wr-register|rw-register|wr|rw-register",
+     .description = workload_meanings,
+     .example = "list-append"},
+    {.name = "recordCount",
+     .type = SCHEMA_COUNT,
+     .initial = "1000",
+     .min = 1,
+     .max = 16777216,
+     .description = "Number of data keys. The default of 1000 applies to the workload type "
+                    "'register'. The other types default to 10 keys or fewer",
+     .example = "10000"},
+    {.name = "requestDistribution",
+     .type = SCHEMA_CHOICE,
+     .choices = "uniform|zipfian|latest",
+     .initial = "zipfian",
+     .description = "Distribution of accesses over the data keys. With 'latest', the distribution "
+                    "is Zipfian and the most recently inserted keys are the most popular, as in "
+                    "workload D of the YCSB benchmark",
+     .example = "uniform"},
+    {.name = "zipfTheta",
+     .type = SCHEMA_DECIMAL,
+     .initial = "0.99",
+     .min = 0,
+     .max = 4000,
+     .description = "Skew of the zipfian distribution. A skew of 0 makes all keys equally "
+                    "popular",
+     .example = "0.99"},
+    {.name = "scrambled",
+     .type = SCHEMA_BOOLEAN,
+     .initial = "true",
+     .description =
+         "Spread the most popular keys of the Zipfian distribution over the whole key range, as "
+         "the YCSB benchmark does. squall samples from a Zipfian distribution over 10 billion "
+         "numbers, and hashes the result to a key. Scrambling also reduces the skew. The most "
+         "popular of 1000 keys then gets 4% of the operations. Without scrambling, key 0 is the "
+         "most popular (13%), followed by key 1",
+     .example = "false"},
+    {.name = "readProportion",
+     .type = SCHEMA_PERCENT,
+     .description = "Percentage of operations that are reads. The default is 100% minus the other "
+                    "proportions. If no proportion is set, 50% of operations are reads",
+     .example = "95%"},
+    {.name = "updateProportion",
+     .type = SCHEMA_PERCENT,
+     .description = "Percentage of operations that are updates. All proportions must sum to 100%",
+     .example = "5%"},
+    {.name = "insertProportion",
+     .type = SCHEMA_PERCENT,
+     .description = "Percentage of operations that insert (workload type 'register'). An insert "
+                    "writes a new data key, numbered after the last existing key",
+     .example = "5%"},
+    {.name = "scanProportion",
+     .type = SCHEMA_PERCENT,
+     .description =
+         "Percentage of operations that scan (workload type 'register'). A scan reads up to "
+         "'maxScanLength' consecutive keys",
+     .example = "95%"},
+    {.name = "readModifyWriteProportion",
+     .type = SCHEMA_PERCENT,
+     .description =
+         "Percentage of operations that are read-modify-writes (workload type 'register'). A "
+         "successful read is followed immediately by an update of the same key, which counts as a "
+         "separate operation",
+     .example = "50%"},
+    {.name = "maxScanLength",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 10000,
+     .description = "Maximum number of keys that a scan reads or, in the workload 'log', of "
+                    "records that a poll reads. Default: 100",
+     .example = "1000"},
+    {.name = "minSteps",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = SQ_STEPS_MAX,
+     .description = "Minimum number of operations per transaction, in the workloads 'list-append', "
+                    "'rw-register' and 'watch'. Default: 1",
+     .example = "2"},
+    {.name = "maxSteps",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = SQ_STEPS_MAX,
+     .description = "Maximum number of operations per transaction, in the workloads 'list-append', "
+                    "'rw-register' and 'watch'. Default: 4",
+     .example = "8"},
+    {.name = "writesPerKey",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 1000000000,
+     .word = "unlimited",
+     .description =
+         "Number of writes to a data key after which the workload stops using that key and "
+         "switches to a new one. Jepsen's checker Elle calls this limit max-writes-per-key. The "
+         "workload types 'register', 'bank', 'watch' and 'lock' do not support 'writesPerKey'",
+     .example = "256"},
+    {.name = "order",
+     .type = SCHEMA_CHOICE,
+     .choices = "random|update-then-read",
+     .initial = "random",
+     .description = "Order of operations. With update-then-read, each virtual user updates a key "
+                    "and then reads it, and the configured read and update proportions are ignored",
+     .example = "update-then-read"},
+    {.name = "valueSize",
+     .type = SCHEMA_SIZE,
+     .initial = "100B",
+     .min = 0,
+     .max = 1048576,
+     .description = "Size of a value",
+     .example = "1KiB"},
+    {.name = "watch",
+     .form = SCHEMA_OBJECT,
+     .object = &watch_object,
+     .description = "Settings for clients that subscribe to changes of keys, as with etcd's "
+                    "watches (workload type 'watch'). All loads of this type use the same keys"},
+    {.name = "lock",
+     .form = SCHEMA_OBJECT,
+     .object = &lock_object,
+     .description = "Settings of the workload type 'lock'. All loads of this type use the same "
+                    "locks"},
+};
+const struct schema_object workload_object = OBJECT("workload", workload_keys);
+
+static const struct schema_key replay_keys[] = {
+    {.name = "file",
+     .type = SCHEMA_TEXT,
+     .description =
+         "Path of the access log, relative to the scenario file. The log is either a CSV file or a "
+         "web server log in Common or Combined Log Format. In a web server log, each URL path "
+         "becomes a data key. A CSV file needs a header line and a column 'time'. Optional columns "
+         "are 'key' (the data key), 'kind' (read, update or an HTTP method) and 'size' (the value "
+         "size). The log may have at most 2000000 requests. Timestamps in the access log are taken "
+         "relative to the log's first request. If timestamps are whole seconds, the requests with "
+         "the same timestamp are spread over that second. Value sizes in the log are capped at "
+         "1MiB",
+     .example = "access.log"},
+    {.name = "requests",
+     .type = SCHEMA_TEXT,
+     .description = "Requests to replay, as an inline list. You do not need to write this key, "
+                    "because squall fills it in from the access log named in 'file'. For example, "
+                    "the entry 1500u1+812 means: 1500 microseconds after the previous request, "
+                    "update data key 1 with a value of 812 bytes. The letter is r for read, u for "
+                    "update or a for any operation. The size is optional",
+     .example = "0r0 1500u1+812 20r0"},
+    {.name = "speed",
+     .type = SCHEMA_FACTOR,
+     .initial = "1x",
+     .min = 1,
+     .max = 1000000,
+     .description = "Replay speed relative to the log",
+     .example = "10x"},
+};
+static const struct schema_object replay_object = OBJECT("replay", replay_keys);
+
+static const struct schema_key load_keys[] = {
+    {.name = "executor",
+     .type = SCHEMA_CHOICE,
+     .initial = "constant-arrival-rate",
+     .choices = "constant-arrival-rate|ramping-arrival-rate|constant-vus|ramping-vus|burst|replay",
+     .description =
+         "Load generator. If 'executor' is omitted, squall infers it from the settings 'stages', "
+         "'vus', 'operations' and 'replay'. For example, 'vus' selects 'constant-vus'. With "
+         "'constant-arrival-rate', operations start at a constant rate, regardless of responses "
+         "(open loop).\n      With 'ramping-arrival-rate', operations start at a changing rate, "
+         "regardless of responses.\n      With 'constant-vus', a constant number of virtual users "
+         "each wait for a response before their next operation (closed loop).\n      With "
+         "'ramping-vus', the number of virtual users changes over time.\n      With 'burst', all "
+         "operations start at the same instant.\n      With 'replay', the operations come from an "
+         "access log",
+     .example = "ramping-arrival-rate"},
+    {.name = "rate",
+     .type = SCHEMA_RATE,
+     .example = "200/s",
+     .description = "Arrival rate, for the executor 'constant-arrival-rate'. Give a rate such as "
+                    "200/s, or a plain number of operations per 'timeUnit'"},
+    {.name = "utilization",
+     .type = SCHEMA_RATIO,
+     .min = 1000,
+     .max = 10000000,
+     .description = "Arrival rate as a percentage of the system's maximum throughput, instead of "
+                    "'rate'. squall first measures that throughput for each configuration by "
+                    "running only this load, without faults or retries. If you override or sweep "
+                    "either 'utilization' or 'rate', squall ignores the other one",
+     .example = "70%"},
+    {.name = "timeUnit",
+     .type = SCHEMA_DURATION,
+     .min = 1000,
+     .max = DAY,
+     .description = "Time unit of a rate that is written as a plain number, without a unit such as "
+                    "/s. Default: 1s",
+     .example = "1m"},
+    {.name = "arrivals",
+     .type = SCHEMA_CHOICE,
+     .choices = "poisson|uniform",
+     .initial = "uniform",
+     .description = "How operations are spaced in time. With 'uniform', operations start at even "
+                    "intervals, as in k6. With 'poisson', they start at random times",
+     .example = "poisson"},
+    {.name = "startTime",
+     .type = SCHEMA_DURATION,
+     .initial = "0s",
+     .max = 365 * DAY,
+     .description = "Start time of the load",
+     .example = "70s"},
+    {.name = "duration",
+     .type = SCHEMA_DURATION,
+     .word = "forever",
+     .min = 1,
+     .max = 365 * DAY,
+     .description =
+         "Duration of the load. Default: until the end of the run. With 'stages', each stage "
+         "has its own duration",
+     .example = "10s"},
+    {.name = "startRate",
+     .type = SCHEMA_RATE,
+     .description = "Initial rate, for the executor 'ramping-arrival-rate'. Default: 0",
+     .example = "0"},
+    {.name = "stages",
+     .form = SCHEMA_LIST,
+     .object = &stage_object,
+     .description = "Stages of the ramp. Each stage changes the arrival rate or, with the executor "
+                    "'ramping-vus', the number of virtual users",
+     .example = "[{target: 2000/s, duration: 2s}, {target: 0, duration: 1s}]"},
+    {.name = "startVUs",
+     .type = SCHEMA_COUNT,
+     .min = 0,
+     .max = 1000000,
+     .description = "Initial number of virtual users, for the executor 'ramping-vus'. Default: 1",
+     .example = "10"},
+    {.name = "vus",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = 1000000,
+     .description = "Number of virtual users, for the executor 'constant-vus'. Each user runs one "
+                    "operation at a time",
+     .example = "50"},
+    {.name = "operations",
+     .type = SCHEMA_COUNT,
+     .min = 1,
+     .max = BURST_MAX,
+     .description = "Number of operations in a burst. All start at 'startTime'",
+     .example = "500"},
+    {.name = "replay",
+     .form = SCHEMA_OBJECT,
+     .object = &replay_object,
+     .description = "Access log to replay. If the access log lacks data keys, operation kinds or "
+                    "value sizes, squall generates them from the 'workload' settings",
+     .example = "{file: access.log, speed: 2x}"},
+    {.name = "thinkTime",
+     .form = SCHEMA_EITHER,
+     .type = SCHEMA_DURATION,
+     .object = &law_object,
+     .max = DAY,
+     .description = "Pause between two operations of a virtual user, for the executors "
+                    "'constant-vus' and 'ramping-vus'. Default: no pause",
+     .example = "100ms"},
+    {.name = "target",
+     .type = SCHEMA_NAME,
+     .description = "Group that receives the load. Default: the first group. If the target group "
+                    "is split into data shards ('copies'), each operation goes to the shard that "
+                    "owns its data key",
+     .example = "store"},
+    {.name = "region",
+     .type = SCHEMA_NAME,
+     .description = "Region in which the load's clients run, chosen from the names defined under "
+                    "'regions'. If a load has no region, its clients reach every node over the "
+                    "link that 'network.clients' defines",
+     .example = "ireland"},
+    {.name = "workload",
+     .form = SCHEMA_OBJECT,
+     .object = &workload_object,
+     .initial = "{}",
+     .description = "Operation mix and key distribution"},
+    {.name = "client",
+     .form = SCHEMA_OBJECT,
+     .object = &client_object,
+     .initial = "{}",
+     .is_inherited = true,
+     .description =
+         "Timeouts, routing and retries of the clients that send this load's requests. Client "
+         "settings omitted here are inherited from the scenario's top-level 'client' section"},
+};
+const struct schema_object load_object = OBJECT("load", load_keys);
+
+/* ------------------------------------------------------------------------------- the reader */
+
+struct rates {
+    int64_t unit_ns; /* of bare numbers */
+    bool used_unit;
+};
+
+/* Per 1000 s; NO_RATE when the key is absent. */
+static int64_t read_rate(struct build *build, struct view view, const char *key,
+                         struct rates *rates)
+{
+    if (!view_has(view, key)) {
+        return NO_RATE;
+    }
+    int64_t rate = view_number(view, key, 0);
+    if (rate < 0) {
+        int64_t milli = -1 - rate;
+        if (milli == 0) {
+            return 0;
+        }
+        rates->used_unit = true;
+        unsigned __int128 scaled = (unsigned __int128)milli * NS_PER_S / (uint64_t)rates->unit_ns;
+        rate = scaled > LOAD_RATE_MAX ? LOAD_RATE_MAX + 1 : (int64_t)scaled;
+    }
+    if (rate > LOAD_RATE_MAX) {
+        build_complain(build, view, key, "%s: the maximum is %" PRId64 "/s", key,
+                       LOAD_RATE_MAX / 1000);
+        return LOAD_RATE_MAX;
+    }
+    return rate;
+}
+
+struct executor_row {
+    const char *name;
+    const char *needed; /* keys, each between blanks */
+    const char *allowed;
+};
+
+/* In the order of the choices of load.executor, which is that of enum spec_executor. */
+static const struct executor_row executor_rows[] = {
+    {"constant-arrival-rate", " rate ", " rate utilization timeUnit duration "},
+    {"ramping-arrival-rate", " stages ", " startRate stages timeUnit "},
+    {"constant-vus", " vus ", " vus thinkTime duration "},
+    {"ramping-vus", " stages ", " startVUs stages thinkTime "},
+    {"burst", " operations ", " operations "},
+    {"replay", " replay ", " replay duration "},
+};
+
+static void check_executor_keys(struct build *build, struct view load,
+                                const struct executor_row *row)
+{
+    static const char *const keys[] = {"rate",       "timeUnit",  "duration",   "startRate",
+                                       "vus",        "thinkTime", "stages",     "startVUs",
+                                       "operations", "replay",    "utilization"};
+    for (uint32_t index = 0; index < ARRAY_COUNT(keys); index++) {
+        char spaced[32];
+        snprintf(spaced, sizeof(spaced), " %s ", keys[index]);
+        bool is_there = view_has(load, keys[index]);
+        if (is_there && strstr(row->allowed, spaced) == NULL) {
+            build_complain(build, load, keys[index], "'%s' is not valid for the executor '%s'",
+                           keys[index], row->name);
+        }
+        const bool is_replaced = index == 0 && view_has(load, "utilization");
+        if (is_there && is_replaced) {
+            build_complain(build, load, "rate", "give either 'rate' or 'utilization', not both");
+        }
+        if (!is_there && !is_replaced && strstr(row->needed, spaced) != NULL) {
+            build_complain(build, load, NULL, "the executor '%s' needs '%s'", row->name,
+                           keys[index]);
+        }
+    }
+}
+
+/* A number of users: written as a rate is, but without a unit. */
+static uint32_t read_users(struct build *build, struct view stage)
+{
+    int64_t milli = -1 - view_number(stage, "target", -1);
+    if (milli < 0 || milli % 1000 != 0 || milli / 1000 > VUS_MAX) {
+        build_complain(build, stage, "target",
+                       "the number of virtual users must be an integer of at most %d", VUS_MAX);
+        return 0;
+    }
+    return (uint32_t)(milli / 1000);
+}
+
+static void read_replay(struct build *build, struct view view, struct spec_load *load)
+{
+    struct view replay = view_at(view, "replay");
+    const char *requests = view_text(replay, "requests");
+    if (view_has(replay, "file")) {
+        build_complain(build, replay, "file",
+                       "'file' cannot be set alone: set the whole 'replay', '{file: access.log}'");
+        return;
+    }
+    if (requests == NULL) {
+        build_complain(build, view, "replay",
+                       "the access log is missing: write 'replay: {file: access.log}'");
+        return;
+    }
+    load->accesses = access_log_read(requests, view_number(replay, "speed", 1000), build->arena,
+                                     &load->access_count);
+    if (load->accesses == NULL) {
+        load->access_count = 0;
+        build_complain(build, replay, "requests",
+                       "invalid request list: expected entries such as '0r0 1500u1+812'");
+        return;
+    }
+    const int64_t end_ns = load->accesses[load->access_count - 1].at_ns + 1;
+    load->duration_ns = end_ns < load->duration_ns ? end_ns : load->duration_ns;
+}
+
+/* Rates and times. */
+static void read_executor(struct build *build, struct view view, struct spec_load *load)
+{
+    struct rates rates = {.unit_ns = view_number(view, "timeUnit", NS_PER_S)};
+    check_executor_keys(build, view, &executor_rows[load->executor]);
+    bool has_users = load->executor == SPEC_RAMPING_VUS;
+    bool is_ramp = load->executor == SPEC_RAMPING_ARRIVAL_RATE || has_users;
+    int64_t rate = read_rate(build, view, is_ramp ? "startRate" : "rate", &rates);
+    load->rate_per_1000s = rate == NO_RATE ? 0 : rate;
+    if (view_has(view, "utilization")) {
+        load->utilization = view_number(view, "utilization", 0);
+        load->utilization_place = view_node(view, "utilization")->place;
+        load->rate_per_1000s = 1000;
+    }
+    uint32_t count = view_count(view, "stages");
+    struct spec_stage *stages = arena_alloc_array(build->arena, count + 1, sizeof(*stages));
+    int64_t total = 0;
+    for (uint32_t index = 0; index < count; index++) {
+        struct view stage = view_item(view, "stages", index);
+        if (has_users) {
+            stages[index].target_per_1000s = read_users(build, stage);
+        } else {
+            int64_t target = read_rate(build, stage, "target", &rates);
+            stages[index].target_per_1000s = target == NO_RATE ? 0 : target;
+        }
+        stages[index].duration_ns = view_number(stage, "duration", 0);
+        if (!has_users && stages[index].duration_ns > LOAD_STAGE_NS_MAX) {
+            build_complain(build, stage, "duration",
+                           "duration: a rate ramp can last at most %" PRId64 " days",
+                           LOAD_STAGE_NS_MAX / (86400 * NS_PER_S));
+        }
+        total += stages[index].duration_ns;
+        if (total > INT64_MAX / 2) {
+            build_complain(build, view, "stages", "the total duration of the stages is too long");
+            break;
+        }
+    }
+    load->stages = stages;
+    load->stage_count = count;
+    load->duration_ns = is_ramp ? total : view_number(view, "duration", INT64_MAX);
+    if (load->executor == SPEC_REPLAY) {
+        read_replay(build, view, load);
+    }
+    if (load->executor == SPEC_BURST) {
+        load->operation_count = (uint32_t)view_number(view, "operations", 1);
+        load->duration_ns = 1;
+    }
+    if (is_ramp && view_has(view, "stages") && total == 0) {
+        build_complain(build, view, "stages", "the total duration of the stages is 0");
+    }
+    if (view_has(view, "timeUnit") && !rates.used_unit) {
+        build_complain(build, view, "timeUnit", "timeUnit applies only to rates without a unit");
+    }
+}
+
+/* Share of a proportion in millionths; 0 when it is absent. False when it is no such share. */
+static bool read_share(struct view view, const char *key, int64_t *millionths)
+{
+    const char *text = view_text(view, key);
+    *millionths = 0;
+    return text == NULL || units_ratio(text, millionths, NULL);
+}
+
+static void read_proportions(struct build *build, struct view view, struct spec_load *load)
+{
+    static const char *const keys[] = {"readProportion", "updateProportion", "insertProportion",
+                                       "scanProportion", "readModifyWriteProportion"};
+    load->update_proportion = (uint64_t)view_number(view, keys[1], 0);
+    load->insert_proportion = (uint64_t)view_number(view, keys[2], 0);
+    load->scan_proportion = (uint64_t)view_number(view, keys[3], 0);
+    load->modify_proportion = (uint64_t)view_number(view, keys[4], 0);
+    int64_t total = 0;
+    bool is_exact = true;
+    struct text sum;
+    text_init(&sum);
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        int64_t share = 0;
+        is_exact = read_share(view, keys[i], &share) && is_exact;
+        total += share;
+        if (view_has(view, keys[i])) {
+            text_printf(&sum, "%s%s", i > 0 ? " + " : "", view_text(view, keys[i]));
+        }
+        if (i > 1 && share > 0 && load->workload != SPEC_WORKLOAD_REGISTER) {
+            build_complain(build, view, keys[i], "'%s' requires the type register", keys[i]);
+        }
+    }
+    if (!is_exact || total != 1000000) {
+        build_complain(build, view, "updateProportion",
+                       "readProportion and updateProportion%s must sum to 100%%, not %s",
+                       load->insert_proportion + load->scan_proportion + load->modify_proportion > 0
+                           ? " and the other proportions"
+                           : "",
+                       text_of(&sum));
+    }
+    text_release(&sum);
+}
+
+/* What the other types than register have. */
+static void read_steps(struct build *build, struct view view, struct spec_load *load)
+{
+    static const char *const keys[] = {"minSteps", "maxSteps"};
+    const struct spec_workload_row *row = spec_workload_row(load->workload);
+    const int64_t writes = view_number(view, "writesPerKey", row->writes);
+    load->writes_per_key = writes == SCHEMA_WORD ? 0 : (uint32_t)writes;
+    load->scan_max = (uint32_t)view_number(view, "maxScanLength", 100);
+    load->steps_min = (uint32_t)view_number(view, keys[0], 1);
+    load->steps_max =
+        (uint32_t)view_number(view, keys[1], load->steps_min > 4 ? load->steps_min : 4);
+    for (uint32_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (view_has(view, keys[i]) && !spec_workload_is_transaction(load->workload) &&
+            load->workload != SPEC_WORKLOAD_WATCH) {
+            build_complain(build, view, keys[i],
+                           "'%s' requires the type list-append, rw-register or watch", keys[i]);
+        }
+    }
+    if (load->steps_min > load->steps_max) {
+        build_complain(build, view, "minSteps", "minSteps is greater than maxSteps");
+    }
+    const bool is_bank = load->workload == SPEC_WORKLOAD_BANK;
+    if (view_has(view, "writesPerKey") && (is_bank || load->workload == SPEC_WORKLOAD_REGISTER ||
+                                           spec_workload_is_coordination(load->workload))) {
+        build_complain(build, view, "writesPerKey",
+                       "'writesPerKey' is not valid for the type %s, which never replaces its keys",
+                       row->word);
+    }
+    if (is_bank && (load->record_count < 2 || load->record_count > SQ_STEPS_MAX)) {
+        build_complain(build, view, "recordCount", "a bank must have 2 to %d accounts",
+                       SQ_STEPS_MAX);
+        load->record_count = 2;
+    }
+}
+
+static void read_workload(struct build *build, struct view view, struct spec_load *load)
+{
+    enum { UNIFORM, ZIPFIAN, LATEST };
+    const int64_t law = view_number(view, "requestDistribution", ZIPFIAN);
+    load->workload = (enum spec_workload)view_number(view, "type", SPEC_WORKLOAD_REGISTER);
+    load->record_count = (uint32_t)view_number(view, "recordCount", 1);
+    load->zipf_theta_milli = law == UNIFORM ? 0 : (uint32_t)view_number(view, "zipfTheta", 0);
+    load->is_latest = law == LATEST;
+    load->is_scrambled = law != LATEST && view_number(view, "scrambled", 0) == 1;
+    if (load->is_scrambled && load->zipf_theta_milli >= 1000) {
+        build_complain(build, view, "zipfTheta",
+                       "zipfTheta: YCSB's scrambled distribution needs a value below 1: write "
+                       "'scrambled: false' to use a larger skew");
+    }
+    if (load->is_latest && load->workload != SPEC_WORKLOAD_REGISTER) {
+        build_complain(build, view, "requestDistribution", "'latest' requires the type register");
+    }
+    load->value_bytes = (uint32_t)view_number(view, "valueSize", 0);
+    load->is_paired = view_number(view, "order", 0) == 1;
+    if (load->is_paired && !spec_load_is_closed(load)) {
+        build_complain(build, view, "order",
+                       "update-then-read needs virtual users: the executor must be constant-vus or "
+                       "ramping-vus");
+    }
+    if (load->is_paired && load->workload != SPEC_WORKLOAD_REGISTER) {
+        build_complain(build, view, "order", "'update-then-read' requires the type register");
+    }
+    if (load->executor == SPEC_REPLAY && load->workload != SPEC_WORKLOAD_REGISTER) {
+        build_complain(build, view, "type",
+                       "an access log has only reads and updates: use the type register");
+    }
+    read_proportions(build, view, load);
+    read_steps(build, view, load);
+}
+
+/* ", a model that does: a, b"; "" when there is none. */
+static const char *who_knows(const struct build *build, uint32_t steps)
+{
+    const struct catalog *catalog = build->catalog;
+    const char *list = "";
+    for (uint32_t i = 0; catalog->model_names != NULL && catalog->model_names[i] != NULL; i++) {
+        const struct sq_model *model =
+            catalog->find_model(catalog->context, catalog->model_names[i], build->folder, NULL);
+        if (model != NULL && (spec_steps(model) & steps) == steps) {
+            list = arena_printf(build->arena, "%s%s%s", list, *list == '\0' ? ": use " : ", ",
+                                model->name);
+        }
+    }
+    return list;
+}
+
+/* Does the model that gets the load know what it is asked? */
+static void check_steps(struct build *build, struct view view, const struct spec_load *load)
+{
+    static const struct {
+        const char *name;
+        uint32_t bit;
+    } steps[] = {
+#define STEP(code, number, name) {name, UINT32_C(1) << (number)},
+        SPEC_STEP_MAP(STEP)
+#undef STEP
+    };
+    const uint32_t group = load->client.target_group;
+    const struct sq_model *model =
+        group < build->spec->group_count ? build->spec->groups[group].model : NULL;
+    /* Version 0: it is not there, and old results are only read again. */
+    uint32_t missing =
+        model == NULL || model->abi_version == 0 ? 0 : spec_load_steps(load) & ~spec_steps(model);
+    if (missing != 0 && spec_is_client_group(&build->spec->groups[group])) {
+        missing &= ~(UINT32_C(1) << SQ_STEP_SCAN); /* no other protocol of programs has scans */
+    }
+    const char *names = "";
+    for (uint32_t i = 0; i < ARRAY_COUNT(steps); i++) {
+        if ((missing & steps[i].bit) != 0) {
+            names = arena_printf(build->arena, "%s%s'%s'", names, *names == '\0' ? "" : ", ",
+                                 steps[i].name);
+        }
+    }
+    if (missing != 0) {
+        const bool is_scan = load->workload == SPEC_WORKLOAD_REGISTER;
+        build_complain(build, view, is_scan ? "scanProportion" : "type",
+                       "the model '%s' does not support the steps of this workload, %s%s",
+                       model->name, names, who_knows(build, spec_load_steps(load)));
+    }
+}
+
+/* May an operation of one of so many virtual users end in no time? */
+static bool may_end_at_once(const struct spec_client *client, uint32_t vus)
+{
+    const struct spec_limits *limits = &client->limits;
+    uint64_t room = (uint64_t)client->concurrency_max + client->queue_limit;
+    uint64_t places = (uint64_t)limits->connections + limits->pending;
+    bool is_dropped = client->concurrency_max > 0 && vus > room;
+    bool is_refused = limits->connections > 0 && limits->pending > 0 && vus > places;
+    /* What the breaker does not permit is tried again after a back-off, or ends. */
+    bool backs_off = client->backoff != SPEC_BACKOFF_NONE && client->attempts_max > 1 &&
+                     (client->retry_on >> SQ_E_UNAVAILABLE & 1) != 0;
+    bool is_stopped = client->breaker.is_enabled && !client->breaker.only_retries && !backs_off;
+    return is_dropped || is_refused || is_stopped ||
+           (limits->requests > 0 && vus > limits->requests);
+}
+
+/* A closed loop of such operations would turn for ever at one instant. */
+static void check_loop(struct build *build, struct view view, const struct spec_load *load)
+{
+    bool has_pause = load->think.kind != DIST_CONSTANT || load->think.a > 0;
+    if (load->executor == SPEC_CONSTANT_VUS && !has_pause &&
+        may_end_at_once(&load->client, load->vus)) {
+        build_complain(build, view, "vus",
+                       "a client that can reject operations immediately (circuitBreaker, limits, "
+                       "maxConcurrency) needs virtual users with a thinkTime");
+    }
+}
+
+/* Can the keys be dealt out to so many groups? */
+static void check_shards(struct build *build, struct view view, const struct spec_load *load)
+{
+    const struct spec_client *client = &load->client;
+    const char *several = spec_workload_is_transaction(load->workload) ? "transactions"
+                          : load->workload == SPEC_WORKLOAD_BANK       ? "transfers"
+                          : load->scan_proportion > 0                  ? "scans"
+                                                                       : NULL;
+    const bool is_growing = load->writes_per_key > 0 || load->insert_proportion > 0;
+    if (client->copies > 1 && several != NULL) {
+        build_complain(build, view, load->scan_proportion > 0 ? "scanProportion" : "type",
+                       "%s span several keys, but the keys are sharded over the %" PRIu32
+                       " copies of '%s': write 'target: %s-1'",
+                       several, client->copies, client->target, client->target);
+    } else if (load->record_count < client->copies && !is_growing) {
+        build_complain(build, view, "recordCount",
+                       "%" PRIu32 " key%s for %" PRIu32
+                       " copies of '%s': some copies get no key; write 'recordCount: %" PRIu32 "'",
+                       load->record_count, load->record_count == 1 ? "" : "s", client->copies,
+                       client->target, client->copies);
+    }
+}
+
+/* The group that it calls, the first one unless it says another; its copies share the keys. */
+static void read_target(struct build *build, struct view view, struct spec_load *load)
+{
+    const struct build_entry target =
+        view_has(view, "target") ? build_find_groups(build, view, "target") : build->entries[0];
+    if (target.count > 0) {
+        load->client.target = target.name;
+        load->client.target_group = target.first;
+        load->client.copies = target.has_copies ? target.count : 0;
+        check_shards(build, view_at(view, "workload"), load);
+    }
+}
+
+static void build_load(struct build *build, struct view view, const char *name,
+                       struct spec_load *load)
+{
+    *load = (struct spec_load){
+        .name = name,
+        .executor = (enum spec_executor)view_number(view, "executor", 0),
+        .arrivals = (enum spec_arrivals)view_number(view, "arrivals", 0),
+        .start_ns = view_number(view, "startTime", 0),
+        .vus = (uint32_t)view_number(view, "vus", 0),
+    };
+    if (load->executor == SPEC_RAMPING_VUS) {
+        load->vus = (uint32_t)view_number(view, "startVUs", 1);
+    }
+    ASSERT(load->executor < ARRAY_COUNT(executor_rows));
+    read_executor(build, view, load);
+    build_law(build, view, "thinkTime", 0, &load->think);
+    read_workload(build, view_at(view, "workload"), load);
+    struct view client = view_at(view, "client");
+    build_client(build, client, &load->client);
+    if (view_has(client, "target")) {
+        build_complain(build, client, "target", "'target' belongs to the load, not to its client");
+    }
+    read_target(build, view, load);
+    check_steps(build, view_at(view, "workload"), load);
+    build_coordination(build, view_at(view, "workload"), load);
+    load->region = build_find_region(build, view, "region") + 1;
+    check_loop(build, view, load);
+    if (load->start_ns >= build->spec->limit_ns) {
+        build_complain(build, view, "startTime", "the load starts after the end of the run");
+    }
+    no_effect_check_load(build, view, load);
+}
+
+void build_loads(struct build *build)
+{
+    struct run_spec *spec = build->spec;
+    uint32_t count = view_count(build->root, "load");
+    spec->loads = arena_alloc_array(build->arena, count + 1, sizeof(*spec->loads));
+    if (count > SPEC_LOADS_MAX) {
+        build_complain(build, build->root, "load", "more than %d loads", SPEC_LOADS_MAX);
+        return;
+    }
+    spec->load_count = count;
+    for (uint32_t index = 0; index < count; index++) {
+        const char *name = view_node(build->root, "load")->keys[index]->text;
+        build_load(build, view_item(build->root, "load", index), name, &spec->loads[index]);
+    }
+    struct view client = view_at(build->root, "client");
+    if (view_has(client, "target")) {
+        build_complain(build, client, "target",
+                       "'target' belongs to a load, or to the client of a group");
+    }
+    /* Checked even when no load uses it. */
+    struct spec_client unused;
+    build_client(build, client, &unused);
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Validates the names that a scenario refers to: built-in checks, and the names that models report.
+ * A model that does not declare its names may report any. */
+#include "sim/input/build/build.h"
+
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+#include "sim/spec/judging.h"
+#include "sim/spec/model.h"
+
+#include <string.h>
+
+#define NAMES_MAX 512
+
+struct names {
+    const char *items[NAMES_MAX];
+    uint32_t count;
+};
+
+static void add(struct names *names, enum sq_name_kind kind, const struct sq_name *name)
+{
+    if (name->kind == kind && names->count < NAMES_MAX) {
+        names->items[names->count++] = name->name;
+    }
+}
+
+/* The keys of the options in which a scenario gives names to patterns of a program's log. */
+static void add_log_names(struct names *names, enum sq_name_kind kind,
+                          const struct spec_group *group)
+{
+    const char *option = kind == SQ_NAME_PROBE       ? "probes"
+                         : kind == SQ_NAME_INVARIANT ? "forbiddenLog"
+                                                     : "";
+    for (uint32_t i = 0; group->options != NULL && i < group->model->option_count; i++) {
+        const struct sq_option *declared = &group->model->options[i];
+        if (declared->type != SQ_OPTION_MAP || strcmp(declared->name, option) != 0) {
+            continue;
+        }
+        const char *text = group->options[i].text;
+        for (int64_t k = 0; k < group->options[i].number; k++, text += strlen(text) + 1) {
+            if (k % 2 == 0) {
+                add(names, kind, &(struct sq_name){kind, text, ""});
+            }
+        }
+    }
+}
+
+/* Probes that the code under test names while it runs. */
+static bool is_dynamic_probe(const char *name)
+{
+    static const char *const prefixes[] = {SPEC_ANTITHESIS_PREFIX, "buggify:"};
+    for (uint32_t i = 0; i < ARRAY_COUNT(prefixes); i++) {
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What the nodes of the scenario and squall itself show; false: a model does not say. */
+static bool collect(const struct build *build, enum sq_name_kind kind, struct names *names)
+{
+    bool is_said = build->catalog->shown != NULL;
+    names->count = 0;
+    for (uint32_t i = 0; is_said && build->catalog->shown[i].name != NULL; i++) {
+        add(names, kind, &build->catalog->shown[i]);
+    }
+    for (uint32_t group = 0; group < build->spec->group_count; group++) {
+        const struct sq_model *model = build->spec->groups[group].model;
+        is_said = is_said && model != NULL && spec_says_names(model);
+        for (uint32_t i = 0; model != NULL && i < spec_name_count(model); i++) {
+            add(names, kind, &model->names[i]);
+        }
+        if (model != NULL && strcmp(model->name, "process") == 0) {
+            add_log_names(names, kind, &build->spec->groups[group]);
+        }
+    }
+    return is_said;
+}
+
+static void check_shown(struct build *build, const struct yaml_node *node, enum sq_name_kind kind,
+                        const char *name)
+{
+    static const char *const words[] = {
+        [SQ_NAME_GAUGE] = "gauge", [SQ_NAME_COUNTER] = "counter", [SQ_NAME_PROBE] = "probe"};
+    struct names names;
+    ASSERT((unsigned)kind < ARRAY_COUNT(words));
+    if (!collect(build, kind, &names) || (kind == SQ_NAME_PROBE && is_dynamic_probe(name))) {
+        return;
+    }
+    for (uint32_t i = 0; i < names.count; i++) {
+        if (strcmp(names.items[i], name) == 0) {
+            return;
+        }
+    }
+    const char *nearest = text_nearest(name, names.items, names.count);
+    if (nearest != NULL) {
+        diag_demand(build->diag, node->place, node->width,
+                    "this scenario has no %s '%s'; did you mean '%s'?", words[kind], name, nearest);
+    } else {
+        diag_demand(build->diag, node->place, node->width,
+                    "this scenario has no %s '%s': see 'squall list %ss'", words[kind], name,
+                    words[kind]);
+    }
+}
+
+void build_check_shown(struct build *build, const struct yaml_node *node, enum sq_name_kind kind,
+                       const char *name)
+{
+    if (name != NULL && node != NULL) {
+        struct diag_thing *outer = diag_begin(build->diag, node->place);
+        check_shown(build, node, kind, name);
+        diag_end(build->diag, outer);
+    }
+}
+
+/* ------------------------------------------------------------------------------- patterns */
+
+/* Is it the name, or one of "raft.*"? */
+static bool is_meant(const char *pattern, const char *name)
+{
+    const size_t length = strlen(pattern);
+    const bool is_open = length > 2 && strcmp(pattern + length - 2, ".*") == 0;
+    return is_open ? strncmp(pattern, name, length - 1) == 0 : strcmp(pattern, name) == 0;
+}
+
+static bool is_taken(const struct run_spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->check_count; i++) {
+        if (spec->checks[i].word == SPEC_ALWAYS && strcmp(spec->checks[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void take(struct run_spec *spec, const struct spec_check *pattern, const char *name)
+{
+    if (!is_taken(spec, name)) {
+        spec->checks[spec->check_count] = *pattern;
+        spec->checks[spec->check_count++].name = name;
+    }
+}
+
+uint32_t build_count_invariants(const struct build *build)
+{
+    struct names own;
+    collect(build, SQ_NAME_INVARIANT, &own);
+    return own.count;
+}
+
+/* A model that was not found is already an error. A placeholder, with which stored results are
+ * read, declares no names, so it accepts a name but cannot expand a pattern. */
+static bool may_be_of_missing_model(const struct build *build, const char *name)
+{
+    for (uint32_t i = 0; i < build->spec->group_count; i++) {
+        const struct sq_model *model = build->spec->groups[i].model;
+        if (model == NULL || (model->abi_version == 0 && strchr(name, '*') == NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool build_take_checks(struct build *build, const struct spec_check *pattern)
+{
+    const char *const *known = build->catalog->check_names;
+    struct names own;
+    bool is_any = false;
+    for (uint32_t i = 0; known != NULL && known[i] != NULL; i++) {
+        if (is_meant(pattern->name, known[i])) {
+            take(build->spec, pattern, known[i]);
+            is_any = true;
+        }
+    }
+    collect(build, SQ_NAME_INVARIANT, &own);
+    for (uint32_t i = 0; i < own.count; i++) {
+        if (is_meant(pattern->name, own.items[i])) {
+            take(build->spec, pattern, own.items[i]);
+            is_any = true;
+        }
+    }
+    if (!is_any && may_be_of_missing_model(build, pattern->name)) {
+        take(build->spec, pattern, pattern->name);
+        return true;
+    }
+    return is_any;
+}

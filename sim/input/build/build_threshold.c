@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Reads thresholds, and checks that they make sense in their scenario. The catalog defines the
+ * metrics and their syntax. */
+#include "sim/input/build/build.h"
+
+#include "sim/base/base.h"
+#include "sim/base/text.h"
+#include "sim/input/predicate.h"
+
+#include <string.h>
+
+static void check_service(struct build *build, const struct yaml_node *metric,
+                          const struct spec_threshold *threshold)
+{
+    const struct spec_fleet *fleet = &build->spec->fleet;
+    const char *asked = threshold->estimate.service;
+    const bool is_loss = strcmp(threshold->metric, "loss") == 0;
+    const struct yaml_node *availability = view_node(build->root, "availability");
+    if (asked == NULL || (availability != NULL && availability->is_bad)) {
+        return;
+    }
+    const char **names = arena_alloc_array(build->arena, fleet->service_count + 1, sizeof(*names));
+    for (uint32_t i = 0; i < fleet->service_count; i++) {
+        names[i] = fleet->services[i].name;
+        if (strcmp(names[i], asked) == 0) {
+            return;
+        }
+    }
+    if (fleet->is_asked) {
+        const char *nearest = text_nearest(asked, names, fleet->service_count);
+        diag_error(build->diag, metric->place, metric->width,
+                   nearest != NULL ? "%s: %s '%s'; did you mean '%s'?"
+                                   : "%s: %s '%s'; write for example '%s'",
+                   metric->text,
+                   fleet->placement.is_asked ? "no placement has the name"
+                                             : "availability.services has no",
+                   asked, nearest != NULL ? nearest : names[0]);
+        return;
+    }
+    diag_error(build->diag, metric->place, metric->width,
+               is_loss ? "%s: there is no placement '%s'; define one with availability.placement"
+                       : "%s: there is no fleet with a service '%s'; set the time to failure of "
+                         "machines with availability.life",
+               metric->text, asked);
+}
+
+/* Without the four arms no run is ever called metastable, and any limit of that would hold. */
+static void check_arms(struct build *build, const struct yaml_node *metric,
+                       const struct spec_threshold *threshold)
+{
+    if (!build->spec->metastability.is_asked && strcmp(threshold->metric, "metastable") == 0) {
+        diag_error(build->diag, metric->place, metric->width,
+                   "%s: this metric needs the recovery test: add 'metastability'", metric->text);
+    }
+}
+
+/* A limit that every value keeps looks like a gate and is none. */
+static void check_void(struct build *build, const struct yaml_node *text,
+                       const struct spec_threshold *threshold)
+{
+    if (threshold->limit.is_void) {
+        diag_demand(build->diag, text->place, text->width,
+                    "%s: '%s' cannot fail: every value satisfies it", threshold->metric,
+                    text->text);
+    }
+}
+
+/* Takes a tag, "cell:", out of "metric{cell:rate=9/s,name:x}" and leaves the rest, without empty
+ * braces; returns its value, NULL when there is none. */
+static const char *take_tag(struct arena *arena, const char *tag, const char **metric)
+{
+    const char *open = strchr(*metric, '{');
+    const char *at = open == NULL ? NULL : strstr(open, tag);
+    const char *from = at == NULL ? NULL : at + strlen(tag);
+    while (at != NULL && at[-1] == ' ') {
+        at--;
+    }
+    if (at == NULL || (at[-1] != '{' && at[-1] != ',')) {
+        return NULL;
+    }
+    size_t length = strcspn(at, ",}");
+    from += strspn(from, " ");
+    const char *value = arena_strndup(arena, from, (size_t)(at + length - from));
+    const char *rest = at + length;
+    bool is_first = at[-1] == '{';
+    if (is_first && strcmp(rest, "}") == 0) {
+        *metric = arena_strndup(arena, *metric, (size_t)(open - *metric));
+    } else {
+        size_t before = (size_t)(at - *metric) - (is_first ? 0 : 1);
+        *metric = arena_printf(arena, "%.*s%s", (int)before, *metric,
+                               rest + (is_first && *rest == ',' ? 1 : 0));
+    }
+    return value;
+}
+
+/* Complains of a difference between cells that cannot be asked for, beside what thresholds of the
+ * metric allow. */
+static void check_than(struct build *build, const struct yaml_node *metric,
+                       const struct spec_threshold *threshold)
+{
+    const char *why = NULL;
+    if (threshold->than == NULL) {
+        return;
+    }
+    if (threshold->cell == NULL || threshold->cell[0] == '\0' || threshold->than[0] == '\0') {
+        why = "'than:' compares two cells: write '{cell:TEXT,than:TEXT}' for the first minus the "
+              "second";
+    } else if (threshold->estimate.is_ratio) {
+        why = "'than:' (difference from another cell) and 'against:' (ratio to the exact model) "
+              "cannot be combined";
+    } else if (threshold->estimate.service == NULL && build->spec->fleet.is_asked) {
+        why =
+            "an availability estimate has no runs to compare: write 'unavailability{service:...}'";
+    } else if (threshold->estimate.service == NULL && build->spec->metastability.is_asked) {
+        why = "runs of the recovery test cannot be compared: use 'than:' only without "
+              "'metastability'";
+    }
+    if (why != NULL) {
+        diag_error(build->diag, metric->place, metric->width, "%s: %s", metric->text, why);
+    }
+}
+
+/* Only of metrics that are about operations, and only of places that have clients. */
+static void check_region(struct build *build, const struct yaml_node *metric,
+                         const struct spec_threshold *threshold)
+{
+    static const uint32_t told = 1u << THRESHOLD_LATENCY | 1u << THRESHOLD_RECOVERY |
+                                 1u << THRESHOLD_AVAILABILITY | 1u << THRESHOLD_SUCCESS |
+                                 1u << THRESHOLD_FAILURES | 1u << THRESHOLD_GOODPUT |
+                                 1u << THRESHOLD_AMPLIFICATION;
+    const struct run_spec *spec = build->spec;
+    if (threshold->region == NULL) {
+        return;
+    }
+    if ((told >> threshold->limit.metric & 1) == 0 || threshold->than != NULL ||
+        threshold->status != NULL) {
+        diag_error(build->diag, metric->place, metric->width,
+                   "%s: 'region:' applies only to latency, recovery, availability, success, "
+                   "failures, goodput and amplification",
+                   metric->text);
+    } else if (!build_has_clients(spec, build_region_bit(spec, threshold->region))) {
+        diag_error(build->diag, metric->place, metric->width,
+                   "%s: no load is in the region '%s' ('load.NAME.region')", metric->text,
+                   threshold->region);
+    }
+}
+
+void build_thresholds(struct build *build)
+{
+    struct run_spec *spec = build->spec;
+    const struct yaml_node *map = view_node(build->root, "thresholds");
+    const struct catalog *catalog = build->catalog;
+    uint32_t total = 0;
+    for (uint32_t index = 0; map != NULL && index < map->count; index++) {
+        total += map->items[index]->count;
+    }
+    ASSERT(total == 0 || catalog->read_threshold != NULL);
+    spec->thresholds = arena_alloc_array(build->arena, total + 1, sizeof(*spec->thresholds));
+    for (uint32_t index = 0; map != NULL && index < map->count; index++) {
+        const char *metric = map->keys[index]->text;
+        const char *cell = take_tag(build->arena, "cell:", &metric);
+        const char *shown = metric;
+        const char *than = take_tag(build->arena, "than:", &metric);
+        const char *region = take_tag(build->arena, "region:", &metric);
+        if (map->items[index]->count == 0) {
+            diag_idle(build->diag, map->keys[index]->place, map->keys[index]->width,
+                      "'%s' has no limit, so it cannot fail", metric);
+        }
+        for (uint32_t at = 0; at < map->items[index]->count; at++) {
+            const struct yaml_node *text = map->items[index]->items[at];
+            struct err err = {0};
+            struct spec_threshold threshold = {.text = shown,
+                                               .expression = text->text,
+                                               .place = text->place,
+                                               .cell = cell,
+                                               .than = than,
+                                               .region = region};
+            if (!predicate_metric(build->arena, metric, &threshold, &err)) {
+                const struct yaml_node *key = map->keys[index];
+                diag_error(build->diag, key->place, key->width, "%s", err.text);
+            } else if (!catalog->read_threshold(&threshold, &err)) {
+                diag_error(build->diag, text->place, text->width, "%s: %s", metric, err.text);
+            } else {
+                check_service(build, map->keys[index], &threshold);
+                check_than(build, map->keys[index], &threshold);
+                check_region(build, map->keys[index], &threshold);
+                check_arms(build, map->keys[index], &threshold);
+                check_void(build, text, &threshold);
+                build_check_shown(build, map->keys[index],
+                                  threshold.limit.metric == THRESHOLD_COUNTER ? SQ_NAME_COUNTER
+                                                                              : SQ_NAME_GAUGE,
+                                  threshold.gauge.name);
+            }
+            spec->thresholds[spec->threshold_count++] = threshold;
+        }
+    }
+    ASSERT(spec->threshold_count == total);
+}

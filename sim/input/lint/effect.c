@@ -1,0 +1,464 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Two walks. The first indexes the values that the user wrote by their source position. The second
+ * follows the schema through the complete tree, where an inherited value keeps its position. So a
+ * key of `client` has an effect if it has one in any load or group that inherits it.
+ *
+ * Both walks recurse over parse trees, whose depth YAML_DEPTH_MAX limits. */
+#include "sim/input/lint/effect.h"
+
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/input/language.h"
+#include "sim/input/option.h"
+#include "sim/input/preset.h"
+#include "sim/input/version.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum campaign {
+    SIMULATION = 1 << 0, /* plain or metastability, of models or programs */
+    DECOMPOSE = 1 << 1,
+    EXACT = 1 << 2,
+    SAMPLED = 1 << 3, /* auto, crude, is, restart */
+    PLACEMENT = 1 << 4,
+    RUNS = SIMULATION | DECOMPOSE,
+    FLEETS = DECOMPOSE | EXACT | SAMPLED,
+    ALL = RUNS | FLEETS | PLACEMENT,
+};
+
+static const struct {
+    uint32_t campaigns;
+    const char *parent;
+    const char *keys;
+} reads[] = {
+#define READS(campaigns, parent, keys) {(campaigns), (parent), (keys)},
+#include "sim/input/lint/effect.def"
+};
+
+static const struct {
+    const char *owner;
+    const char *keys;
+    const char *condition;
+} needs[] = {
+#define NEEDS(owner, keys, condition) {(owner), (keys), (condition)},
+#include "sim/input/lint/effect.def"
+};
+
+static const struct {
+    const char *model;
+    const char *condition;
+} diskless[] = {
+#define DISKLESS(model, condition) {(model), (condition)},
+#include "sim/input/lint/effect.def"
+};
+
+struct walk {
+    struct arena arena;
+    struct diag *diag;
+    const struct effect_cell *cell;
+    enum campaign campaign;
+    struct map written; /* by identity_of: the path as the user wrote it, a const char * */
+    bool has_policy_fault;
+    const struct yaml_node *client; /* the client mapping that was entered last */
+    bool has_disk;                  /* some model that was visited uses its disk */
+};
+
+/* A position in the complete tree. */
+struct position {
+    const char *path;               /* without list indices and user-chosen names */
+    const struct yaml_node *preset; /* what the client's preset has here; NULL: nothing */
+    bool is_read;                   /* a READS row covers everything below */
+    bool is_unconditional;          /* NEEDS rows do not apply below */
+    const char *why;                /* nothing below has an effect, for this reason; or NULL */
+    const char *name;               /* the key that `why` is about; NULL: each value itself */
+};
+
+/* ------------------------------------------------------------------------------- written values */
+
+static uint64_t identity_of(const struct yaml_node *node, const char *key)
+{
+    const struct spec_place *place = &node->place;
+    const uint64_t file = place->file == NULL ? 0 : hash_text(place->file);
+    return hash_mix(hash_mix(file, hash_text(key)), (uint64_t)place->line << 32 | place->column);
+}
+
+static const char *join(struct walk *walk, const char *path, const char *key)
+{
+    return path[0] == '\0' ? key : arena_printf(&walk->arena, "%s.%s", path, key);
+}
+
+static void index_written(struct walk *walk, const struct yaml_node *node, const char *path)
+{
+    for (uint32_t i = 0; i < node->count; i++) {
+        const struct yaml_node *item = node->items[i];
+        if (node->kind == YAML_MAPPING) {
+            const char *below = join(walk, path, node->keys[i]->text);
+            map_put(&walk->written, identity_of(item, node->keys[i]->text), (uintptr_t)below);
+            index_written(walk, item, below);
+        } else if (item->kind == YAML_MAPPING) {
+            const struct yaml_node *name = yaml_find(item, "name");
+            index_written(walk, item,
+                          name != NULL && name->kind == YAML_SCALAR
+                              ? join(walk, path, name->text)
+                              : arena_printf(&walk->arena, "%s[%" PRIu32 "]", path, i));
+        }
+    }
+}
+
+static bool is_same_scalar(const struct schema_key *key, const char *left, const char *right)
+{
+    int64_t one = 0;
+    int64_t other = 0;
+    return strcmp(left, right) == 0 || (key->type >= SCHEMA_COUNT && key->type <= SCHEMA_DECIMAL &&
+                                        schema_read(key, left, &one, NULL) &&
+                                        schema_read(key, right, &other, NULL) && one == other);
+}
+
+/* Would the key have this value anyway, in some version of the format? */
+static bool is_default(struct walk *walk, const struct schema_key *key,
+                       const struct yaml_node *node, const struct position *at)
+{
+    if (at->preset != NULL && yaml_is_same(at->preset, node)) {
+        return true;
+    }
+    if (node->kind != YAML_SCALAR) {
+        const bool is_collection = key->initial != NULL && strpbrk(key->initial, "{[") != NULL;
+        return is_collection ? yaml_is_same(yaml_parse_own(key->initial, &walk->arena), node)
+                             : node->count == 0;
+    }
+    const struct version version = version_of(1);
+    for (uint32_t i = 0; i < version.change_count; i++) {
+        const struct version_change *change = &version.changes[i];
+        const char *dot = strrchr(change->path, '.');
+        if (change->was != NULL && dot != NULL && strcmp(dot + 1, key->name) == 0 &&
+            strcmp(change->was, node->text) == 0) {
+            return true;
+        }
+    }
+    const char *initial = strcmp(at->path, "system.nodes") == 0          ? "3"
+                          : strcmp(at->path, "system.nodesPerHost") == 0 ? "1"
+                                                                         : key->initial;
+    return initial != NULL && is_same_scalar(key, initial, node->text);
+}
+
+/* ------------------------------------------------------------------------------- the tables */
+
+static bool lists(struct walk *walk, const char *keys, const char *key)
+{
+    return strstr(keys, arena_printf(&walk->arena, " %s ", key)) != NULL;
+}
+
+/* Is the path the same as `parent`, or below it? */
+static bool is_within(const char *path, const char *parent)
+{
+    const size_t length = strlen(parent);
+    return strncmp(path, parent, length) == 0 && (path[length] == '\0' || path[length] == '.');
+}
+
+static enum campaign campaign_of(const struct spec_fleet *fleet)
+{
+    return !fleet->is_asked                               ? SIMULATION
+           : fleet->placement.is_asked                    ? PLACEMENT
+           : fleet->estimator == SPEC_ESTIMATOR_DECOMPOSE ? DECOMPOSE
+           : fleet->estimator == SPEC_ESTIMATOR_EXACT     ? EXACT
+                                                          : SAMPLED;
+}
+
+static const char *why_unread(const struct walk *walk, const char *path)
+{
+    if (is_within(path, "system.zones") || is_within(path, "regions")) {
+        return ": an availability estimate takes its failure domains from 'availability.zones' and "
+               "'availability.groups'";
+    }
+    if (walk->campaign == PLACEMENT) {
+        return ": a placement estimate reads only 'availability.placement'";
+    }
+    if (walk->campaign == SIMULATION) {
+        return " in a simulation without an availability estimate";
+    }
+    if (walk->campaign == DECOMPOSE || is_within(path, "availability")) {
+        return " with this 'availability.estimator'";
+    }
+    return ": this availability estimator runs no code. Use 'estimator: decompose' to run it";
+}
+
+/* Applies the READS rows to `at`, which is the key `key` below `parent`. */
+static void apply_reads(struct walk *walk, const char *parent, const char *key, struct position *at)
+{
+    bool has_read_keys = false;
+    for (uint32_t i = 0; i < ARRAY_COUNT(reads); i++) {
+        if ((reads[i].campaigns & walk->campaign) != 0) {
+            at->is_read |= strcmp(reads[i].parent, parent) == 0 && lists(walk, reads[i].keys, key);
+            has_read_keys |= is_within(reads[i].parent, at->path);
+        }
+    }
+    if (!at->is_read && !has_read_keys) {
+        at->why = why_unread(walk, at->path);
+        at->name = at->path;
+    }
+}
+
+/* The text of a condition's key; "" when it is absent or empty. */
+static const char *text_at(struct walk *walk, const struct yaml_node *node, const char *key)
+{
+    static const char client[] = "client.";
+    if (strncmp(key, client, strlen(client)) == 0) {
+        node = walk->client;
+        key += strlen(client);
+    }
+    while (*key != '\0') {
+        const size_t length = strcspn(key, ".");
+        node = yaml_find(node, arena_strndup(&walk->arena, key, length));
+        key += length + (key[length] == '.' ? 1 : 0);
+    }
+    if (node == NULL || node->kind == YAML_SCALAR) {
+        return node == NULL ? "" : node->text;
+    }
+    return node->count > 0 ? "..." : "";
+}
+
+/* NULL if the condition holds in the mapping. Otherwise what it needs: "'type' is grpc". */
+static const char *unless(struct walk *walk, const struct yaml_node *mapping, const char *condition)
+{
+    const char *needed = "";
+    while (*condition != '\0') {
+        const size_t length = strcspn(condition, "|");
+        const size_t key_length = strcspn(condition, "!=|");
+        const char *key = arena_strndup(&walk->arena, condition, key_length);
+        const bool is_equality = condition[key_length] == '=';
+        const size_t skipped = key_length + strspn(condition + key_length, "!=");
+        const char *value = arena_strndup(&walk->arena, condition + skipped, length - skipped);
+        if ((strcmp(text_at(walk, mapping, key), value) == 0) == is_equality) {
+            return NULL;
+        }
+        needed = arena_printf(&walk->arena, "%s%s'%s' is %s%s", needed,
+                              needed[0] == '\0' ? "" : " or ", key,
+                              is_equality        ? ""
+                              : value[0] == '\0' ? "set"
+                                                 : "other than ",
+                              value);
+        condition += length + (condition[length] == '|' ? 1 : 0);
+    }
+    return needed;
+}
+
+/* Why the key of this mapping has no effect; NULL: its conditions hold. */
+static const char *why_unneeded(struct walk *walk, const char *owner,
+                                const struct yaml_node *mapping, const char *key)
+{
+    for (uint32_t i = 0; i < ARRAY_COUNT(needs); i++) {
+        if (strstr(needs[i].keys, key) == NULL || !text_glob(needs[i].owner, owner) ||
+            !lists(walk, needs[i].keys, key)) {
+            continue;
+        }
+        const char *needed = unless(walk, mapping, needs[i].condition);
+        if (needed != NULL) {
+            return arena_printf(&walk->arena, " unless %s", needed);
+        }
+    }
+    return NULL;
+}
+
+static bool has_coin(const struct run_spec *spec)
+{
+    bool has_any = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        has_any |= spec->faults[i].is_swarm;
+    }
+    return has_any;
+}
+
+static bool has_only_programs(const struct run_spec *spec)
+{
+    bool has_only = true;
+    for (uint32_t i = 0; i < spec->group_count; i++) {
+        has_only &= strcmp(spec->groups[i].model_name, "process") == 0;
+    }
+    return has_only;
+}
+
+/* Options of programs that only faults use. A recipe may state its server's stop signal for later
+ * use, so that option is reported only beside a fault that seems to send it. */
+static const char *why_unused_by_faults(const struct run_spec *spec, const char *key)
+{
+    bool has_upgrade = false;
+    bool has_kill = false;
+    bool has_grace_period = false;
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        const struct spec_fault *fault = &spec->faults[i];
+        has_upgrade |= fault->action == SPEC_ACTION_UPGRADE;
+        has_kill |= fault->action == SPEC_ACTION_KILL || spec_is_restart(fault->action);
+        has_grace_period |= fault->grace_ns > 0;
+    }
+    if (strcmp(key, "upgrade") == 0 && !has_upgrade) {
+        return " unless a fault has 'action: upgrade'";
+    }
+    return strcmp(key, "stopSignal") == 0 && has_kill && !has_grace_period
+               ? ": a fault without a 'gracePeriod' sends SIGKILL"
+               : NULL;
+}
+
+/* Keys whose effect depends on another part of the scenario. */
+static void apply_context(const struct walk *walk, struct position *at)
+{
+    const struct run_spec *spec = walk->cell->spec;
+    const bool has_groups = yaml_find(yaml_find(walk->cell->complete, "system"), "groups") != NULL;
+    /* A fault's policy is laid over the others and may switch anything on. */
+    const bool is_client = is_within(at->path, "client") || is_within(at->path, "load.client") ||
+                           is_within(at->path, "faults.client") ||
+                           is_within(at->path, "system.groups.client") ||
+                           is_within(at->path, "system.groups.clients");
+    at->is_unconditional |= is_client && walk->has_policy_fault;
+    if (strcmp(at->path, "client") == 0 && !walk->has_policy_fault) {
+        at->why = ": no load and no group inherits it";
+    } else if (strcmp(at->path, "system.host") == 0 && has_groups) {
+        at->why = ": every group overrides it";
+    } else if (strcmp(at->path, "disk") == 0 && !walk->has_disk) {
+        at->why = ": no model of this scenario uses a disk";
+        at->name = at->path;
+    } else if (text_glob("*.cpu.perOperation", at->path) && has_only_programs(spec)) {
+        at->why = ": only built-in models and plugins are charged for operations";
+    } else if (strcmp(at->path, "swarm.quorum") == 0 && !has_coin(spec)) {
+        at->why = ": no fault is enabled at random by 'swarm'";
+    } else if (strcmp(at->path, "system.nodes") == 0 && (walk->campaign & RUNS) == 0 &&
+               spec->fleet.machines != spec->groups[0].count) {
+        at->why = ": 'availability.machines' sets the size of the fleet";
+    }
+}
+
+/* ------------------------------------------------------------------------------- the walk */
+
+static void visit_object(struct walk *walk, const struct schema_object *object, const char *owner,
+                         const struct yaml_node *mapping, const struct position *parent);
+
+/* The summary reports an ignored key that makes the result wrong. */
+static bool is_unmet(const struct run_spec *spec, const char *path)
+{
+    for (uint32_t i = 0; i < spec->unmet_count; i++) {
+        const struct spec_unmet *unmet = &spec->unmet[i];
+        if (unmet->kind == SPEC_UNMET_IGNORED_KEY && is_within(path, unmet->subject)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void visit_value(struct walk *walk, const char *key, const struct yaml_node *node,
+                        const struct position *at)
+{
+    const uint64_t *path = map_find(&walk->written, identity_of(node, key));
+    if (path == NULL || node->place.line == 0) {
+        return;
+    }
+    const char *written = (const char *)(uintptr_t)*path;
+    const char *top = arena_strndup(&walk->arena, written, strcspn(written, ".["));
+    /* An inherited value is named by where it is written. */
+    const char *name = at->name == NULL ? written : is_within(at->name, top) ? at->name : top;
+    diag_effect(walk->diag, node->place, node->width, key,
+                at->why == NULL || is_unmet(walk->cell->spec, at->path)
+                    ? NULL
+                    : arena_printf(&walk->arena, "'%s' has no effect%s", name, at->why));
+}
+
+/* `group`: the system, or an item of its groups. */
+static void visit_options(struct walk *walk, const struct yaml_node *group,
+                          const struct position *at)
+{
+    const struct run_spec *spec = walk->cell->spec;
+    const struct yaml_node *name = yaml_find(group, "model");
+    const struct yaml_node *options = yaml_find(group, "options");
+    const struct sq_model *model = NULL;
+    for (uint32_t i = 0; i < spec->group_count && name != NULL && model == NULL; i++) {
+        model = strcmp(spec->groups[i].model_name, name->text) == 0 ? spec->groups[i].model : NULL;
+    }
+    if (model == NULL) {
+        return;
+    }
+    bool has_disk = true;
+    for (uint32_t i = 0; i < ARRAY_COUNT(diskless); i++) {
+        has_disk &= strcmp(diskless[i].model, name->text) != 0 ||
+                    unless(walk, options, diskless[i].condition) == NULL;
+    }
+    walk->has_disk |= has_disk;
+    const struct schema_object object = option_object(model, &walk->arena);
+    visit_object(walk, &object, arena_printf(&walk->arena, "model %s", name->text), options, at);
+}
+
+static void visit_key(struct walk *walk, const struct schema_key *key, const struct yaml_node *node,
+                      const struct position *at)
+{
+    if (is_default(walk, key, node, at)) {
+        return;
+    }
+    if (key->object == NULL || node->kind == YAML_SCALAR) {
+        visit_value(walk, key->name, node, at);
+    } else if (node->kind == YAML_SEQUENCE || key->form == SCHEMA_MAP) {
+        for (uint32_t i = 0; i < node->count; i++) {
+            visit_object(walk, key->object, key->object->name, node->items[i], at);
+        }
+    } else {
+        visit_object(walk, key->object, key->object->name, node, at);
+    }
+}
+
+static void visit_object(struct walk *walk, const struct schema_object *object, const char *owner,
+                         const struct yaml_node *mapping, const struct position *parent)
+{
+    const struct yaml_node *preset =
+        object == &client_object
+            ? preset_tree(walk->cell->complete, yaml_find(mapping, "retry"), &walk->arena)
+            : parent->preset;
+    walk->client = object == &client_object ? mapping : walk->client;
+    for (uint32_t i = 0; i < object->key_count; i++) {
+        const struct schema_key *key = &object->keys[i];
+        const struct yaml_node *node = yaml_find(mapping, key->name);
+        if (node == NULL) {
+            continue;
+        }
+        struct position at = *parent;
+        at.path = join(walk, parent->path, key->name);
+        at.preset = yaml_find(preset, key->name);
+        if (at.why == NULL && !at.is_read) {
+            apply_reads(walk, parent->path, key->name, &at);
+        }
+        if (at.why == NULL) {
+            apply_context(walk, &at);
+        }
+        if (at.why == NULL && !at.is_unconditional) {
+            at.why = why_unneeded(walk, owner, mapping, key->name);
+        }
+        if (at.why == NULL && strcmp(owner, "model process") == 0) {
+            at.why = why_unused_by_faults(walk->cell->spec, key->name);
+        }
+        if (key->form == SCHEMA_OPTIONS) {
+            visit_options(walk, mapping, &at);
+        } else {
+            visit_key(walk, key, node, &at);
+        }
+    }
+}
+
+void effect_check(const struct effect_cell *cell, struct diag *diag)
+{
+    const struct run_spec *spec = cell->spec;
+    struct walk walk = {.diag = diag, .cell = cell, .campaign = campaign_of(&spec->fleet)};
+    arena_init(&walk.arena);
+    map_init(&walk.written);
+    for (uint32_t i = 0; i < spec->fault_count; i++) {
+        walk.has_policy_fault |= spec->faults[i].action == SPEC_ACTION_POLICY;
+    }
+    index_written(&walk, cell->written, "");
+    visit_object(&walk, schema_root(), "scenario", cell->complete, &(struct position){.path = ""});
+    for (uint32_t i = 0; i < spec->unmet_count; i++) {
+        const struct spec_unmet *unmet = &spec->unmet[i];
+        const bool is_quiet = unmet->text == NULL || spec_accepts(spec, unmet);
+        diag_effect(diag, unmet->place, 1, unmet->subject,
+                    is_quiet ? NULL
+                             : arena_printf(&walk.arena, "%s: %s: %s", spec_unmet_word(unmet->kind),
+                                            unmet->subject, unmet->text));
+    }
+    map_release(&walk.written);
+    arena_release(&walk.arena);
+}

@@ -1,0 +1,404 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * Parses access logs. Table columns are found by name, and web server lines by the brackets around
+ * their time. In server lines the byte count is the response size, which is also used as the size
+ * of the key's updates. Logged connections without a request ("-") are skipped.
+ *
+ * The W3C format of IIS, whose fields are named in a comment, is not supported. */
+#include "sim/input/table/access_log.h"
+
+#include "sim/base/base.h"
+#include "sim/base/hash.h"
+#include "sim/base/map.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
+#include "sim/base/vec.h"
+#include "sim/input/table/cell.h"
+#include "sim/input/source.h"
+#include "sim/input/table/sheet.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_BYTES_MAX ((size_t)1 << 30)
+
+enum column {
+    COLUMN_TIME,
+    COLUMN_KEY,
+    COLUMN_KIND,
+    COLUMN_SIZE,
+    COLUMN_COUNT,
+};
+
+struct log {
+    struct spec_place place; /* of the row */
+    struct diag *diag;
+    uint32_t columns[COLUMN_COUNT]; /* of a table */
+    struct cell_style style;        /* of its times */
+    struct map keys;                /* hash of a key -> its number */
+    struct map sizes;               /* number of a key -> bytes that a read got */
+    struct vec requests;            /* struct spec_access; at_ns as the log has it */
+};
+
+/* --------------------------------------------------------------------------------------- fields */
+
+/* 0: no such word. */
+static uint32_t kind_of(const char *word, size_t length)
+{
+    if (cell_is_among("get|read|head|options|query|select|scan|r", word, length)) {
+        return SQ_KV_READ;
+    }
+    return cell_is_among("put|post|patch|delete|write|update|insert|set|add|replace|w|u", word,
+                         length)
+               ? SQ_KV_UPDATE
+               : 0;
+}
+
+/* ------------------------------------------------------------------------------------- requests */
+
+static uint32_t key_of(struct log *log, const char *text, size_t length)
+{
+    const uint64_t hash = hash_bytes(text, length);
+    const uint64_t *known = map_find(&log->keys, hash);
+    const uint32_t number = known != NULL ? (uint32_t)*known : log->keys.count;
+    if (known == NULL) {
+        map_put(&log->keys, hash, number);
+    }
+    return number;
+}
+
+static bool add_request(struct log *log, const struct spec_access *request)
+{
+    if (log->requests.count == ACCESS_LOG_MAX) {
+        return diag_error(log->diag, log->place, 1,
+                          "the file has more than %d requests: shorten it", ACCESS_LOG_MAX);
+    }
+    vec_append(&log->requests, request);
+    if (request->kind == SQ_KV_READ && request->key != SPEC_ACCESS_ANY &&
+        request->size != SPEC_ACCESS_ANY && request->size > 0) {
+        map_put(&log->sizes, request->key, request->size);
+    }
+    return true;
+}
+
+/* False after a report. */
+static bool read_size(struct log *log, const char *field, uint32_t *size)
+{
+    uint64_t number = 0;
+    int64_t bytes = 0;
+    *size = SPEC_ACCESS_ANY;
+    if (*field == '\0' || strcmp(field, "-") == 0) {
+        return true;
+    }
+    if (units_u64(field, &number, NULL)) {
+        bytes = number < INT64_MAX ? (int64_t)number : INT64_MAX;
+    } else if (!units_size(field, &bytes, NULL)) {
+        return diag_error(log->diag, log->place, 1, "'%s' is not a size such as '2326' or '2KiB'",
+                          field);
+    }
+    *size = bytes > ACCESS_LOG_SIZE_MAX ? ACCESS_LOG_SIZE_MAX : (uint32_t)bytes;
+    return true;
+}
+
+/* host ident user [31/May/2024:12:00:00 +0200] "GET /index.html HTTP/1.1" 200 2326 ... */
+static bool read_server_row(struct log *log, char *row)
+{
+    char *time = strchr(row, '[');
+    char *end = time != NULL ? strchr(time, ']') : NULL;
+    char *method = end != NULL ? strchr(end, '"') : NULL;
+    if (method == NULL) {
+        return diag_error(log->diag, log->place, 1,
+                          "the line does not match '… [31/May/2024:12:00:00 +0200] \"GET /a "
+                          "HTTP/1.1\" 200 2326'");
+    }
+    *end = '\0';
+    struct spec_access request = {.at_ns = cell_instant(time + 1, &log->style)};
+    if (request.at_ns < 0) {
+        return diag_error(log->diag, log->place, 1,
+                          "'%s' is not a timestamp such as '31/May/2024:12:00:00 +0200'", time + 1);
+    }
+    method++;
+    const size_t method_length = strcspn(method, " \"");
+    const char *path = method + method_length + (method[method_length] == ' ' ? 1 : 0);
+    const size_t path_length = strcspn(path, " \"");
+    request.kind = kind_of(method, method_length);
+    if (request.kind == 0 || path_length == 0) {
+        return true;
+    }
+    const char *rest = strchr(path, '"');
+    const char *bytes = rest != NULL ? strchr(rest + strspn(rest, "\" "), ' ') : NULL;
+    request.key = key_of(log, path, path_length);
+    request.size = SPEC_ACCESS_ANY;
+    if (bytes != NULL && request.kind == SQ_KV_READ && isdigit((unsigned char)bytes[1])) {
+        char own[24];
+        snprintf(own, sizeof(own), "%.*s", (int)strspn(bytes + 1, "0123456789"), bytes + 1);
+        (void)read_size(log, own, &request.size);
+    }
+    return add_request(log, &request);
+}
+
+static bool read_table_row(struct log *log, struct sheet *table, const struct sheet_row *row)
+{
+    const char *time = sheet_cell(row, log->columns[COLUMN_TIME]);
+    const char *kind = sheet_cell(row, log->columns[COLUMN_KIND]);
+    const char *key = sheet_cell(row, log->columns[COLUMN_KEY]);
+    struct spec_access request = {.at_ns = cell_instant(time, &log->style),
+                                  .kind = kind_of(kind, strlen(kind))};
+    log->place.line = row->line;
+    if (request.at_ns == CELL_AMBIGUOUS && strpbrk(time, "/-") == NULL) {
+        diag_warn(log->diag, log->place, 1, "%s",
+                  cell_explain(&table->arena, time, request.at_ns, ""));
+        log->style.point = strchr(time, ',') != NULL ? ',' : '.';
+        log->style.is_comma_alone = false;
+        request.at_ns = cell_instant(time, &log->style);
+    }
+    if (request.at_ns < 0 && cell_has_word(row->cells[0], "total|totals|sum")) {
+        diag_warn(log->diag, log->place, 1, "this line is a total, and is left out");
+        return true;
+    }
+    if (request.at_ns == CELL_NO_UNIT) {
+        return diag_error(log->diag, log->place, 1,
+                          "the times have no unit: add it to the header, as in 'time_ms'");
+    }
+    if (request.at_ns < 0) {
+        return diag_error(log->diag, log->place, 1, "%s",
+                          cell_explain(&table->arena, time, request.at_ns,
+                                       "a time such as '2024-05-31T12:00:00.5' or '12.5ms'"));
+    }
+    if (request.kind == 0 && *kind != '\0') {
+        return diag_error(log->diag, log->place, 1, "'%s' is neither a read nor an update", kind);
+    }
+    request.key = *key == '\0' ? SPEC_ACCESS_ANY : key_of(log, key, strlen(key));
+    return read_size(log, sheet_cell(row, log->columns[COLUMN_SIZE]), &request.size) &&
+           add_request(log, &request);
+}
+
+static bool read_table(struct log *log, const char *content)
+{
+    static const char *const names[COLUMN_COUNT] = {
+        [COLUMN_TIME] = "time|timestamp|date|datetime|at|ts|start|start time|arrival",
+        [COLUMN_KEY] = "key|path|url|uri|object|item|id|block",
+        [COLUMN_KIND] = "kind|method|operation|op|type|verb|command|action",
+        [COLUMN_SIZE] = "size|bytes|length|value size|object size",
+    };
+    struct sheet table;
+    sheet_init(&table, content, names[COLUMN_TIME]);
+    for (uint32_t column = 0; column < COLUMN_COUNT; column++) {
+        log->columns[column] = sheet_column(&table, names[column]);
+    }
+    log->place.line = table.header.count > 0 ? table.header.line : log->place.line;
+    log->style = cell_style_of(&table, log->columns[COLUMN_TIME]);
+    bool is_fine =
+        log->columns[COLUMN_TIME] != SHEET_NO_COLUMN ||
+        diag_error(log->diag, log->place, 1,
+                   "the header has no column 'time': write a header such as 'time,key,kind,size'");
+    for (uint32_t i = 0; i < table.rows.count && is_fine; i++) {
+        is_fine = read_table_row(log, &table, sheet_row(&table, i));
+    }
+    for (uint32_t i = 0; is_fine && sheet_omissions(&table, i) != NULL; i++) {
+        diag_warn(log->diag, (struct spec_place){log->place.file, 0, 0}, 1, "%s",
+                  sheet_omissions(&table, i));
+    }
+    sheet_release(&table);
+    return is_fine;
+}
+
+static bool read_rows(struct log *log, const char *content)
+{
+    struct text lines;
+    text_init(&lines);
+    text_printf(&lines, "%s\n", content);
+    char *rest = lines.data;
+    char *row = sheet_next_line(&rest, &log->place.line);
+    const char *time = row != NULL ? strchr(row, '[') : NULL;
+    const bool is_server = time != NULL && strstr(time, "] \"") != NULL;
+    bool is_fine = is_server || row == NULL || read_table(log, content);
+    for (; is_server && row != NULL && is_fine; row = sheet_next_line(&rest, &log->place.line)) {
+        is_fine = read_server_row(log, row);
+    }
+    text_release(&lines);
+    return is_fine && (log->requests.count > 0 ||
+                       diag_error(log->diag, log->place, 1, "the file has no requests"));
+}
+
+/* ------------------------------------------------------------------------------------- the text */
+
+static int compare_times(const void *left, const void *right)
+{
+    const struct spec_access *a = left;
+    const struct spec_access *b = right;
+    return a->at_ns < b->at_ns ? -1 : a->at_ns > b->at_ns;
+}
+
+/* Requests of the same second, where nothing finer is known. */
+static void spread(struct vec *requests)
+{
+    struct spec_access *items = requests->items;
+    for (uint32_t i = 0; i < requests->count; i++) {
+        if (items[i].at_ns % NS_PER_S != 0) {
+            return;
+        }
+    }
+    for (uint32_t first = 0; first < requests->count;) {
+        uint32_t end = first;
+        while (end < requests->count && items[end].at_ns == items[first].at_ns) {
+            end++;
+        }
+        for (uint32_t i = end; i > first; i--) {
+            items[i - 1].at_ns += (int64_t)(i - 1 - first) * NS_PER_S / (end - first);
+        }
+        first = end;
+    }
+}
+
+static void print_requests(struct log *log, struct text *text)
+{
+    vec_sort(&log->requests, compare_times);
+    spread(&log->requests);
+    const struct spec_access *items = log->requests.items;
+    int64_t before_us = items[0].at_ns / NS_PER_US;
+    for (uint32_t i = 0; i < log->requests.count; i++) {
+        const struct spec_access *request = &items[i];
+        const int64_t at_us = request->at_ns / NS_PER_US;
+        const uint64_t *known = map_find(&log->sizes, request->key);
+        uint32_t size = request->size;
+        if (size == SPEC_ACCESS_ANY && known != NULL) {
+            size = (uint32_t)*known;
+        }
+        text_printf(text, "%s%" PRId64 "%c", i > 0 ? " " : "", at_us - before_us,
+                    request->kind == 0            ? 'a'
+                    : request->kind == SQ_KV_READ ? 'r'
+                                                  : 'u');
+        if (request->key != SPEC_ACCESS_ANY) {
+            text_printf(text, "%" PRIu32, request->key);
+        }
+        if (size != SPEC_ACCESS_ANY && request->kind != SQ_KV_READ) {
+            text_printf(text, "+%" PRIu32, size);
+        }
+        before_us = at_us;
+    }
+}
+
+static const struct yaml_node *load(const struct yaml_node *name, const char *folder,
+                                    struct arena *arena, struct diag *diag)
+{
+    const bool is_plain = name->text[0] == '/' || strcmp(folder, ".") == 0;
+    const char *path = is_plain ? name->text : arena_printf(arena, "%s/%s", folder, name->text);
+    struct log log = {.place = {path, 0, 1}, .diag = diag};
+    struct text content;
+    struct text requests;
+    text_init(&content);
+    text_init(&requests);
+    map_init(&log.keys);
+    map_init(&log.sizes);
+    vec_init(&log.requests, sizeof(struct spec_access), ACCESS_LOG_MAX);
+    text_add(&requests, "0a");
+    bool is_fine = source_load(path, FILE_BYTES_MAX, &content, diag);
+    if (is_fine && strlen(text_of(&content)) != content.length) {
+        is_fine = diag_error(diag, log.place, 1, "the file is not text: it contains a NUL byte");
+    }
+    if (is_fine && read_rows(&log, text_of(&content))) {
+        text_clear(&requests);
+        print_requests(&log, &requests);
+    } else {
+        diag_error(diag, name->place, name->width, "cannot read requests from '%s'", path);
+    }
+    const struct yaml_node *taken =
+        yaml_scalar_new(arena, name->place, arena_strdup(arena, text_of(&requests)));
+    vec_release(&log.requests);
+    map_release(&log.sizes);
+    map_release(&log.keys);
+    text_release(&requests);
+    text_release(&content);
+    return taken;
+}
+
+/* --------------------------------------------------------------------------------------- public */
+
+/* "replay", or a path to it. */
+static bool is_replay(const char *key)
+{
+    const char *last = strrchr(key, '.');
+    return strcmp(last != NULL ? last + 1 : key, "replay") == 0;
+}
+
+const struct yaml_node *access_log_take(const struct yaml_node *tree, const char *key,
+                                        const char *folder, struct arena *arena, struct diag *diag)
+{
+    if (tree == NULL || tree->kind == YAML_SCALAR || strcmp(key, "options") == 0 ||
+        strcmp(key, "labels") == 0) {
+        return tree;
+    }
+    for (uint32_t i = 0; i < tree->count; i++) {
+        const struct yaml_node *own = tree->kind == YAML_MAPPING ? tree->keys[i] : NULL;
+        const struct yaml_node *item = tree->items[i];
+        const struct yaml_node *taken =
+            access_log_take(item, own != NULL ? own->text : key, folder, arena, diag);
+        if (taken != item) {
+            tree = own != NULL ? yaml_with(arena, tree, own, taken)
+                               : yaml_with_item(arena, tree, i, taken);
+        }
+    }
+    const struct yaml_node *name = is_replay(key) ? yaml_find(tree, "file") : NULL;
+    if (name == NULL || name->kind != YAML_SCALAR) {
+        return tree;
+    }
+    const struct yaml_node *requests = load(name, folder, arena, diag);
+    tree = yaml_with(arena, tree, yaml_find_key(tree, "file"), NULL);
+    return yaml_with(arena, tree, yaml_scalar_new(arena, name->place, "requests"), requests);
+}
+
+/* The number at *at, which it steps over; `otherwise` when there is none. */
+static uint64_t number_at(const char **at, uint64_t otherwise)
+{
+    if (!isdigit((unsigned char)**at)) {
+        return otherwise;
+    }
+    char *end = NULL;
+    const uint64_t number = strtoull(*at, &end, 10);
+    *at = end;
+    return number;
+}
+
+const struct spec_access *access_log_read(const char *text, int64_t speed_milli,
+                                          struct arena *arena, uint32_t *count)
+{
+    uint32_t limit = 1;
+    for (const char *at = text; *at != '\0' && limit < ACCESS_LOG_MAX; at++) {
+        limit += *at == ' ' ? 1 : 0;
+    }
+    struct spec_access *requests = arena_alloc_array(arena, limit, sizeof(*requests));
+    unsigned __int128 at_us = 0;
+    *count = 0;
+    while (*text != '\0') {
+        const uint64_t gap_us = number_at(&text, UINT64_MAX);
+        const char kind = *text;
+        if (gap_us > INT64_MAX / 4000 || kind == '\0' || strchr("rua", kind) == NULL ||
+            *count == limit) {
+            return NULL;
+        }
+        text++;
+        const uint64_t key = number_at(&text, SPEC_ACCESS_ANY);
+        text += *text == '+' ? 1 : 0;
+        const uint64_t size = text[-1] == '+' ? number_at(&text, UINT64_MAX) : SPEC_ACCESS_ANY;
+        at_us += gap_us;
+        const unsigned __int128 at_ns = at_us * 1000000 / (uint64_t)speed_milli;
+        if (at_ns > INT64_MAX / 4 || key > SPEC_ACCESS_ANY ||
+            (size > ACCESS_LOG_SIZE_MAX && size != SPEC_ACCESS_ANY) ||
+            (*text != ' ' && *text != '\0')) {
+            return NULL;
+        }
+        text += *text == ' ' ? 1 : 0;
+        requests[(*count)++] = (struct spec_access){
+            .at_ns = (int64_t)at_ns,
+            .key = (uint32_t)key,
+            .size = (uint32_t)size,
+            .kind = kind == 'a'   ? 0
+                    : kind == 'r' ? SQ_KV_READ
+                                  : SQ_KV_UPDATE,
+        };
+    }
+    return *count > 0 ? requests : NULL;
+}
