@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: GPL-3.0-or-later
+ *
+ * The state of a judge. Only judge.c and judge_observer.c include this header. */
+#ifndef SQUALL_ANALYSIS_JUDGE_STATE_H
+#define SQUALL_ANALYSIS_JUDGE_STATE_H
+
+#include "analysis/check/activity.h"
+#include "analysis/check/check.h"
+#include "analysis/check/check_plugin.h"
+#include "analysis/check/probes.h"
+#include "analysis/judge.h"
+#include "analysis/measure/measure.h"
+
+#define ROWS_MAX   (RESULT_CHECKS_MAX / 2) /* checks of a spec that get a row in the result */
+#define OWN_MAX    (SPEC_OWN_CHECKS_MAX + ROWS_MAX)
+#define ACTIVE_MAX (CHECK_COUNT + OWN_MAX)
+
+struct group_leader {
+    uint64_t term;
+    sq_node node;
+    bool is_known;
+};
+
+struct judge {
+    struct sq_observer observer;
+    enum judge_windows keep;
+    void (*on_violation)(void *context, const struct result_violation *violation);
+    void *on_violation_context;
+    struct check checks[CHECK_COUNT]; /* instances, in the order of check_table */
+    struct check own[OWN_MAX];        /* of scenarios and models, in the order of a spec */
+    struct evidence evidence;
+    struct check_run run;
+    struct measures measures;
+    struct sq_node_info nodes[NODE_SET_MAX];
+    char node_names[NODE_SET_MAX][RESULT_NAME_SIZE];
+    uint64_t seed;
+    /* Of this run: */
+    struct check *active[ACTIVE_MAX];
+    uint32_t active_count;
+    uint32_t own_count;
+    struct check *seers[SQ_SEE_COUNT][ACTIVE_MAX];
+    uint32_t seer_count[SQ_SEE_COUNT];
+    bool needs_view;
+    bool needs_history;
+    bool needs_op_history;
+    bool is_running;
+    bool is_series_only;   /* judge_series_only */
+    struct vec violations; /* struct result_violation */
+    struct probes probes;
+    struct activity activity;
+    struct plugins plugins;  /* the active ones */
+    struct vec last_attempt; /* sq_time by operation id */
+    struct group_leader leaders[NODE_SET_MAX];
+};
+
+/* Whether the scenario lists the violation as a known defect. `alias`: a second name under which
+ * the violation may be known, or NULL. */
+bool judge_is_accepted(const struct judge *judge, const char *check, const char *alias,
+                       sq_node node, const char *message);
+/* Records a violation, unless the list is full. */
+void judge_add_violation(struct judge *judge, const char *check, bool is_known,
+                         const struct check_place *place, const char *message);
+/* The observer that passes every event to the checkers and measures. */
+struct sq_observer judge_observer_of_all(struct judge *judge);
+
+#endif
