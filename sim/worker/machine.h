@@ -6,10 +6,10 @@
 
 #include <stdint.h>
 
-#define SQUALL_VERSION "0.1.0"
+#define SQUALL_VERSION "0.4.0"
 
-/* "0.1.0 (build 9f1c...)": the version and a hash of this program's own file, so that results of
- * different code never mix in one cell. */
+/* Returns the version and a hash of this executable, such as "0.4.0 (build 9f1c...)". A campaign
+ * verifies a sample of another build's stored runs before it reuses them. */
 const char *build_version(void);
 
 /* Real clocks of this process, ns. */
