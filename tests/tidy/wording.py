@@ -1,11 +1,15 @@
-"""Finds nonstandard terms in the text that users read: messages, help, scenarios and the manual.
+"""Finds nonstandard terms in messages, help, scenarios, the manual and the comments of C files.
 
-Code spans in the manual and strings without a space are not read, because they are keys or names."""
+    python3 tests/tidy/wording.py [PATH...]     lists the terms in the comments below the paths
+
+Code spans and strings without a space are not read, because they are keys or names. Neither are
+the comments of the files in exempt.txt."""
 
 import os
 import re
 import subprocess
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterable, Iterator
 
 # A pattern, and the term to use.
 TERMS = {
@@ -33,12 +37,29 @@ TERMS = {
     r'its kin': 'similar commands',
     r'utilisation': 'utilization',
 }
-PATTERN = re.compile('|'.join(rf'(?<![\w/.`-])({term})(?![\w/`-]|\.\w)' for term in TERMS), re.I)
+# Comments may also not use these. They may name the module `judge`, which is one of the old files.
+COMMENT_TERMS = {term: advice for term, advice in TERMS.items() if not term.startswith('judge')} | {
+    r'(?:judged|judging)': 'checked, evaluated',
+    r'(?:he|his|him|himself)': 'it, they',
+    r'(?:anybody|whom)': 'the name of the actor',
+    r'who': 'that, or the name of the actor',
+    r'so (?:long|often)(?! as)': 'this long, this often',
+    r'(?:goes|go|going|went) on': 'continue',
+    r'at once': 'immediately, simultaneously',
+    r'alike': 'identical, both',
+    r'beside': 'next to, compared with',
+    r'dearer': 'more expensive',
+    r'pictures?': 'chart, diagram',
+    r'coins?': 'random choice',
+    r'by chance': 'at random',
+    r'calls? of the system': 'system call',
+    r'bucket of tokens': 'token bucket',
+}
 STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"(?:\s*\\?\s*"(?:[^"\\\n]|\\.)*")*')
 C_TOKEN = re.compile(r"/\*.*?\*/|'(?:[^'\\]|\\.)'|" + STRING.pattern, re.S)
 SQL = re.compile(r'\b(?:SELECT|INSERT|CREATE|UPDATE|DELETE FROM|WHERE)\b')
-READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*'] + [
-    f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
+SOURCES = [f'{top}/*.{suffix}' for top in ('sim', 'models', 'analysis', 'reports') for suffix in ('c', 'h', 'def')]
+READ = ['*.md', 'scenarios/*.yaml', 'models/*.yaml', 'sim/cli/new/*', *SOURCES]
 # Text that must stay: it is part of a run's digest, or other programs read it.
 KEPT: dict[str, str] = {
     'docs/reference/models.md': r'processor, time|time, processor',  # the values of an option
@@ -66,18 +87,50 @@ def passages(name: str, text: str) -> Iterator[tuple[int, str]]:
             yield line.start(), re.sub(r'`[^`]*`', '', line.group())
 
 
-def offences() -> Iterator[str]:
-    """One message for each nonstandard term."""
-    listed = subprocess.run(['git', 'ls-files', *READ], check=True, capture_output=True, text=True)
+def comments(text: str) -> Iterator[tuple[int, str]]:
+    """The comments of a C file, each on one line and with its offset. Code spans and quotations are removed."""
+    for token in C_TOKEN.finditer(text):
+        if token.group().startswith('/*'):
+            yield token.start(), re.sub(r'`[^`]*`|"[^"]*"', '``', re.sub(r'\s*\n\s*\*?\s*', ' ', token.group()))
+
+
+def tracked(patterns: list[str]) -> Iterator[tuple[str, str]]:
+    """The name and text of each matching file of the product."""
+    listed = subprocess.run(['git', 'ls-files', *patterns], check=True, capture_output=True, text=True)
     for name in listed.stdout.splitlines():
-        if name.startswith('tests/') or os.path.islink(name):
-            continue
-        with open(name, encoding='utf-8') as file:
-            text = file.read()
-        for offset, passage in passages(name, text):
-            if name in KEPT and re.search(KEPT[name], passage):
-                continue
-            for found in PATTERN.finditer(passage):
-                line = text.count('\n', 0, offset) + 1
-                advice = list(TERMS.values())[(found.lastindex or 1) - 1]
-                yield f'{name}:{line}: "{found.group()}": write {advice}'
+        if not name.startswith('tests/') and not os.path.islink(name):
+            with open(name, encoding='utf-8') as file:
+                yield name, file.read()
+
+
+def search(terms: dict[str, str], name: str, text: str, prose: Iterable[tuple[int, str]]) -> Iterator[str]:
+    """One message for each of the terms in the prose of a file."""
+    pattern = re.compile(r'(?<![\w/.`-])(?:' + '|'.join(f'({term})' for term in terms) + r')(?![\w/`-]|\.\w)', re.I)
+    for offset, passage in prose:
+        for found in pattern.finditer(passage):
+            line = text.count('\n', 0, offset) + 1
+            advice = list(terms.values())[(found.lastindex or 1) - 1]
+            yield f'{name}:{line}: "{found.group()}": write {advice}'
+
+
+def comment_offences() -> Iterator[str]:
+    """One message for each nonstandard term in a comment."""
+    with open('tests/tidy/exempt.txt', encoding='utf-8') as file:
+        exempt = set(file.read().split())
+    for name, text in tracked(SOURCES):
+        if name not in exempt:
+            yield from search(COMMENT_TERMS, name, text, comments(text))
+
+
+def offences() -> Iterator[str]:
+    """One message for each nonstandard term in the text that users read."""
+    for name, text in tracked(READ):
+        prose = [(offset, passage) for offset, passage in passages(name, text)
+                 if name not in KEPT or not re.search(KEPT[name], passage)]
+        yield from search(TERMS, name, text, prose)
+
+
+if __name__ == '__main__':
+    for offence in comment_offences():
+        if offence.startswith(tuple(sys.argv[1:]) or ''):
+            print(offence)
