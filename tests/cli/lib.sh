@@ -9,7 +9,9 @@ mine=$(cd "$(dirname "$2")" && pwd)/$(basename "$2")
 work=$(mktemp -d)
 trap 'umount "$work/small" 2>/dev/null; rm -rf "$work"' EXIT
 log=$work/log
+json=$work/.last.json
 topic=$(basename "$0" .sh)
+snapshots=$root/tests/cli/snapshots/$topic.txt
 passed=0
 failed=0
 skipped=0
@@ -18,7 +20,7 @@ export XDG_CACHE_HOME="$work/cache"
 # Patterns match within a line, so summaries are not wrapped. answer.sh tests the default width.
 export COLUMNS=1000
 unset SQUALL_KEEP_ASLR GITHUB_ACTIONS
-mkdir "$work/bin"
+mkdir "$work/bin" "$work/.snapshots"
 ln -s "$squall_path" "$work/bin/squall"
 PATH=$work/bin:$PATH
 cd "$work" || exit 2
@@ -43,7 +45,7 @@ has_programs()
 # Did the last command fail for that reason?
 is_refused_program()
 {
-    grep -q "the model 'process' is not available" "$log" && ! has_programs
+    grep -q "'process'" "$log" && ! has_programs
 }
 
 bad()
@@ -65,7 +67,8 @@ skip()
 }
 
 # expect STATUS PATTERN... -- COMMAND...: exit status, and lines of the output (both streams) that must be there, as
-# extended regular expressions; `!pattern` must not be there.
+# extended regular expressions; `!pattern` must not be there. A pattern matches data, such as names, places and numbers.
+# It never quotes a sentence of squall.
 expect()
 {
     wanted=$1
@@ -101,6 +104,171 @@ expect()
     good
 }
 
+# false_filters FILE FILTER...: prints the jq filters that do not yield `true`, and only `true`, for the JSON in FILE.
+# One process evaluates all filters, because jq starts slowly.
+false_filters()
+(
+    file=$1
+    shift
+    program=
+    for filter; do
+        program="$program${program:+, }(try ([$subject | ($filter)] | unique) catch .)"
+    done
+    jq -rs -L "$root/tests/cli" --arg work "$work" --arg root "$root" "include \"lib\";
+        if length != 1 then \"not one JSON document\" else .[0] | [${program:-empty}] | to_entries[] | select(.value != [true]) |
+            \"\(\$ARGS.positional[.key]) yields \(.value)\" end" --args "$@" <"$file" 2>&1 || echo "jq failed on $file"
+)
+
+# check_json TEXT SUBJECT FILE FILTER...: reports one case.
+check_json()
+{
+    json_text=$1
+    subject=$2
+    shift 2
+    json_problems=$(false_filters "$@" 2>&1)
+    if [ -z "$json_problems" ]; then good; else bad "$json_text: $json_problems"; fi
+}
+
+# json FILE FILTER...: each jq filter is true for the JSON in FILE. Filters can use $work, $root and the functions of lib.jq.
+# The log stays as it is, so a snapshot can follow.
+json()
+{
+    check_json "$1" . "$@"
+}
+
+# run_for_json RUNNER SUBJECT STATUS FILTER... -- COMMAND...
+run_for_json()
+{
+    json_runner=$1
+    json_subject=$2
+    wanted=$3
+    shift 3
+    json_filters=0
+    for json_word; do
+        [ "$json_word" != -- ] || break
+        json_filters=$((json_filters + 1))
+    done
+    rm -f "$json"
+    json_command=$(shift $((json_filters + 1)) && printf '%s ' "$@")
+    "$json_runner" "$@"
+    if [ "$status" -ne "$wanted" ]; then
+        bad "${json_command% }: exit status $status, expected $wanted"
+        return
+    fi
+    for json_word; do
+        shift
+        json_filters=$((json_filters - 1))
+        [ "$json_filters" -lt 0 ] || set -- "$@" "$json_word"
+    done
+    check_json "${json_command% }" "$json_subject" "$json" "$@"
+}
+
+json_on_stdout()
+{
+    shift $((json_filters + 1))
+    "$@" >"$json" 2>"$log"
+    status=$?
+    cat "$json" >>"$log"
+}
+
+json_in_file()
+{
+    shift $((json_filters + 1))
+    "$@" --format "json=$json" >"$log" 2>&1
+    status=$?
+}
+
+# expect_json STATUS FILTER... -- COMMAND...: exit status, and filters for the JSON on standard output, which stays in $json.
+expect_json()
+{
+    run_for_json json_on_stdout . "$@"
+}
+
+# expect_outcome STATUS FILTER... -- COMMAND...: appends `--format json=$json` to a `squall run` or `squall gate`, and applies
+# the filters to the only outcome. The log has the text summary, so the same run serves `shows` and `snapshot`.
+expect_outcome()
+{
+    run_for_json json_in_file outcome "$@"
+}
+
+# shows PATTERN...: the patterns of `expect`, for the output of the last command.
+shows()
+{
+    cp "$log" "$work/.shown"
+    expect 0 "$@" -- cat "$work/.shown"
+}
+
+# Replaces text that depends on the host or the build. Seeds, which start with 0x, stay.
+mask()
+{
+    sed -E -e "s|$work|WORK|g; s|$root|ROOT|g" -e 's/\b[0-9a-f]{16}\b/DIGEST/g' \
+        -e 's/\b(squall|sqlite|SQLite|libraft|raft|glibc|Linux) [0-9]+(\.[0-9]+)+[-+~.a-z0-9]*/\1 VERSION/g' \
+        -e 's/[0-9.]+ ?(ms|s|min|h)( of)? (wall|CPU)/TIME\2 \3/g; s/ +$//'
+}
+
+# no_numbers: a filter for snapshots of runs whose figures depend on the host's SQLite, libraft or programs.
+no_numbers()
+{
+    sed -E 's/\b0x[0-9a-f]+/SEED/g; s/\b[0-9a-f]{16}\b/DIGEST/g; s/\b[0-9]+([.,][0-9]+)*(e[-+]?[0-9]+)?/N/g; s/([^ ])  +/\1  /g'
+}
+
+# stored_snapshot NAME: prints a section of the topic's snapshot file, and fails if there is none.
+stored_snapshot()
+{
+    [ -f "$snapshots" ] && awk -v head="=== $1" '/^=== / { on = $0 == head; found += on; next } on; END { exit !found }' "$snapshots"
+}
+
+# snapshot NAME [FILTER-COMMAND...]: the output of the last command, filtered and masked, equals the section `=== NAME` of
+# snapshots/TOPIC.txt. SQUALL_UPDATE_SNAPSHOTS=1 rewrites the file instead. A filter must not quote squall's sentences either,
+# and must leave some text. For a pipeline, use a function or `sh -c`.
+snapshot()
+{
+    snapshot_name=$1
+    snapshot_file=$work/.snapshots/$1
+    shift
+    [ $# -gt 0 ] || set -- cat
+    if [ -e "$snapshot_file" ]; then
+        bad "snapshot $snapshot_name: the name is used twice"
+        return
+    fi
+    if is_refused_program; then
+        bad "snapshot $snapshot_name"
+        return
+    fi
+    "$@" <"$log" | mask | awk '{ sub(/^=== /, " &"); print }' >"$snapshot_file"
+    echo "$snapshot_name" >>"$work/.snapshots/.order"
+    if [ ! -s "$snapshot_file" ]; then
+        bad "snapshot $snapshot_name: there is no text"
+    elif [ -n "${SQUALL_UPDATE_SNAPSHOTS:-}" ]; then
+        good
+    elif ! stored_snapshot "$snapshot_name" >"$work/.snapshots/.stored"; then
+        bad "snapshot $snapshot_name is missing; run \`make snapshots\`"
+    elif diff -u "$work/.snapshots/.stored" "$snapshot_file" >"$work/.snapshots/.diff"; then
+        good
+    else
+        bad "snapshot $snapshot_name differs; if that is intended, run \`make snapshots\`
+$(tail -n +3 "$work/.snapshots/.diff")"
+    fi
+}
+
+# finish_snapshots SKIPPED: rewrites the topic's snapshot file, or reports its stale sections. If cases were skipped, sections
+# that were not compared may belong to them, so they are kept.
+finish_snapshots()
+{
+    touch "$work/.snapshots/.order"
+    snapshots_unused=$([ ! -f "$snapshots" ] || sed -n 's/^=== //p' "$snapshots" | grep -Fxv -f "$work/.snapshots/.order")
+    if [ -z "${SQUALL_UPDATE_SNAPSHOTS:-}" ]; then
+        [ -z "$snapshots_unused" ] || [ "$1" -gt 0 ] || bad "stale snapshots; run \`make snapshots\`: $snapshots_unused"
+        return
+    fi
+    { cat "$work/.snapshots/.order" && [ "$1" -gt 0 ] && echo "$snapshots_unused"; } | sort | while IFS= read -r name; do
+        [ -n "$name" ] || continue
+        echo "=== $name"
+        cat "$work/.snapshots/$name" 2>/dev/null || stored_snapshot "$name"
+    done >"$work/.snapshots/.new"
+    if [ -s "$work/.snapshots/.new" ]; then cp "$work/.snapshots/.new" "$snapshots"; else rm -f "$snapshots"; fi
+}
+
 # holds TEXT COMMAND...: the command succeeds.
 holds()
 {
@@ -125,9 +293,10 @@ plugin()
     ${CC:-cc} -std=c17 -O1 -fPIC -shared -I"$root/sim/include" "$@" || exit 2
 }
 
+# digest_of FILE: the digest of the results in a saved summary.
 digest_of()
 {
-    sed -n 's/.*results\.sqlite  digest \([0-9a-f]*\) .*/\1/p' "$1"
+    sed -n 's/.*results\.sqlite .*\b\([0-9a-f]\{16\}\)\b.*/\1/p' "$1"
 }
 
 rows()
@@ -156,6 +325,7 @@ END
 # finish: prints the counts. The status is 0 when there was a case and none failed.
 finish()
 {
+    finish_snapshots "$skipped"
     echo "$passed passed, $failed failed$([ "$skipped" -eq 0 ] || echo ", $skipped skipped")"
     [ "$failed" -eq 0 ] && [ $((passed + skipped)) -gt 0 ]
 }
