@@ -11,6 +11,7 @@
 #include "tests/unit/harness.h"
 
 #include "sim/base/base.h"
+#include "tests/unit/snapshot.h"
 
 #include <CUnit/TestRun.h>
 #include <errno.h>
@@ -167,7 +168,10 @@ static bool add_module(const char *module, char *const *filters, int filter_coun
             printf("%s.%s\n", module, test->name);
             continue;
         }
-        suite = suite != NULL ? suite : CU_add_suite(module, NULL, NULL);
+        if (suite == NULL) {
+            suite = CU_add_suite_with_setup_and_teardown(module, NULL, NULL, snapshot_begin,
+                                                         snapshot_end);
+        }
         if (suite == NULL || CU_add_test(suite, test->name, test->run) == NULL) {
             return false;
         }
