@@ -38,21 +38,55 @@ static size_t formatted_length(int wanted, size_t buffer_size)
     return (size_t)wanted < buffer_size ? (size_t)wanted : buffer_size - 1;
 }
 
-bool err_set(struct err *err, enum err_code code, const char *format, ...)
+__attribute__((format(printf, 4, 0))) static void store(struct err *err, enum err_code code,
+                                                        struct err_kind kind, const char *format,
+                                                        va_list arguments)
 {
     ASSERT(code != ERR_NONE);
     ASSERT(format != NULL);
     if (err == NULL) {
-        return false;
+        return;
     }
     char buffer[sizeof(err->text) + 1];
+    const int wanted = vsnprintf(buffer, sizeof(buffer), format, arguments);
+    const size_t length = kind.suggestion == NULL ? 0 : strlen(kind.suggestion);
+    const bool is_kept = length > 0 && length < sizeof(err->suggestion); /* a part is no name */
+    memmove(err->suggestion, is_kept ? kind.suggestion : "", is_kept ? length + 1 : 1);
+    err->code = code;
+    err->id = kind.id;
+    put(err->text, 0, buffer, formatted_length(wanted, sizeof(buffer)));
+}
+
+bool err_set(struct err *err, enum err_code code, const char *format, ...)
+{
     va_list arguments;
     va_start(arguments, format);
-    int wanted = vsnprintf(buffer, sizeof(buffer), format, arguments);
+    store(err, code, (struct err_kind){0}, format, arguments);
     va_end(arguments);
-    err->code = code;
-    put(err->text, 0, buffer, formatted_length(wanted, sizeof(buffer)));
     return false;
+}
+
+bool err_input(struct err *err, struct err_kind kind, const char *format, ...)
+{
+    ASSERT(kind.id != NULL);
+    va_list arguments;
+    va_start(arguments, format);
+    store(err, ERR_INPUT, kind, format, arguments);
+    va_end(arguments);
+    return false;
+}
+
+struct err_kind err_suggest(struct err_kind kind, const char *suggestion)
+{
+    return (struct err_kind){kind.id, suggestion};
+}
+
+struct err_kind err_kind_or(const struct err *err, struct err_kind otherwise)
+{
+    if (err->id == NULL) {
+        return otherwise;
+    }
+    return (struct err_kind){err->id, err->suggestion[0] == '\0' ? NULL : err->suggestion};
 }
 
 bool err_wrap(struct err *err, const char *format, ...)

@@ -16,8 +16,16 @@ enum err_code {
     ERR_SYSTEM, /* the real machine failed (disk full, file unreadable, ...): exit 5 */
 };
 
+/* A kind of mistake. It lets tools and tests recognize an error without reading its text. */
+struct err_kind {
+    const char *id;         /* a string literal that never changes, such as "unknown-key" */
+    const char *suggestion; /* the name that the user probably meant; NULL: none */
+};
+
 struct err {
     enum err_code code;
+    const char *id;       /* set by err_input; NULL after err_set */
+    char suggestion[128]; /* set by err_input; "": none */
     char text[1024];
 };
 
@@ -25,6 +33,13 @@ struct err {
  * stored. */
 bool err_set(struct err *err, enum err_code code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Like err_set with ERR_INPUT, and also stores the kind of mistake. */
+bool err_input(struct err *err, struct err_kind kind, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* `kind` with a suggested name, which may be NULL. */
+struct err_kind err_suggest(struct err_kind kind, const char *suggestion);
+/* The kind that err_input stored in `err`, or `otherwise`. It points into `err`. */
+struct err_kind err_kind_or(const struct err *err, struct err_kind otherwise);
 /* Puts "<context>: " in front of the text. */
 bool err_wrap(struct err *err, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
