@@ -25,7 +25,7 @@ COPIED = ("squall-node.so", "squall-load")  # squall looks for these beside its 
 EXCEPTIONS = (
     (r"analysis/check/signature\.", "", "failure signatures are released, and old results are parsed"),
     (r"/(fatal_signal|operate|assertions)\.c", "", "signatures parse these messages"),
-    (r"models/merging/", r"^(first edition|key %llu|%llu requests|%llu transaction%s)$",
+    (r"models/merging/", r"^(first edition|nothing yet|key %llu|%llu requests|%llu transaction%s)$",
      "commit messages reach digests"),
     (r"sim/process/(preload|loader|arch)/", "", "programs read this text, for example in /proc"),
     (r"sim/process/deploy/fatal_line\.c", "", "matches the output of language runtimes"),
